@@ -5,14 +5,19 @@
 //! answers it with a [`Proof`], and this module renders that as HTML or Markdown.
 
 mod cited_changes;
+mod figure;
 mod html;
 mod markdown;
 mod masking;
+mod presentation;
 mod shortening;
 mod text;
 mod view;
 
+pub use figure::FigureRequest;
 pub(crate) use html::Frame;
+pub(crate) use presentation::is_same_query;
+pub use presentation::{Presentation, SharedAxis, label_time};
 pub(crate) use shortening::MAX_STEP_HEIGHT;
 pub use text::CELL_SEPARATOR;
 pub use view::ProofView;
@@ -38,6 +43,8 @@ pub enum ProofRequest {
     KeyChart(EvidenceId),
     /// The metric of a measured action, before and after it.
     Effect(ActionId),
+    /// A figure that an author placed. It is always answered, if only with a reason.
+    Figure(Box<FigureRequest>),
 }
 
 /// A statement, and the evidence that it cites.
@@ -67,6 +74,9 @@ pub struct Claim {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(serialize_with = "view::serialize_without_copies")]
     pub view: Option<Box<ProofView>>,
+    /// The engine sets this while it answers for a report, so that an analysis can follow it.
+    #[serde(skip)]
+    pub presentation: Option<Box<Presentation>>,
 }
 
 impl Claim {
@@ -104,11 +114,25 @@ pub struct Proof {
     /// further proofs themselves.
     #[serde(default)]
     pub further: Vec<Proof>,
+    /// The source and the time, as a report prints them. May be empty.
+    #[serde(default)]
+    pub origin: String,
+    /// The names of all series that it could show. They are not stored, because some may be hidden.
+    #[serde(skip)]
+    pub series: Vec<String>,
 }
 
 impl Proof {
     pub fn new(evidence: EvidenceId, title: String, detail: String, content: ProofContent) -> Self {
-        Self { evidence, title, detail, content, further: Vec::new() }
+        Self {
+            evidence,
+            title,
+            detail,
+            content,
+            further: Vec::new(),
+            origin: String::new(),
+            series: Vec::new(),
+        }
     }
 
     /// Returns the first proof, with the others as its further ones.
@@ -163,6 +187,8 @@ pub enum ProofContent {
     NoMatchingLines,
     /// The stored response could not be read.
     Unreadable,
+    /// A clause that says why a figure cannot be shown.
+    Unavailable(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -174,11 +200,19 @@ pub struct ChartProof {
     pub svg: String,
     /// What the chart shows, with its values, for Markdown and for screen readers.
     pub description: String,
+    /// Whether it has a time axis, to which a range and marks apply.
+    #[serde(default)]
+    pub is_over_time: bool,
 }
 
 impl ChartProof {
     pub fn new(html: String, svg: String, description: String) -> Self {
-        Self { html, svg, description }
+        Self { html, svg, description, is_over_time: false }
+    }
+
+    #[must_use]
+    pub fn with_time_axis(self) -> Self {
+        Self { is_over_time: true, ..self }
     }
 }
 

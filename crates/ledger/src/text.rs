@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use tokens::{Element, Token, tokenize};
 
+pub mod figure;
 mod html;
 mod lead;
 mod log_line;

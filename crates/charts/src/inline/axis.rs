@@ -70,6 +70,15 @@ pub(super) struct TimeAxis {
 }
 
 impl TimeAxis {
+    pub fn of_window(window: Window) -> Self {
+        Self { start: window.start.millis(), end: window.end.millis() }
+    }
+
+    pub fn intersect(self, other: Self) -> Option<Self> {
+        let common = Self { start: self.start.max(other.start), end: self.end.min(other.end) };
+        (common.start < common.end).then_some(common)
+    }
+
     pub fn to_window(self) -> Window {
         let [start, end] = [self.start, self.end].map(|at| Micros(at.saturating_mul(1_000)));
         Window { start, end }

@@ -9,8 +9,10 @@ mod course;
 mod description;
 mod drawing;
 mod effect;
+mod labelled_marks;
 mod labels;
 mod lanes;
+mod leadership;
 mod legend;
 mod marks;
 mod metrics;
@@ -35,12 +37,13 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
-use ledger::proof::{Proof, ProofContent, ProofView};
+use ledger::proof::{Presentation, Proof, ProofContent, ProofView};
 use ledger::rules::episodes::Episode;
 use ledger::rules::{
     ImpactPeriod, KeyTimes, are_fixes_drafted, find_impact_span, find_key_times, incident_start,
     list_fixes, list_impact_periods,
 };
+use ledger::text::figure::{LabelledTime, MarkName};
 use metrics::MetricLines;
 
 #[derive(Clone, Debug, Default)]
@@ -75,6 +78,12 @@ pub struct FigureOptions {
     pub impact_span: Option<Window>,
     /// When the last episode before that time ended. The key chart shows nothing older.
     pub earlier_episode_end: Option<Micros>,
+    /// What a report and its author chose. It overrides `view`.
+    presentation: Presentation,
+    /// The marks besides the key times, in order of time.
+    labelled_times: Vec<LabelledTime>,
+    /// Whether the caption gives the day already, with the window of the query.
+    is_dated: bool,
 }
 
 impl FigureOptions {
@@ -109,14 +118,47 @@ impl FigureOptions {
         }
     }
 
+    /// Draws the evidence `id` as a report asks for it.
+    pub fn present(&mut self, state: &State, id: EvidenceId, presentation: &Presentation) {
+        self.presentation = presentation.clone();
+        self.labelled_times = presentation.list_labelled_times(state, id);
+        self.is_dated = state.find_run(id).is_some_and(|run| {
+            run.query.ask.is_promql() && run.query.window.start.day() == run.query.window.end.day()
+        });
+        self.is_key_chart |= presentation.figure.as_ref().is_some_and(|figure| figure.is_key_chart);
+        if self.find_chosen_range().is_some() {
+            self.earlier_episode_end = None;
+        }
+        if self.is_key_chart || presentation.find_chosen_marks().is_some_and(<[_]>::is_empty) {
+            self.episodes.clear();
+        }
+    }
+
     /// `name` is the name of a series in the legend of the interactive chart.
-    fn hides(&self, name: &str) -> bool {
-        self.view.iter().flat_map(|view| &view.hidden_series).any(|hidden| hidden == name)
+    pub fn hides(&self, name: &str) -> bool {
+        self.list_hidden_names().iter().any(|hidden| hidden == name)
+    }
+
+    fn list_hidden_names(&self) -> &[String] {
+        let chosen = self.presentation.figure.as_ref().map(|figure| &figure.hidden_series);
+        chosen.or(self.view.as_ref().map(|view| &view.hidden_series)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether a person has seen or chosen the series, so that none is left out as irrelevant.
+    fn has_chosen_series(&self) -> bool {
+        self.view.is_some() || !self.list_hidden_names().is_empty()
+    }
+
+    fn has_mark(&self, name: MarkName) -> bool {
+        match self.presentation.find_chosen_marks() {
+            Some(chosen) => chosen.contains(&name),
+            None => self.is_key_chart || matches!(name, MarkName::Trigger | MarkName::Fix),
+        }
     }
 
     /// The series that a person switched off.
     fn list_hidden<'a>(&self, series: &'a [Series]) -> Vec<&'a Series> {
-        if self.view.as_ref().is_none_or(|view| view.hidden_series.is_empty()) {
+        if self.list_hidden_names().is_empty() {
             return Vec::new();
         }
         let named = series.iter().zip(distinguishing_names(series));
@@ -124,8 +166,21 @@ impl FigureOptions {
     }
 
     fn find_chosen_range(&self) -> Option<TimeAxis> {
-        let range = self.view.as_ref()?.find_range()?;
-        Some(TimeAxis { start: range.start.millis(), end: range.end.millis() })
+        let own = match &self.presentation.figure {
+            Some(figure) => figure.find_range(),
+            None => self.view.as_ref().and_then(ProofView::find_range),
+        };
+        own.map(TimeAxis::of_window).or(self.find_shared_axis())
+    }
+
+    fn find_shared_axis(&self) -> Option<TimeAxis> {
+        let shared = self.presentation.axis?;
+        Some(TimeAxis { start: shared.start.millis(), end: shared.end.millis() })
+    }
+
+    /// The part of `data` that lies in the chosen range. `None` if there is none.
+    fn crop(&self, data: TimeAxis) -> Option<TimeAxis> {
+        self.find_chosen_range().map_or(Some(data), |range| range.intersect(data))
     }
 
     fn list_periods(&self) -> Vec<ImpactPeriod> {
@@ -175,13 +230,15 @@ pub struct Figure {
     pub content: ProofContent,
     /// Says what is left out. May be empty.
     pub detail: String,
+    /// The names of all series that it could show.
+    pub series: Vec<String>,
 }
 
 impl Figure {
     /// Empty parts of the detail are skipped.
     fn new(content: ProofContent, details: [String; 2]) -> Self {
         let details: Vec<String> = details.into_iter().filter(|part| !part.is_empty()).collect();
-        Self { content, detail: details.join(". ") }
+        Self { content, detail: details.join(". "), series: Vec::new() }
     }
 
     /// Each metric gets its own axis. Series that changed must come first. `None` unless there are
@@ -202,10 +259,13 @@ impl Figure {
         });
         let metrics = metrics.filter(|metric| !metric.lines.is_empty());
         let mut figure = if series.iter().all(|one| one.points.len() <= 1) {
-            rows::tabulate(&metrics.collect::<Vec<_>>(), &claim, options)?
+            // Only a placed figure has a way to hide the rows of a table.
+            let hidden = options.presentation.figure.as_ref().map_or(0, |_| hidden.len());
+            rows::tabulate(&metrics.collect::<Vec<_>>(), hidden, &claim, options)?
         } else {
             draw_courses(metrics.collect(), hidden.len(), &claim, options)?
         };
+        figure.series = distinguishing_names(series);
         // Infinite values leave a gap, as NaN does. They lie beyond the high or low that the figure
         // states, so the detail counts them.
         let points = series.iter().flat_map(|one| &one.points);
@@ -224,7 +284,9 @@ impl Figure {
     }
 
     pub fn into_proof(self, evidence: EvidenceId, title: String) -> Proof {
-        Proof::new(evidence, title, self.detail, self.content)
+        let mut proof = Proof::new(evidence, title, self.detail, self.content);
+        proof.series = self.series;
+        proof
     }
 }
 
@@ -237,7 +299,8 @@ impl Chart {
                 let hidden = plot.lines.iter().map(|line| options.hides(&line.name));
                 let metric = MetricLines::of_plot(plot, &self.unit).hide(hidden).adopt_unit(&claim);
                 let omitted = self.omissions.series + plot.lines.len() - metric.lines.len();
-                draw_courses(vec![metric], omitted, &claim, options)
+                let series = plot.lines.iter().map(|line| line.name.clone()).collect();
+                Some(Figure { series, ..draw_courses(vec![metric], omitted, &claim, options)? })
             }
             Plot::Bars(plot) => bars::draw_bars(self, plot, &claim, options),
         }

@@ -4,10 +4,13 @@
 //! a broker has no sample, the hatched background shows. The strip below a lane is its stall state.
 
 mod html;
+mod parts;
 mod plot;
 mod svg;
 #[cfg(test)]
 mod tests;
+
+pub(super) use parts::{HATCH_PATTERN, LaneKey, LanePart};
 
 use super::axis::TimeAxis;
 use super::{Status, Tone};
@@ -132,7 +135,7 @@ impl Row<'_> {
 
 impl LaneChart<'_> {
     /// Extends past the window as needed to show the last sample.
-    fn axis(&self) -> TimeAxis {
+    pub(super) fn axis(&self) -> TimeAxis {
         let end = self.times.len().checked_sub(1).and_then(|last| self.find_end(last));
         let end = end.map_or(self.window.end, |end| end.max(self.window.end));
         TimeAxis { start: self.window.start.millis(), end: end.millis() }

@@ -6,6 +6,8 @@ mod cited_lines;
 mod claims;
 mod documents;
 mod excerpts;
+mod figures;
+mod origin;
 mod revision;
 
 pub(crate) use analyses::prove_with_analysis;
@@ -19,9 +21,11 @@ use analysis::framework::proofs::{add_detail, format_window};
 use analysis::framework::views::View;
 use evidence::secrets::mask;
 use ledger::id::LedgerId;
+use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::post_mortem::evidence_title::title_evidence;
-use ledger::proof::{Claim, Proof, ProofContent, ProofRequest, Proofs};
+use ledger::post_mortem::report::Report;
+use ledger::proof::{Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
 
 /// The default suits a page for the team.
@@ -31,6 +35,33 @@ pub(crate) struct ProofOptions {
     pub needs_svg: bool,
     /// Whether no title may be a query.
     pub hides_queries: bool,
+    /// Whether proofs name their source and time, and charts have the marks of a report.
+    pub is_for_report: bool,
+    /// Whether the readers may see the words of any timeline entry.
+    pub is_for_team: bool,
+}
+
+impl ProofOptions {
+    /// `state` is the state that the report was built from.
+    pub fn for_report(report: &Report, state: &State) -> Self {
+        Self {
+            needs_svg: false,
+            hides_queries: report.hides_queries(),
+            // A version that is rebuilt keeps the proofs that it was published with.
+            is_for_report: !state.predates_editor(),
+            is_for_team: report.profile == Profile::Internal,
+        }
+    }
+
+    fn present(self, request: &ProofRequest) -> Option<Presentation> {
+        let mut presentation = Presentation::default();
+        presentation.is_for_team = self.is_for_team;
+        if let ProofRequest::Figure(request) = request {
+            presentation.figure = Some(request.figure.clone());
+            presentation.axis = request.axis;
+        }
+        (self.is_for_report || presentation.figure.is_some()).then_some(presentation)
+    }
 }
 
 /// Identifies a proof, given the ledger and its [revision](revision).
@@ -41,6 +72,8 @@ pub(crate) struct ProofContext<'a> {
     pub engine: &'a Engine,
     pub stored: StoredEvidence<'a>,
     pub options: ProofOptions,
+    /// Set while a request of a report is answered.
+    pub presentation: Option<&'a Presentation>,
 }
 
 impl Engine {
@@ -53,7 +86,7 @@ impl Engine {
         options: ProofOptions,
     ) -> Proofs {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
-        let context = ProofContext { engine: self, stored, options };
+        let context = ProofContext { engine: self, stored, options, presentation: None };
         let revisions = revision::Revisions::new(context);
         let load_all = async {
             let mut proofs = Proofs::new();
@@ -76,20 +109,38 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         state: &State,
-        claim: Claim,
+        request: &ProofRequest,
     ) -> Option<Proof> {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
-        let context = ProofContext { engine: self, stored, options: ProofOptions::default() };
-        Box::pin(answer(context, &ProofRequest::Claim(claim))).await
+        let options = ProofOptions { is_for_team: true, ..ProofOptions::default() };
+        let context = ProofContext { engine: self, stored, options, presentation: None };
+        Box::pin(answer(context, request)).await
     }
 }
 
 async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
+    let presentation = context.options.present(request);
+    let context = ProofContext { presentation: presentation.as_ref(), ..context };
+    let proof = match request {
+        ProofRequest::Figure(request) => Box::pin(figures::prove_figure(context, request)).await,
+        _ => prove(context, request).await?,
+    };
+    Proof::join(proof.split().into_iter().map(|mut part| {
+        part.origin = origin::describe_origin(context, request, &part).unwrap_or_default();
+        // A chart's file has its caption drawn in, where it could not be masked later.
+        part.mask_secrets();
+        charts::finish_chart(context, part)
+    }))
+}
+
+async fn prove(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
     let state = context.stored.state;
-    let mut proof = match request {
+    Some(match request {
         ProofRequest::Claim(claim) if claim.is_hidden() => return None,
         ProofRequest::Claim(claim) => {
-            let mut parts = claims::prove_claim(context, &claim.apply_view()).await?.split();
+            let mut shown = claim.apply_view();
+            shown.presentation = context.presentation.cloned().map(Box::new);
+            let mut parts = claims::prove_claim(context, &shown).await?.split();
             for part in &mut parts {
                 replace_query_title(context, part);
                 apply_chosen_title(claim, part);
@@ -106,9 +157,7 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
         }
         ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await?,
         _ => return None,
-    };
-    proof.mask_secrets();
-    Some(proof)
+    })
 }
 
 fn apply_chosen_title(claim: &Claim, proof: &mut Proof) {
@@ -138,7 +187,13 @@ fn add_reply_caveat(state: &State, proof: &mut Proof) {
 
 /// A search's counts hold only for its window. Charts and other views give their own times.
 fn add_search_window(state: &State, proof: &mut Proof) {
-    let Some(run) = state.find_run(proof.evidence) else { return };
+    if let Some(run) = state.find_run(proof.evidence).filter(|_| counts_in_window(state, proof)) {
+        add_detail(proof, &format!("Searched {}", format_window(run.query.window)));
+    }
+}
+
+fn counts_in_window(state: &State, proof: &Proof) -> bool {
+    let Some(run) = state.find_run(proof.evidence) else { return false };
     let spec = &run.query.ask;
     let has_other_view =
         View::find(state, proof.evidence).is_some() && spec.exploration().is_none();
@@ -151,7 +206,5 @@ fn add_search_window(state: &State, proof: &mut Proof) {
             | ProofContent::Outcome
             | ProofContent::NoMatchingLines
     );
-    if is_search && has_counts {
-        add_detail(proof, &format!("Searched {}", format_window(run.query.window)));
-    }
+    is_search && has_counts
 }

@@ -60,7 +60,8 @@ impl Engine {
         head: &str,
     ) -> Result<Vec<u8>, ApiError> {
         let has_files = format == ExportFormat::Archive;
-        let options = ProofOptions { needs_svg: has_files, hides_queries: report.hides_queries() };
+        let options =
+            ProofOptions { needs_svg: has_files, ..ProofOptions::for_report(report, state) };
         let requests = report.list_proof_requests();
         // A proof may wait for another task's, so the memory for images is not held yet.
         let proofs =

@@ -74,6 +74,13 @@ impl Engine {
         name.filter(|name| !title.contains(name.as_str())).unwrap_or_default()
     }
 
+    /// Like [`Self::name_axis`], but never with a part of the query.
+    pub(super) fn name_axis_in_words(&self, record: &Evidence, title: &str) -> String {
+        let spec = record.run().map(|run| &run.query.ask).filter(|spec| spec.is_promql());
+        let name = spec.and_then(|spec| self.look_up_title(strip_zero_fill(spec.text())));
+        name.filter(|name| !title.contains(name.as_str())).unwrap_or_default()
+    }
+
     /// A reference whose response cannot be read keeps its query as its title.
     pub(super) async fn title_references(
         &self,

@@ -10,6 +10,7 @@ use ledger::model::record::{REDACTED, Record, RedactionError, Secret, decode};
 use ledger::proof::ProofView;
 use ledger::replay::apply::Content;
 use ledger::rules::episodes::{AlertRule, ChartLevel};
+use ledger::text::figure::{FoundFigure, find_figures};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -144,7 +145,33 @@ impl<'a> Rewriter<'a> {
             Event::AttributeSet { attribute: Attribute::ProofView, item, value, .. } => {
                 self.erase_view((*item)?, &serde_json::from_str(value).ok()?, record)
             }
+            Event::AttributeSet {
+                attribute: Attribute::ReportSection | Attribute::ReportSuggestion,
+                ..
+            } => edit(record, |body| self.erase_series_names(body)),
             _ => None,
+        }
+    }
+
+    /// A figure names the series that it leaves out, and those names are copied from its evidence.
+    fn erase_series_names(&self, value: &mut Value) {
+        match value {
+            Value::Array(items) => items.iter_mut().for_each(|item| self.erase_series_names(item)),
+            Value::Object(fields) => {
+                fields.values_mut().for_each(|item| self.erase_series_names(item))
+            }
+            Value::String(text) => {
+                for FoundFigure { range, mut figure, .. } in find_figures(text).into_iter().rev() {
+                    let shown = figure.evidence.map_or(figure.subject, AnyId::from);
+                    let is_deleted =
+                        matches!(shown, AnyId::EvidenceId(id) if self.reach.deleted.contains(&id));
+                    if is_deleted && !figure.hidden_series.is_empty() {
+                        figure.hidden_series.clear();
+                        text.replace_range(range, &figure.to_markdown());
+                    }
+                }
+            }
+            _ => {}
         }
     }
 

@@ -13,7 +13,7 @@ use super::derived::Reach;
 use crate::exports::versions::{AnsweredRequest, VersionContent, find_content};
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::id::{BlobId, LedgerId};
+use ledger::id::{AnyId, BlobId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::record::{REDACTED, Record, Secret, decode};
 use ledger::model::state::{Published, State};
@@ -21,7 +21,7 @@ use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::post_mortem::published::{StoredVersion, build_version, list_appendices};
 use ledger::post_mortem::report::{Content, Tag, TagTone};
 use ledger::post_mortem::{Block, NumberPoints};
-use ledger::proof::{Proof, ProofContent, ProofRequest};
+use ledger::proof::{Proof, ProofContent, ProofRequest, label_time};
 use ledger::replay::apply::fold;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -30,15 +30,17 @@ use std::collections::{HashMap, HashSet};
 use store::bundle::read_all;
 
 /// The fields of a report or a proof whose strings are IDs, names of variants or a chart's markup.
-const STRUCTURE: [&str; 14] = [
+const STRUCTURE: [&str; 16] = [
     "content",
     "effect",
     "evidence",
     "finding",
+    "generated",
     "html",
     "id",
     "key_chart",
     "kind",
+    "marks",
     "of",
     "placement",
     "profile",
@@ -113,6 +115,8 @@ struct Eraser<'a> {
     replacements: HashMap<String, String>,
     /// In lower case.
     lost_words: HashSet<String>,
+    /// The words with which a chart marked the entries and actions that the redaction changes.
+    lost_labels: Vec<String>,
 }
 
 impl<'a> Eraser<'a> {
@@ -132,12 +136,14 @@ impl<'a> Eraser<'a> {
             let appendices = list_appendices(state);
             json!(build_version(state, names, version, &appendices, &NumberPoints::default()))
         };
-        let before = rebuild(&fold(included().map(decode)));
+        let original = fold(included().map(decode));
+        let before = rebuild(&original);
         let after = rebuild(&state);
         let mut replacements = HashMap::new();
         pair_strings(&before, &after, &mut replacements);
         let lost_words = &list_words(before) - &list_words(after);
-        Self { secret, reach: &plan.reach, state, replacements, lost_words }
+        let lost_labels = list_lost_labels(&original, &state);
+        Self { secret, reach: &plan.reach, state, replacements, lost_words, lost_labels }
     }
 
     fn erase(&self, content: &mut VersionContent) -> serde_json::Result<()> {
@@ -186,7 +192,9 @@ impl<'a> Eraser<'a> {
         let detail = self.replace_secret(&proof.detail);
         // A chart's file has its caption drawn in.
         if let ProofContent::Chart(chart) = &mut proof.content
-            && (title != proof.title || detail != proof.detail)
+            && (title != proof.title
+                || detail != proof.detail
+                || self.secret.occurs_in(&proof.origin))
         {
             chart.svg.clear();
         }
@@ -197,6 +205,9 @@ impl<'a> Eraser<'a> {
     }
 
     fn shows_redacted(&self, request: &ProofRequest, proof: &Proof) -> bool {
+        if let ProofRequest::Figure(request) = request {
+            return request.basis.as_ref().is_ok_and(|basis| self.shows_redacted(basis, proof));
+        }
         let Reach { affected, erased, .. } = self.reach;
         // A chart or a table can combine several results.
         let has_erased_input = match request {
@@ -215,7 +226,9 @@ impl<'a> Eraser<'a> {
         affected.contains(&proof.evidence)
             || match &proof.content {
                 ProofContent::Chart(chart) => {
-                    has_erased_input || self.secret.occurs_in(&chart.description)
+                    has_erased_input
+                        || self.secret.occurs_in(&chart.description)
+                        || self.lost_labels.iter().any(|label| chart.description.contains(label))
                 }
                 ProofContent::Table(_) => has_erased_input,
                 _ => false,
@@ -237,6 +250,14 @@ impl<'a> Eraser<'a> {
     fn replace_secret(&self, text: &str) -> String {
         self.secret.replace(text).unwrap_or_else(|| text.to_owned())
     }
+}
+
+fn list_lost_labels(before: &State, after: &State) -> Vec<String> {
+    let entries = before.moments.keys().map(|id| AnyId::from(*id));
+    let ids = entries.chain(before.actions.keys().map(|id| AnyId::from(*id)));
+    let find_lost =
+        |id| label_time(before, id).filter(|old| label_time(after, id).as_ref() != Some(old));
+    ids.filter_map(find_lost).map(|mark| mark.label).filter(|label| !label.is_empty()).collect()
 }
 
 /// Pairs the strings at the same place that stay the same or are redacted. Lists of different lengths

@@ -3,11 +3,13 @@
 //! No query is put into words here, because words that miss one operator describe another
 //! measurement. The engine prefers the catalog's title for a query that the catalog fully describes.
 
-use crate::id::EvidenceId;
+use crate::id::{AnyId, EvidenceId};
+use crate::model::actor::SYSTEM_ACTOR;
+use crate::model::event::Attribute;
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
+use crate::proof::is_same_query;
 use evidence::display::shorten;
-use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN};
 use evidence::secrets::mask;
 
@@ -47,13 +49,46 @@ pub fn title_without_query(state: &State, record: &Evidence) -> String {
 /// The title from a person, an agent, a playbook or an alert. Each run of the alert's query shares
 /// the title of the alert's chart.
 pub fn find_given_title(state: &State, id: EvidenceId) -> Option<&str> {
-    state.title(id).or_else(|| {
+    find_typed_title(state, id).or_else(|| state.title(id)).or_else(|| {
         let chart = state.find_alert_chart()?;
-        let (own, alerts) = (state.find_run(id)?, state.find_run(chart)?);
-        let is_same = own.source == alerts.source
-            && strip_zero_fill(own.query.ask.text()) == strip_zero_fill(alerts.query.ask.text());
-        state.title(chart).filter(|_| is_same)
+        state.title(chart).filter(|_| is_same_query(state, id, chart))
     })
+}
+
+/// The title that somebody gave a chart. A measurement that Inquest made replaces the earlier charts
+/// of its query and time, so it keeps the newest of their titles.
+pub fn find_typed_title(state: &State, id: EvidenceId) -> Option<&str> {
+    let find_own = |id: EvidenceId| {
+        let title = state.authored_attribute(Some(id.into()), Attribute::Title)?;
+        (title.stamp.by.0 != SYSTEM_ACTOR).then_some(title)
+    };
+    let inherit = || {
+        let query = &state.find_run(id)?.query;
+        if !query.ask.is_promql() || !is_measurement(state, id) {
+            return None;
+        }
+        let is_replaced = |earlier: EvidenceId| {
+            earlier < id
+                && is_same_query(state, earlier, id)
+                && !state.is_retracted(earlier)
+                && state
+                    .find_run(earlier)
+                    .is_some_and(|run| run.query.window.overlaps(query.window))
+        };
+        let titles = state.item_attributes.keys().filter_map(|item| match item {
+            AnyId::EvidenceId(earlier) => find_own(*earlier).filter(|_| is_replaced(*earlier)),
+            _ => None,
+        });
+        titles.max_by_key(|title| title.stamp.seq).filter(|_| !state.predates_editor())
+    };
+    find_own(id).or_else(inherit).map(|title| title.text.as_str())
+}
+
+/// Whether Inquest ran the query by itself, or to measure an action.
+fn is_measurement(state: &State, id: EvidenceId) -> bool {
+    let mut measured = state.actions.values().filter_map(|action| action.measured.as_ref());
+    state.evidence.get(&id).is_some_and(|record| record.recorded.by.0 == SYSTEM_ACTOR)
+        || measured.any(|(_, before, after)| [before.evidence, after.evidence].contains(&id))
 }
 
 /// The query on one line, with likely secrets masked. A task of the log explorer has the title that

@@ -3,7 +3,7 @@
 mod marks;
 
 use super::customer::DEFAULT_TITLE;
-use super::report::{Content, EvidenceCaution, PlacedProof, Report, ReportSection};
+use super::report::{Content, EvidenceCaution, PlacedProof, Report, ReportSection, Tag, TagTone};
 use super::{Block, RETRACTIONS, chart_file, drawing_file};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::event::Profile;
@@ -72,6 +72,7 @@ impl Report {
             }
             let subject = match request {
                 ProofRequest::Effect(action) => AnyId::from(*action),
+                ProofRequest::Figure(request) => request.figure.subject,
                 ProofRequest::Claim(_) | ProofRequest::KeyChart(_) => proof.evidence.into(),
             };
             let count = counts.entry(subject).or_default();
@@ -114,7 +115,7 @@ impl Report {
 pub(super) struct ShownProof<'a> {
     pub request: &'a ProofRequest,
     pub proof: Cow<'a, Proof>,
-    pub cautions: Vec<&'a EvidenceCaution>,
+    pub cautions: Vec<EvidenceCaution>,
     pub further: Vec<ShownProof<'a>>,
     place: String,
     /// Says where the proof continues. May be empty.
@@ -122,12 +123,20 @@ pub(super) struct ShownProof<'a> {
 }
 
 impl ShownProof<'_> {
-    /// The caption after the title: why the proof is here, the proof's detail, and the details of
-    /// its cautions.
+    pub fn is_key_chart(&self) -> bool {
+        let is_key = match self.request {
+            ProofRequest::Figure(request) => request.figure.is_key_chart && request.axis.is_none(),
+            other => matches!(other, ProofRequest::KeyChart(_)),
+        };
+        is_key && matches!(self.proof.content, ProofContent::Chart(_))
+    }
+
+    /// The caption after the title: why the proof is here, the proof's detail, its source and time,
+    /// and the details of its cautions.
     pub fn describe(&self) -> String {
         let cautions = self.cautions.iter().map(|caution| caution.detail.as_str());
         let mut details: Vec<&str> = Vec::new();
-        for detail in [&self.place, &self.proof.detail, &self.continuation]
+        for detail in [&self.place, &self.proof.detail, &self.continuation, &self.proof.origin]
             .map(String::as_str)
             .into_iter()
             .chain(cautions)
@@ -140,7 +149,8 @@ impl ShownProof<'_> {
     }
 }
 
-/// Hands out the proofs of a report in reading order, and identical ones only once.
+/// Hands out the proofs of a report in reading order, and identical ones only once. A figure that
+/// an author placed is always shown, and at full length.
 pub(super) struct ProofSupply<'a> {
     proofs: &'a Proofs,
     shown: Vec<&'a Proof>,
@@ -160,26 +170,27 @@ impl<'a> ProofSupply<'a> {
 
     pub fn take(&mut self, placed: Option<&'a PlacedProof>) -> Option<ShownProof<'a>> {
         let placed = placed?;
-        let PlacedProof { request, cautions, is_fallback, is_of_hypothesis, max_height } = placed;
+        let PlacedProof { request, is_fallback, is_of_hypothesis, max_height, .. } = placed;
+        let is_placed = matches!(request, ProofRequest::Figure(_));
         let proof = self.proofs.get(request)?;
         // Without a step above it, the size of a result tells the reader nothing.
         if *is_of_hypothesis && proof.content == ProofContent::NoMatchingLines {
             return None;
         }
         let has_evidence = self.shown.iter().any(|shown| shown.evidence == proof.evidence);
-        if self.shown.contains(&proof) || (*is_fallback && has_evidence) {
+        if !is_placed && (self.shown.contains(&proof) || (*is_fallback && has_evidence)) {
             return None;
         }
         self.shown.push(proof);
         let show = |part: Cow<'a, Proof>, place: &str| ShownProof {
             request,
-            cautions: cautions.iter().filter(|caution| caution.evidence == part.evidence).collect(),
+            cautions: list_cautions(placed, part.evidence),
             further: Vec::new(),
             proof: part,
             place: place.to_owned(),
             continuation: String::new(),
         };
-        let fitted = proof.fit(max_height.unwrap_or(usize::MAX));
+        let fitted = proof.fit(max_height.filter(|_| !is_placed).unwrap_or(usize::MAX));
         let mut parts =
             fitted.shown.into_iter().map(|part| show(Cow::Owned(part), placed.explain_place()));
         let mut first = parts.next()?;
@@ -193,4 +204,17 @@ impl<'a> ProofSupply<'a> {
         }
         Some(first)
     }
+}
+
+/// The cautions for the part of a proof that shows `evidence`.
+fn list_cautions(placed: &PlacedProof, evidence: EvidenceId) -> Vec<EvidenceCaution> {
+    let mut cautions = Vec::new();
+    if let ProofRequest::Figure(request) = &placed.request
+        && let Some(warning) = &request.warning
+    {
+        let tag = Tag::new(warning, TagTone::Bad);
+        cautions.push(EvidenceCaution { evidence, tag, detail: String::new() });
+    }
+    cautions.extend(placed.cautions.iter().filter(|caution| caution.evidence == evidence).cloned());
+    cautions
 }

@@ -49,16 +49,7 @@ impl Proof {
     /// The figures that a report would have beneath the claim, without links.
     pub fn to_preview_html(&self, incident_url: &str) -> String {
         let fitted = self.fit(MAX_STEP_HEIGHT);
-        let render = |part: &Self| {
-            part.render_in(&Frame {
-                class: "proof",
-                tags: "",
-                detail: &part.detail,
-                citation: "",
-                incident_url: None,
-                image_url: Some(&format!("{incident_url}/{}/raw", part.evidence)),
-            })
-        };
+        let render = |part: &Self| part.render_without_links(incident_url);
         let mut html: String = fitted.shown.iter().map(render).collect();
         if self.content == ProofContent::NoMatchingLines {
             html.push_str(
@@ -69,6 +60,23 @@ impl Proof {
             html.push_str("<p class=\"meta\">It continues in the appendix.</p>");
         }
         html
+    }
+
+    /// All parts of a figure at full length, without links.
+    pub fn to_figure_html(&self, incident_url: &str) -> String {
+        let parts = [self].into_iter().chain(&self.further);
+        parts.map(|part| part.render_without_links(incident_url)).collect()
+    }
+
+    fn render_without_links(&self, incident_url: &str) -> String {
+        self.render_in(&Frame {
+            class: "proof",
+            tags: "",
+            detail: &self.describe(),
+            citation: "",
+            incident_url: None,
+            image_url: Some(&format!("{incident_url}/{}/raw", self.evidence)),
+        })
     }
 
     /// A figure of one line: the most telling line of the content, or else the title. The markup of
@@ -94,9 +102,23 @@ impl Proof {
     pub(crate) fn render_in(&self, frame: &Frame<'_>) -> String {
         let Frame { class, tags, citation, .. } = frame;
         let is_reported = matches!(self.content, ProofContent::Reported(_));
+        // The copy as rich text makes a link of this, because some editors drop its pictures.
+        let address = match (&self.content, frame.incident_url) {
+            (
+                ProofContent::Chart(_) | ProofContent::Trace(_) | ProofContent::Picture,
+                Some(url),
+            ) => {
+                format!(
+                    "<span hidden data-evidence=\"{}/{}\"></span>",
+                    escape_html(url),
+                    self.evidence
+                )
+            }
+            _ => String::new(),
+        };
         format!(
             "<figure class=\"{class}{}\"><figcaption><span>{tags}{}</span>{citation}</figcaption>\
-             {}</figure>\n",
+             {}{address}</figure>\n",
             if is_reported { " proof-reported" } else { "" },
             self.render_title(frame.detail),
             self.render_content(frame)
@@ -137,6 +159,12 @@ impl Proof {
                     self.link_to_evidence(url)
                 )
             }),
+            ProofContent::Unavailable(_) => {
+                format!(
+                    "<p class=\"proof-note is-unavailable\">{}</p>",
+                    escape_html(&self.to_text())
+                )
+            }
             ProofContent::Unreadable => format!("<p class=\"proof-note\">{UNREADABLE}</p>"),
         }
     }

@@ -24,6 +24,7 @@ impl Proof {
                 render_fenced("", &self.to_text())
             }
             ProofContent::Table(table) => render_table(table),
+            ProofContent::Unavailable(_) => escape_markdown(&self.to_text()),
             ProofContent::Unreadable => UNREADABLE.to_owned(),
             ProofContent::Picture | ProofContent::Outcome | ProofContent::NoMatchingLines => {
                 String::new()

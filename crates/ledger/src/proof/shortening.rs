@@ -38,12 +38,10 @@ impl Proof {
             fitted.continued.push(self);
         }
         let mut used = content.measure();
-        fitted.shown.push(Self::new(
-            self.evidence,
-            self.title.clone(),
-            self.detail.clone(),
-            content,
-        ));
+        fitted.shown.push(Self {
+            origin: self.origin.clone(),
+            ..Self::new(self.evidence, self.title.clone(), self.detail.clone(), content)
+        });
         for part in &self.further {
             used += part.content.measure();
             if used <= height {
@@ -81,7 +79,7 @@ impl ProofContent {
             }
             Self::Trace(spans) => spans.len() * (LINE_HEIGHT + ROW_PADDING),
             Self::Chart(_) | Self::Picture => GRAPHIC_HEIGHT,
-            Self::Outcome | Self::NoMatchingLines | Self::Unreadable => 0,
+            Self::Outcome | Self::NoMatchingLines | Self::Unreadable | Self::Unavailable(_) => 0,
         };
         CAPTION_HEIGHT + content
     }

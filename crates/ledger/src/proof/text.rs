@@ -10,11 +10,20 @@ pub(super) const UNREADABLE: &str = "The stored response could not be read.";
 const MICROS_PER_MILLI: f64 = 1000.0;
 
 impl Proof {
+    /// What follows the title: the detail, and then the source and the time.
+    pub fn describe(&self) -> String {
+        let parts = [self.detail.as_str(), self.origin.as_str()].into_iter();
+        parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
+    }
+
     /// The content without the title, in the form that
     /// [`render_excerpt`](crate::post_mortem::render_excerpt) draws.
     pub fn to_text(&self) -> String {
         let lines: Vec<String> = match &self.content {
             ProofContent::Chart(chart) => return chart.description.clone(),
+            ProofContent::Unavailable(reason) => {
+                return format!("This figure cannot be shown: {reason}.");
+            }
             ProofContent::Picture => return String::new(),
             ProofContent::Outcome | ProofContent::NoMatchingLines => return self.detail.clone(),
             ProofContent::Unreadable => return format!("[{} could not be read]", self.evidence),

@@ -64,7 +64,7 @@ impl Element {
 }
 
 /// A noncharacter that is inserted to disable syntax, and removed after parsing.
-const GUARD: char = '\u{ffff}';
+pub(super) const GUARD: char = '\u{ffff}';
 
 /// The deepest nesting of quotes and lists. An export repeats their indentation on every line.
 const MAX_BLOCK_DEPTH: usize = 8;
@@ -91,13 +91,9 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token> {
         tokens.push(Token::End(Element::Paragraph));
         return tokens;
     }
-    let mut options = Options::ENABLE_STRIKETHROUGH;
-    if count_table_cells(source) <= BASE_TABLE_CELLS + source.len() / 2 {
-        options |= Options::ENABLE_TABLES;
-    }
-    let source = guard(&limit_nesting(source));
-    let mut events = Parser::new_ext(&source, options).into_offset_iter();
-    let mut builder = Builder { source: &source, ..Builder::default() };
+    let prepared = Prepared::new(source);
+    let mut events = prepared.parse();
+    let mut builder = Builder { source: &prepared.source, ..Builder::default() };
     while let Some((event, range)) = events.next() {
         match event {
             Event::Start(tag) => builder.start(tag, range, &mut events),
@@ -110,6 +106,26 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token> {
         }
     }
     builder.tokens
+}
+
+/// A text that is safe to parse. It differs from the original only by its [guards](GUARD).
+pub(super) struct Prepared {
+    pub source: String,
+    options: Options,
+}
+
+impl Prepared {
+    pub fn new(source: &str) -> Self {
+        let mut options = Options::ENABLE_STRIKETHROUGH;
+        if count_table_cells(source) <= BASE_TABLE_CELLS + source.len() / 2 {
+            options |= Options::ENABLE_TABLES;
+        }
+        Self { source: guard(&limit_nesting(source)), options }
+    }
+
+    pub fn parse(&self) -> OffsetIter<'_> {
+        Parser::new_ext(&self.source, self.options).into_offset_iter()
+    }
 }
 
 /// An upper bound, needed before parsing because the parser pads every row to the header's width.
@@ -172,7 +188,7 @@ fn limit_nesting(source: &str) -> String {
     out
 }
 
-fn unguard(text: &str) -> String {
+pub(super) fn unguard(text: &str) -> String {
     text.replace(GUARD, "")
 }
 

@@ -9,13 +9,15 @@ use api::thread_dumps::{Activity, DumpCard, LockSummary, MarkedStack, StackRow, 
 use evidence::display::{format_count, format_grouped};
 use ledger::id::EvidenceId;
 use ledger::post_mortem::evidence_title::title_evidence;
-use ledger::proof::{Claim, Proof, ProofContent, TableRow};
+use ledger::proof::{Claim, CodeLine, CodeLineKind, Proof, ProofContent, TableRow};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The usual series has three dumps. Of a longer one, the worst are shown.
 const MAX_DUMPS: usize = 4;
+/// The callers that are shown beneath the frame that matters most. They say what the thread was doing.
+const MAX_CALLERS: usize = 7;
 const LOCKS_TITLE: &str = "The lock that most threads wait for";
 
 struct CitedFile {
@@ -49,7 +51,51 @@ pub(super) async fn prove_with_dumps(
         }
     }
     let wording = Wording::of(state, claim);
-    context.evidence().compute(move || choose_proof(&files, &wording)).await.ok()?
+    // A dump that an author placed for its own sake has no words that would choose a part of it.
+    let needs_stacks = claim.text.is_empty()
+        && claim.presentation.as_ref().is_some_and(|presentation| presentation.figure.is_some());
+    let prove = move || {
+        let stacks = files.iter().filter(|_| needs_stacks).flat_map(quote_stacks);
+        Proof::join(choose_proof(&files, &wording).into_iter().chain(stacks))
+    };
+    context.evidence().compute(prove).await.ok()?
+}
+
+/// The stacks on both sides of the worst lock in the file's worst dump, or else its first stack.
+fn quote_stacks(file: &CitedFile) -> Vec<Proof> {
+    let dumps = label_dumps(file);
+    let worst = dumps.iter().min_by_key(|cited| Reverse(cited.dump.severity()));
+    let Some(details) = worst.map(|cited| cited.dump.build_details(file.id)) else {
+        return Vec::new();
+    };
+    let introduce = |stack: Option<MarkedStack>, words: &str| {
+        stack.map(|stack| MarkedStack { caption: format!("{words} {}", stack.caption), ..stack })
+    };
+    let mut stacks = Vec::from_iter(introduce(details.waiters, "Stack of"));
+    stacks.extend(introduce(details.holder, "Stack of the lock's holder,"));
+    if stacks.is_empty() {
+        stacks.extend(details.stacks.into_iter().take(1).map(|stack| MarkedStack {
+            caption: format!("Stack of {}", format_count(stack.count, "thread")),
+            line: stack.line,
+            marked: stack.frames.iter().position(|frame| name_frame(frame) == stack.title),
+            frames: stack.frames,
+        }));
+    }
+    stacks.into_iter().map(|stack| quote_stack(file.id, stack)).collect()
+}
+
+fn quote_stack(file: EvidenceId, stack: MarkedStack) -> Proof {
+    let MarkedStack { caption, frames, marked, .. } = stack;
+    let shown = marked.unwrap_or(0) + 1 + MAX_CALLERS;
+    let detail = if shown < frames.len() {
+        format!("Innermost {shown} of {} frames", frames.len())
+    } else {
+        String::new()
+    };
+    let lines = frames.into_iter().take(shown).enumerate().map(|(position, frame)| {
+        CodeLine::new(None, CodeLineKind::Unchanged, frame, Some(position) == marked)
+    });
+    Proof::new(file, caption, detail, ProofContent::Code(lines.collect()))
 }
 
 fn choose_proof(files: &[CitedFile], wording: &Wording) -> Option<Proof> {

@@ -8,7 +8,7 @@ use crate::framework::registry::EvidenceStore;
 use crate::framework::selection::step_of;
 use api::records::LeadershipParams;
 use charts::Marker;
-use charts::inline::{Lane, LaneChart, Status};
+use charts::inline::{Figure, FigureOptions, Lane, LaneChart, Status};
 use evidence::kafka::Broker;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -60,12 +60,20 @@ impl ClusterAnalysis {
         self.draw_lanes(&[], None, |chart| chart.to_narrow_svg(PROOF_LANES))
     }
 
-    fn draw_lanes(
+    /// The lanes as a report shows them.
+    pub(super) fn draw_figure_lanes(&self, options: &FigureOptions) -> Option<Figure> {
+        let brokers = self.history.as_ref()?.brokers.iter();
+        let shown = brokers.filter(|broker| !options.hides(&broker.label));
+        let description = Vec::from_iter(shown.map(|broker| broker.summary.as_str())).join(" ");
+        self.draw_lanes(&[], None, |chart| chart.to_figure(PROOF_LANES, &description, options))?
+    }
+
+    fn draw_lanes<T>(
         &self,
         markers: &[Marker],
         cursor: Option<Micros>,
-        draw: fn(&LaneChart<'_>) -> String,
-    ) -> Option<String> {
+        draw: impl FnOnce(&LaneChart<'_>) -> T,
+    ) -> Option<T> {
         let history = self.history.as_ref()?;
         let list_states = |one: &BrokerHistory| self.list_states(&one.broker, history.window);
         let states: Vec<_> = history.brokers.iter().map(list_states).collect();

@@ -40,6 +40,8 @@ pub(super) fn draw_bars(
         is_flagged: row.colour.is_some(),
     });
     let mut rows = rank_entries(&entries.collect::<Vec<_>>(), claim);
+    rows.retain(|row| plot.rows.get(row.position).is_some_and(|row| !options.hides(&row.name)));
+    rows.first()?;
     keep_first_and_named(&mut rows, if options.is_key_chart { MAX_KEY_BARS } else { MAX_BARS });
     rows.sort_by_key(|row| row.position);
 
@@ -48,6 +50,7 @@ pub(super) fn draw_bars(
     Some(Figure {
         content: ProofContent::Chart(bars.draw().into_chart(bars.describe())),
         detail: Omitted { rows: omitted, ..Omitted::default() }.describe(),
+        series: plot.rows.iter().map(|row| row.name.clone()).collect(),
     })
 }
 

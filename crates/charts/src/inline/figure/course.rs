@@ -3,9 +3,10 @@
 use super::claim::ClaimText;
 use super::description::{TimeFormat, describe_line, format_on_axis};
 use super::drawing::Drawing;
+use super::labelled_marks::LabelledMarks;
 use super::lanes::{choose_lanes, describe_lane, draw_lanes};
 use super::legend::draw_legend;
-use super::marks::{TimeMark, list_impact_bands, list_marks};
+use super::marks::{list_impact_bands, list_marks};
 use super::metrics::{MetricLines, choose_metrics};
 use super::plot::{Level, LinePlot, Shade, TIMES_HEIGHT, TOP};
 use super::range::{choose_range, list_gaps, list_key_times, measure_step};
@@ -50,6 +51,7 @@ pub(super) fn draw_courses(
         start: one.start.min(other.start),
         end: one.end.max(other.end),
     })?;
+    let axis = options.find_shared_axis().unwrap_or(axis);
     let height = match (courses.len(), options.is_key_chart) {
         (1, true) => KEY_HEIGHT,
         (1, false) => STEP_HEIGHT,
@@ -76,8 +78,13 @@ pub(super) fn draw_courses(
         drawing.append(&course.draw(axis, height, options));
         sentences.extend(course.describe(axis, options));
     }
-    let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")));
-    let mut figure = Figure::new(content, [options.name_other_day(axis), omitted.describe()]);
+    let marks = LabelledMarks::new(options, axis);
+    drawing.append(&marks.draw_key());
+    drawing.line_up(options);
+    sentences.extend(marks.describe());
+    let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")).with_time_axis());
+    let day = if options.is_dated { String::new() } else { options.name_other_day(axis) };
+    let mut figure = Figure::new(content, [day, omitted.describe()]);
     if let Some(names) = name_shades(&options.episodes, axis.to_window()) {
         figure.add_detail(&format!("Shaded: {names}"));
     }
@@ -100,8 +107,12 @@ impl Course {
                 lanes.lines.into_iter().map(|line| ShownLine::new_subject(line, 0)).collect();
             return Self { metric, shown, omitted_series: lanes.omitted };
         }
-        let shown =
-            choose_lines(&metric, claim, list_key_times(options).min(), options.view.is_some());
+        let shown = choose_lines(
+            &metric,
+            claim,
+            list_key_times(options).min(),
+            options.has_chosen_series(),
+        );
         let omitted_series = metric.lines.len() - shown.len();
         Self { metric, shown, omitted_series }
     }
@@ -110,10 +121,7 @@ impl Course {
     /// without a range.
     fn choose_range(&self, options: &FigureOptions) -> Option<TimeAxis> {
         if let Some(range) = options.find_chosen_range() {
-            let window = self.metric.window;
-            let start = range.start.max(window.start.millis());
-            let end = range.end.min(window.end.millis());
-            return (start < end).then_some(TimeAxis { start, end });
+            return range.intersect(TimeAxis::of_window(self.metric.window));
         }
         let without_times = FigureOptions::default();
         let options =
@@ -136,31 +144,32 @@ impl Course {
     }
 
     fn draw(&self, axis: TimeAxis, height: f64, options: &FigureOptions) -> Drawing {
-        let marks: Vec<TimeMark> = list_marks(options, axis);
+        // Beyond its own range, a chart on a shared axis is empty although there is data.
+        let drawn = options.crop(axis).unwrap_or(axis);
         let shade_episodes = |mut drawing: Drawing| {
             let bottom = drawing.height - TIMES_HEIGHT;
             drawing.shapes.insert_str(0, &axis.draw_episodes(&options.episodes, TOP, bottom));
             drawing
         };
         if self.metric.is_binary {
-            let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, axis));
+            let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, drawn));
             return shade_episodes(draw_lanes(
                 &self.shown,
                 &gaps.collect::<Vec<_>>(),
                 axis,
-                &marks,
+                options,
             ));
         }
         let mut shades =
             Vec::from_iter(list_impact_bands(options, axis).into_iter().map(Shade::of_impact));
-        shades.extend(self.shade_gaps(axis));
+        shades.extend(self.shade_gaps(drawn));
         let levels = options.threshold.map(|value| Level::of_threshold(value, axis));
         let plot = LinePlot {
             axis,
             height,
             unit: &self.metric.unit,
             lines: &self.shown,
-            marks,
+            marks: list_marks(options, axis),
             shades,
             levels: levels.into_iter().collect(),
         };
@@ -198,7 +207,7 @@ impl Course {
         let times = TimeFormat::new(axis);
         let unit = self.metric.unit.as_str();
         let describe = |shown: &ShownLine| {
-            let gaps = self.list_gaps(&shown.line, axis);
+            let gaps = self.list_gaps(&shown.line, options.crop(axis).unwrap_or(axis));
             if self.metric.is_binary {
                 describe_lane(&shown.line, &gaps, times)
             } else {

@@ -1,5 +1,6 @@
 //! Wraps the shapes of a figure for a page and for a file.
 
+use super::FigureOptions;
 use crate::inline::axis::{LAYOUT_WIDTHS, shorten};
 use crate::inline::draw_svg;
 use crate::inline::shapes::escape_text;
@@ -9,7 +10,9 @@ use ledger::proof::ChartProof;
 const FILE_WIDTH: f64 = 720.0;
 const FILE_PADDING: f64 = 8.0;
 const HEADING_HEIGHT: f64 = 16.0;
-const AXIS_NAME_HEIGHT: f64 = 13.0;
+const NOTE_HEIGHT: f64 = 13.0;
+/// The margin of charts that share their time axis. It fits a name such as `events-broker-2`.
+pub(super) const SHARED_MARGIN: f64 = 110.0;
 /// The file has the labels of this layout, which fits beside the widest margin.
 const FILE_LAYOUT: u16 = 480;
 
@@ -35,13 +38,21 @@ impl Drawing {
 
     /// Stands above the value axis, where it can be read without turning the page.
     pub fn of_axis_name(text: &str) -> Self {
+        Self::of_note(&format!("↑ {text}"))
+    }
+
+    pub fn of_note(text: &str) -> Self {
         let labels = LAYOUT_WIDTHS.map(|width| {
-            format!(
-                "<text y=\"11\">{}</text>",
-                escape_text(&shorten(&format!("↑ {text}"), width.into()))
-            )
+            format!("<text y=\"11\">{}</text>", escape_text(&shorten(text, width.into())))
         });
-        Self { height: AXIS_NAME_HEIGHT, labels, ..Self::default() }
+        Self { height: NOTE_HEIGHT, labels, ..Self::default() }
+    }
+
+    /// Starts the plot where those of the adjacent charts start.
+    pub fn line_up(&mut self, options: &FigureOptions) {
+        if options.find_shared_axis().is_some() {
+            self.margin = SHARED_MARGIN;
+        }
     }
 
     /// Adds another drawing below.

@@ -1,8 +1,10 @@
 //! The effect of an action: its verdict and both medians, beside a chart of both windows.
 
+use super::FigureOptions;
 use super::description::TimeFormat;
 use super::drawing::Drawing;
-use super::marks::TimeMark;
+use super::labelled_marks::LabelledMarks;
+use super::marks::{TimeMark, list_impact_bands, list_marks};
 use super::plot::{Level, LinePlot, Shade};
 use super::selection::ShownLine;
 use crate::inline::axis::TimeAxis;
@@ -13,6 +15,7 @@ use evidence::reading::Series;
 use evidence::reading::reduce::reduce;
 use evidence::time::{Micros, Window};
 use ledger::proof::ChartProof;
+use ledger::text::figure::MarkName;
 
 /// In pixels.
 const HEIGHT: f64 = 110.0;
@@ -83,7 +86,17 @@ impl<'a> EffectFigure<'a> {
 
     /// `None` without rows.
     pub fn to_chart(&self) -> Option<ChartProof> {
+        self.to_chart_with(&FigureOptions::default())
+    }
+
+    /// Like [`Self::to_chart`], with the range and the marks of `options`. The verdict and its
+    /// numbers are still those of the whole measurement.
+    pub fn to_chart_with(&self, options: &FigureOptions) -> Option<ChartProof> {
         self.rows.first()?;
+        let drawn = options.crop(self.axis())?;
+        let shared = options.find_shared_axis();
+        let class = if shared.is_some() { "figure-effect is-stacked" } else { "figure-effect" };
+        let marks = LabelledMarks::new(options, shared.unwrap_or(drawn));
         let mut html = String::new();
         let mut file = Drawing::default();
         let mut sentences = vec![match self.caveat {
@@ -91,10 +104,12 @@ impl<'a> EffectFigure<'a> {
             caveat => format!("{} ({caveat}).", self.verdict),
         }];
         for (position, row) in self.rows.iter().enumerate() {
-            let drawing = self.draw(row);
+            let mut drawing = self.draw(row, drawn, options);
+            drawing.append(&marks.draw_key());
+            drawing.line_up(options);
             let sentence = self.describe(row);
             html.push_str(&format!(
-                "<div class=\"figure-effect\"><p>{}{}</p>{}</div>",
+                "<div class=\"{class}\"><p>{}{}</p>{}</div>",
                 if position == 0 { self.write_verdict() } else { String::new() },
                 self.write_medians(row),
                 drawing.to_html(&sentence)
@@ -105,11 +120,12 @@ impl<'a> EffectFigure<'a> {
             file.append(&drawing);
             sentences.push(sentence);
         }
-        Some(ChartProof::new(html, file.to_file(), sentences.join(" ")))
+        sentences.extend(marks.describe());
+        Some(ChartProof::new(html, file.to_file(), sentences.join(" ")).with_time_axis())
     }
 
     fn list_spans(&self) -> [TimeAxis; 2] {
-        self.windows.map(to_span)
+        self.windows.map(TimeAxis::of_window)
     }
 
     /// The times that the two levels describe.
@@ -130,28 +146,45 @@ impl<'a> EffectFigure<'a> {
         }
     }
 
-    fn draw(&self, row: &EffectRow<'_>) -> Drawing {
-        let axis = self.axis();
+    /// The action is always marked, unless the mark of a fix stands there already.
+    fn list_marks<'b>(&self, axis: TimeAxis, options: &'b FigureOptions) -> Vec<TimeMark<'b>> {
+        let mut marks = list_marks(options, axis);
+        let is_marked =
+            options.has_mark(MarkName::Fix) && options.list_fix_times().contains(&self.done);
+        if !is_marked && (axis.start..=axis.end).contains(&self.done.millis()) {
+            marks.push(TimeMark::of_action(axis.x(self.done.millis()), self.is_fix));
+            marks.sort_by(|one, other| one.x.total_cmp(&other.x));
+        }
+        marks
+    }
+
+    /// `drawn` is the time whose samples are shown.
+    fn draw(&self, row: &EffectRow<'_>, drawn: TimeAxis, options: &FigureOptions) -> Drawing {
+        let axis = options.find_shared_axis().unwrap_or(drawn);
         let spans = self.list_spans();
         let to_line = |series: &&Series| {
             let segments = reduce(series, series.points.len(), self.step_secs);
             let mut line = build_line("", 0, series, &segments);
-            line.points.retain(|(at, _)| (axis.start..=axis.end).contains(at));
+            line.points.retain(|(at, _)| (drawn.start..=drawn.end).contains(at));
             ShownLine::new_subject(line, 0)
         };
         let series = row.series.iter().flat_map(|side| side.iter().take(MAX_POOLED_LINES));
         let lines: Vec<ShownLine> = series.map(to_line).collect();
         let shades = spans.into_iter().zip(["Before", "After"]);
-        let medians = row.medians.into_iter().zip(self.list_level_windows().map(to_span));
+        let medians =
+            row.medians.into_iter().zip(self.list_level_windows().map(TimeAxis::of_window));
         let plot = LinePlot {
             axis,
             height: HEIGHT,
             unit: &row.unit,
             lines: &lines,
-            marks: vec![TimeMark::of_action(axis.x(self.done.millis()), self.is_fix)],
-            shades: shades.map(|(span, name)| Shade::of_window(span, name)).collect(),
+            marks: self.list_marks(axis, options),
+            shades: shades
+                .filter_map(|(span, name)| Some(Shade::of_window(options.crop(span)?, name)))
+                .chain(list_impact_bands(options, axis).into_iter().map(Shade::of_impact))
+                .collect(),
             levels: medians
-                .filter_map(|(median, span)| Some(Level::of_median(median?, span)))
+                .filter_map(|(median, span)| Some(Level::of_median(median?, options.crop(span)?)))
                 .collect(),
         };
         plot.draw()
@@ -189,15 +222,11 @@ impl<'a> EffectFigure<'a> {
         let times = TimeFormat::new(self.axis());
         let [before, after] = row.format_medians();
         let [earlier, later] =
-            self.list_level_windows().map(|window| times.format_span(to_span(window)));
+            self.list_level_windows().map(|window| times.format_span(TimeAxis::of_window(window)));
         let subject = if row.name.is_empty() { String::new() } else { format!(" of {}", row.name) };
         let statistic = self.name_statistic();
         format!("{statistic}{subject}: {before} before ({earlier}), {after} after ({later}).")
     }
-}
-
-fn to_span(window: Window) -> TimeAxis {
-    TimeAxis { start: window.start.millis(), end: window.end.millis() }
 }
 
 fn format_length(window: Window) -> String {

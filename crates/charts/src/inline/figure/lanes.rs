@@ -1,9 +1,10 @@
 //! Series of 0 and 1, each in a lane of its own: a bar where it is 1, and a line where it is 0.
 
+use super::FigureOptions;
 use super::claim::ClaimText;
 use super::description::{TimeFormat, describe_gaps};
-use super::drawing::Drawing;
-use super::marks::{TimeMark, name_marks};
+use super::drawing::{Drawing, SHARED_MARGIN};
+use super::marks::{list_marks, name_marks};
 use super::plot::{TIMES_HEIGHT, TOP};
 use super::selection::{ShownLine, find_named};
 use crate::binary::{Lanes, arrange_lanes, is_set};
@@ -20,7 +21,7 @@ const MAX_LISTED_FLIPS: usize = 4;
 const LANE_HEIGHT: f64 = 18.0;
 const BAR_HEIGHT: f64 = 14.0;
 const MAX_NAME_WIDTH: f64 = 140.0;
-const PADDING: f64 = 6.0;
+pub(super) const PADDING: f64 = 6.0;
 
 /// Each line that the claim names has a lane of its own, above the others.
 pub(super) fn choose_lanes(lines: &[Line], claim: &ClaimText) -> Lanes {
@@ -38,15 +39,25 @@ pub(super) fn draw_lanes(
     lanes: &[ShownLine],
     gaps: &[Vec<TimeAxis>],
     axis: TimeAxis,
-    marks: &[TimeMark],
+    options: &FigureOptions,
 ) -> Drawing {
     let names = lanes.iter().map(|lane| lane.line.name.as_str()).collect();
     let mut drawing = Drawing { height: TOP, ..Drawing::default() };
-    for ((lane, name), gaps) in
-        lanes.iter().zip(strip_shared_words(names, MAX_NAME_WIDTH)).zip(gaps)
-    {
-        drawing.append(&draw_lane(&lane.line, &shorten(name, MAX_NAME_WIDTH), gaps, axis));
+    for ((lane, name), gaps) in lanes.iter().zip(fit_names(names, options)).zip(gaps) {
+        drawing.append(&draw_lane(&lane.line, &name, gaps, axis));
     }
+    add_marks_and_times(&mut drawing, axis, options);
+    drawing
+}
+
+/// Shortens the names of lanes to the room at their left.
+pub(super) fn fit_names(names: Vec<&str>, options: &FigureOptions) -> Vec<String> {
+    let room = options.find_shared_axis().map_or(MAX_NAME_WIDTH, |_| SHARED_MARGIN - PADDING);
+    strip_shared_words(names, room).into_iter().map(|name| shorten(name, room)).collect()
+}
+
+pub(super) fn add_marks_and_times(drawing: &mut Drawing, axis: TimeAxis, options: &FigureOptions) {
+    let marks = &list_marks(options, axis);
     let bottom = drawing.height;
     drawing.shapes.extend(marks.iter().map(|mark| mark.draw_rule(bottom)));
     for (labels, width) in drawing.labels.iter_mut().zip(LAYOUT_WIDTHS) {
@@ -54,7 +65,6 @@ pub(super) fn draw_lanes(
         labels.push_str(&axis.draw_ticks_for(width, bottom - 3.0));
     }
     drawing.height += TIMES_HEIGHT;
-    drawing
 }
 
 fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Drawing {

@@ -1,13 +1,16 @@
-//! The vertical lines of the trigger, the alert and the fix, with their names above the plot.
+//! The vertical lines of the key times and of other marks, with their names above the plot.
 //!
 //! A name stands to the right of its line, or else to the left. Where neither keeps all names clear of
 //! each other and of the other lines, the two closest marks share one, as in "Alert, Fix". If
 //! even one label for all has no room beside them, it is centred, and names them in order.
 
 use super::FigureOptions;
+use super::labelled_marks::LabelledMarks;
 use crate::inline::axis::{TimeAxis, measure};
+use crate::inline::shapes::escape_text;
 use evidence::time::Micros;
 use ledger::rules::ImpactPeriod;
+use ledger::text::figure::MarkName;
 
 /// In pixels.
 const PADDING: f64 = 5.0;
@@ -18,16 +21,19 @@ const OVERHANG: f64 = 14.0;
 const MAX_LABELS: usize = 10;
 const IMPACT_BEGAN: &str = "Impact began";
 
-/// Its words are fixed, so any audience may see them.
 #[derive(Clone, Copy)]
-pub(super) struct TimeMark {
+pub(super) struct TimeMark<'a> {
     /// In percent of the width.
     pub x: f64,
-    name: &'static str,
+    name: &'a str,
     ink: &'static str,
 }
 
-impl TimeMark {
+impl<'a> TimeMark<'a> {
+    pub fn of_label(x: f64, name: &'a str) -> Self {
+        Self { x, name, ink: "var(--accent)" }
+    }
+
     pub fn of_action(x: f64, is_fix: bool) -> Self {
         if is_fix {
             Self { x, name: "Fix", ink: "var(--success)" }
@@ -52,7 +58,7 @@ impl TimeMark {
 
 /// The marks that lie within `axis`, in time order. A period of impact without a known end gets a
 /// mark at its start instead of a band.
-pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMark> {
+pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMark<'_>> {
     let times = options.times;
     let locate = |at: Option<Micros>| {
         at.map(Micros::millis)
@@ -60,25 +66,33 @@ pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMar
             .map(|at| axis.x(at))
     };
     let mark = |at, name, ink| locate(at).map(|x| TimeMark { x, name, ink });
-    let mut marks = Vec::from_iter(mark(times.trigger, "Trigger", "var(--danger)"));
-    if options.is_key_chart {
+    let mut marks = Vec::new();
+    if options.has_mark(MarkName::Trigger) {
+        marks.extend(mark(times.trigger, "Trigger", "var(--danger)"));
+    }
+    if options.has_mark(MarkName::Impact) {
         for (position, period) in options.list_periods().into_iter().enumerate() {
             if find_band(period, axis).is_none() {
                 let name = if position == 0 { IMPACT_BEGAN } else { "Began again" };
                 marks.extend(mark(Some(period.began), name, "var(--warning)"));
             }
         }
+    }
+    if options.has_mark(MarkName::Alert) {
         marks.extend(mark(times.alert, "Alert", "var(--text-secondary)"));
     }
-    let fixes = options.list_fix_times().into_iter().filter_map(|at| locate(Some(at)));
-    marks.extend(fixes.map(|x| TimeMark::of_fix(x, options)));
+    if options.has_mark(MarkName::Fix) {
+        let fixes = options.list_fix_times().into_iter().filter_map(|at| locate(Some(at)));
+        marks.extend(fixes.map(|x| TimeMark::of_fix(x, options)));
+    }
+    marks.extend(LabelledMarks::new(options, axis).list_rules());
     marks.sort_by(|one, other| one.x.total_cmp(&other.x));
     marks
 }
 
-/// The parts of the impact that a key chart covers, for the periods of which both ends are known.
+/// The parts of the impact that a chart shades, for the periods of which both ends are known.
 pub(super) fn list_impact_bands(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeAxis> {
-    let periods = options.list_periods().into_iter().filter(|_| options.is_key_chart);
+    let periods = options.list_periods().into_iter().filter(|_| options.has_mark(MarkName::Impact));
     periods.filter_map(|period| find_band(period, axis)).collect()
 }
 
@@ -89,13 +103,14 @@ fn find_band(period: ImpactPeriod, axis: TimeAxis) -> Option<TimeAxis> {
 }
 
 /// `marks` are in time order, and `width` is that of the plot in pixels.
-pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
-    let mut groups: Vec<Group> = marks.iter().map(|mark| Group { marks: vec![*mark] }).collect();
+pub(super) fn name_marks(marks: &[TimeMark<'_>], width: f64) -> String {
+    let mut groups: Vec<Group<'_>> =
+        marks.iter().map(|mark| Group { marks: vec![*mark] }).collect();
     while groups.len() > MAX_LABELS {
         merge_closest(&mut groups);
     }
     loop {
-        let abridged: Vec<Group> = groups.iter().map(Group::abridge).collect();
+        let abridged: Vec<Group<'_>> = groups.iter().map(Group::abridge).collect();
         if let Some(names) = place_names(&groups, width).or_else(|| place_names(&abridged, width)) {
             return names;
         }
@@ -107,7 +122,7 @@ pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
 }
 
 /// `None` if they do not all fit.
-fn place_names(groups: &[Group], width: f64) -> Option<String> {
+fn place_names(groups: &[Group<'_>], width: f64) -> Option<String> {
     // Each bit of a choice puts one name on the left.
     let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
     let fits = |choice: &u32| {
@@ -122,11 +137,11 @@ fn place_names(groups: &[Group], width: f64) -> Option<String> {
         free_from - PADDING <= width + OVERHANG
     };
     let choice = (0..1 << groups.len()).find(fits)?;
-    let draw = |(position, group): (usize, &Group)| group.draw(is_left(choice, position));
+    let draw = |(position, group): (usize, &Group<'_>)| group.draw(is_left(choice, position));
     Some(groups.iter().enumerate().map(draw).collect())
 }
 
-fn merge_closest(groups: &mut Vec<Group>) {
+fn merge_closest(groups: &mut Vec<Group<'_>>) {
     let pairs = groups.iter().zip(groups.iter().skip(1));
     let distances = pairs.map(|(one, next)| next.first_x() - one.last_x()).enumerate();
     let Some((position, _)) = distances.min_by(|one, other| one.1.total_cmp(&other.1)) else {
@@ -139,14 +154,14 @@ fn merge_closest(groups: &mut Vec<Group>) {
 }
 
 /// Neighbouring marks that share a label.
-struct Group {
-    marks: Vec<TimeMark>,
+struct Group<'a> {
+    marks: Vec<TimeMark<'a>>,
 }
 
-impl Group {
+impl<'a> Group<'a> {
     /// A short name beside its own line is clearer than a long one beside another's.
     fn abridge(&self) -> Self {
-        let abridge = |mark: &TimeMark| match mark.name {
+        let abridge = |mark: &TimeMark<'a>| match mark.name {
             IMPACT_BEGAN => TimeMark { name: "Impact", ..*mark },
             _ => *mark,
         };
@@ -162,8 +177,8 @@ impl Group {
     }
 
     /// The first mark of each name.
-    fn list_named(&self) -> Vec<&TimeMark> {
-        let mut named: Vec<&TimeMark> = Vec::new();
+    fn list_named(&self) -> Vec<&TimeMark<'a>> {
+        let mut named: Vec<&TimeMark<'a>> = Vec::new();
         for mark in &self.marks {
             if named.iter().all(|earlier| earlier.name != mark.name) {
                 named.push(mark);
@@ -190,8 +205,9 @@ impl Group {
 
     /// `x` is in percent, and `dx` in pixels.
     fn draw_at(&self, x: f64, dx: f64, anchor: &str) -> String {
-        let draw_name =
-            |mark: &TimeMark| format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, mark.name);
+        let draw_name = |mark: &TimeMark<'_>| {
+            format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, escape_text(mark.name))
+        };
         let names = self.list_named().into_iter().map(draw_name).collect::<Vec<_>>().join(", ");
         format!(
             "<text x=\"{x:.2}%\" y=\"{BASELINE}\" dx=\"{dx}\" text-anchor=\"{anchor}\" \

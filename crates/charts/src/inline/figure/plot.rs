@@ -80,7 +80,7 @@ pub(super) struct LinePlot<'a> {
     pub unit: &'a str,
     /// Within the axis, the most important first.
     pub lines: &'a [ShownLine],
-    pub marks: Vec<TimeMark>,
+    pub marks: Vec<TimeMark<'a>>,
     pub shades: Vec<Shade>,
     pub levels: Vec<Level>,
 }

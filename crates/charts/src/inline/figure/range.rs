@@ -61,7 +61,9 @@ pub(super) fn choose_range(
         let of_lines = shown.iter().flat_map(|one| list_moments(one, data));
         let starts =
             options.episodes.iter().map(|episode| episode.began.millis()).filter(is_in_data);
-        let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).chain(starts).collect();
+        let marked = options.labelled_times.iter().map(|time| time.at.millis()).filter(is_in_data);
+        let moments: Vec<i64> =
+            key_times.iter().copied().chain(of_lines).chain(starts).chain(marked).collect();
         let first = *moments.iter().min()?;
         let last = *moments.iter().max()?;
         if options.is_over() {

@@ -12,6 +12,8 @@ use ledger::proof::{ProofContent, TableProof, TableRow};
 /// A table of this many rows is shown whole.
 const MIN_TABLE_ROWS: usize = 4;
 const MAX_TABLE_ROWS: usize = 6;
+/// A table that an author placed for its own sake may fill a third of a page.
+const MAX_PLACED_ROWS: usize = 15;
 
 pub(super) struct Entry<'a> {
     pub name: &'a str,
@@ -64,6 +66,7 @@ pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<Chos
 /// The values of an instant query, each in the unit of its metric. `None` unless there are several.
 pub(super) fn tabulate(
     metrics: &[MetricLines],
+    hidden_series: usize,
     claim: &ClaimText,
     options: &FigureOptions,
 ) -> Option<Figure> {
@@ -71,7 +74,7 @@ pub(super) fn tabulate(
         .iter()
         .flat_map(|metric| metric.lines.iter().map(move |line| (metric, line)))
         .collect();
-    if lines.len() <= 1 {
+    if lines.is_empty() || lines.len() + hidden_series <= 1 {
         return None;
     }
     let entries = lines.iter().map(|(metric, line)| Entry {
@@ -92,7 +95,11 @@ pub(super) fn tabulate(
             && chosen.len() > MIN_TABLE_ROWS
             && chosen.iter().all(|row| !row.is_named && format(row).as_ref() == Some(value))
     });
-    keep_first_and_named(&mut chosen, (cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS));
+    let limit = match options.presentation.figure {
+        Some(_) if claim.is_empty() => MAX_PLACED_ROWS,
+        _ => (cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS),
+    };
+    keep_first_and_named(&mut chosen, limit);
 
     let is_mixed = metrics.len() > 1;
     let has_names = lines.iter().any(|(_, line)| !line.name.is_empty());
@@ -117,6 +124,7 @@ pub(super) fn tabulate(
         table.rows = vec![TableRow::new(cells, cited > 0)];
         omitted.series = 0;
     }
+    omitted.series += hidden_series;
 
     let times = || lines.iter().flat_map(|(_, line)| line.samples()).map(|(at, _)| at);
     let span = TimeAxis { start: times().min()?, end: times().max()? };

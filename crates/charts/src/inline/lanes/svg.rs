@@ -1,7 +1,7 @@
 //! Lanes for a file or a document.
 
 use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
-use super::{LaneChart, Row, list_keys};
+use super::{HATCH_PATTERN, LaneChart, Row, list_keys};
 use crate::inline::axis::{LABEL_LINE_HEIGHT, MarkerLabel, count_label_lines, measure, shorten};
 use crate::inline::escape;
 
@@ -12,9 +12,9 @@ const MARGIN: f64 = 8.0;
 const MAX_NAME_WIDTH: f64 = 220.0;
 /// What the longest names and the margins take from the width.
 const MAX_GUTTER_WIDTH: u16 = 244;
-const LANE_HEIGHT: f64 = 20.0;
+pub(super) const LANE_HEIGHT: f64 = 20.0;
 const LINE_HEIGHT: f64 = 18.0;
-const HATCH: &str = "url(#lane-hatch)";
+pub(super) const HATCH: &str = "url(#lane-hatch)";
 
 impl LaneChart<'_> {
     /// Draws about `limit` lanes with their counts, and the rest as thin lines. Colours and the font
@@ -56,9 +56,7 @@ impl LaneChart<'_> {
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
              viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\" font-size=\"12\" \
-             fill=\"var(--text)\"><pattern id=\"lane-hatch\" width=\"5\" height=\"5\" \
-             patternUnits=\"userSpaceOnUse\"><path d=\"M0 5L5 0\" stroke=\"var(--neutral-fill)\" \
-             stroke-width=\"0.7\"/></pattern>{}</svg>",
+             fill=\"var(--text)\">{HATCH_PATTERN}{}</svg>",
             sheet.shapes,
             height = sheet.y + MARGIN,
         )

@@ -27,7 +27,11 @@ struct Incomplete<V> {
 
 impl<K: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> DrawingCache<K, V> {
     pub fn new(capacity: u64) -> Self {
-        let builder = Cache::builder().time_to_live(LIFETIME).max_capacity(capacity);
+        Self::with_lifetime(capacity, LIFETIME)
+    }
+
+    pub fn with_lifetime(capacity: u64, lifetime: Duration) -> Self {
+        let builder = Cache::builder().time_to_live(lifetime).max_capacity(capacity);
         let values = builder.eviction_policy(EvictionPolicy::lru()).build();
         Self { values, generation: AtomicU64::new(0) }
     }

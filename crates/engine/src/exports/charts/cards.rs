@@ -24,6 +24,7 @@ use ledger::rules::{
 use ledger::text::{escape_html, headline};
 use ledger::view::chip::chip;
 use ledger::view::describe_result;
+use std::time::Duration;
 
 const DEFAULT_CARDS: usize = 2;
 /// Not every result has a chart, and each attempt parses a response.
@@ -31,7 +32,10 @@ const MAX_CANDIDATES: usize = 6;
 const MAX_ACTIONS: usize = 2;
 const MAX_ACTION_CHARS: usize = 48;
 const CACHED_OVERVIEWS: u64 = 32;
-const CACHED_PROOFS: u64 = 256;
+/// A report has up to 60 figures besides its generated proofs, for each audience.
+const CACHED_PROOFS: u64 = 512;
+/// An author may write for hours, and a save should not have to draw the figures again.
+const PROOF_LIFETIME: Duration = Duration::from_secs(8 * 3600);
 
 /// Cards by ledger and [`chart_revision`], and the proofs of steps by a revision of their own.
 pub(crate) struct CardCache {
@@ -43,7 +47,7 @@ impl CardCache {
     pub fn new() -> Self {
         Self {
             overviews: DrawingCache::new(CACHED_OVERVIEWS),
-            proofs: DrawingCache::new(CACHED_PROOFS),
+            proofs: DrawingCache::with_lifetime(CACHED_PROOFS, PROOF_LIFETIME),
         }
     }
 

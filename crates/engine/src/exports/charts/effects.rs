@@ -9,7 +9,7 @@ use crate::queries::effects::series_namer;
 use analysis::framework::selection::within;
 use api::error::ApiError;
 use charts::distinguishing_names;
-use charts::inline::{EffectFigure, EffectRow, Tone, name_unit};
+use charts::inline::{EffectFigure, EffectRow, FigureOptions, Tone, name_unit};
 use evidence::query::promql::{infer_share_unit, split_by_metric};
 use evidence::query::zero_fill::strip_zero_fill;
 use evidence::reading::Series;
@@ -28,6 +28,7 @@ use store::blobs::BlobStore;
 pub(crate) async fn prove_effect(
     stored: StoredEvidence<'_>,
     id: ActionId,
+    options: &FigureOptions,
 ) -> Result<Proof, ApiError> {
     let StoredEvidence { blobs, ledger, state } = stored;
     let action = state.actions.get(&id).ok_or(ApiError::Missing)?;
@@ -79,6 +80,8 @@ pub(crate) async fn prove_effect(
         }
         None => choose_series(before, after).into_iter().filter_map(build_row).collect(),
     };
+    let series = figure.rows.iter().map(|row| row.name.clone()).collect();
+    figure.rows.retain(|row| !options.hides(&row.name));
     let only_after = after.series.keys().filter(|key| !before.series.contains_key(*key));
     let detail = match (before.series.len() + only_after.count()).saturating_sub(figure.rows.len())
     {
@@ -86,8 +89,10 @@ pub(crate) async fn prove_effect(
         0 => String::new(),
         omitted => format!("{omitted} other series not shown"),
     };
-    let content = ProofContent::Chart(figure.to_chart().ok_or(ApiError::Missing)?);
-    Ok(Proof::new(after.evidence, title_evidence(state, record), detail, content))
+    let content = ProofContent::Chart(figure.to_chart_with(options).ok_or(ApiError::Missing)?);
+    let mut proof = Proof::new(after.evidence, title_evidence(state, record), detail, content);
+    proof.series = series;
+    Ok(proof)
 }
 
 /// The unit that somebody set for the result, or else the one in which the verdict gives its figures.

@@ -1,6 +1,5 @@
 //! Proofs that are an analysis's own row, table or chart.
 
-use super::charts::finish_chart;
 use super::{ProofContext, apply_chosen_title};
 use analysis::framework::proofs::{is_name_lookup, prove_with_file};
 use analysis::framework::registry::Analysis;
@@ -125,5 +124,5 @@ fn finish(context: ProofContext<'_>, claim: &Claim, mut proof: Proof) -> Proof {
         title.clone_into(&mut proof.title);
     }
     apply_chosen_title(claim, &mut proof);
-    finish_chart(context, proof)
+    proof
 }

@@ -12,8 +12,11 @@ use evidence::query::promql::{measure_lookback, parse};
 use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
-use ledger::model::state::State;
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
+use ledger::model::state::{Evidence, State};
+use ledger::post_mortem::evidence_title::find_typed_title;
+use ledger::proof::{
+    CitedEvidence, Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs,
+};
 
 /// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(
@@ -30,10 +33,10 @@ pub(super) async fn prove_with_chart(
     };
     let mut options = FigureOptions::for_claim(state, &claim.text);
     options.view = view.cloned();
-    options.measure = context.engine.name_axis(state, record, &title, context.options);
+    options.measure = name_axis(context, record, &title);
     options.at = claim.at;
-    let figure = load_figure(context.stored, cited.id, options).await?;
-    Ok(finish_chart(context, figure.into_proof(cited.id, title)))
+    let figure = load_figure(context.stored, cited.id, present(context, cited.id, options)).await?;
+    Ok(figure.into_proof(cited.id, title))
 }
 
 /// The input of an analysis is shown as that analysis shows it.
@@ -43,23 +46,26 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let spec = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
     let title = context.engine.title_proof(state, record, context.options);
-    options.measure = context.engine.name_axis(state, record, &title, context.options);
+    options.measure = name_axis(context, record, &title);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         // The chart of a level has it in its title, and no alert's threshold.
         let threshold = alert.threshold.filter(|_| alert.level.is_none());
         options.threshold = threshold.and_then(|threshold| threshold.parse().ok());
     } else {
         let cited = CitedEvidence::new(id, Vec::new());
-        if let Some(proof) = Box::pin(prove_with_view(context, &Claim::default(), &cited)).await {
+        let mut claim = Claim::default();
+        claim.presentation = context.presentation.cloned().map(Box::new);
+        if let Some(proof) = Box::pin(prove_with_view(context, &claim, &cited)).await {
             return Some(proof);
         }
     }
+    let options = present(context, id, options);
     let mut proof = load_figure(context.stored, id, options).await.ok()?.into_proof(id, title);
     if let Some(lookback) = spec.and_then(describe_lookback) {
         let separator = if proof.detail.is_empty() { "" } else { ". " };
         proof.detail = format!("{lookback}{separator}{}", proof.detail);
     }
-    Some(finish_chart(context, proof))
+    Some(proof)
 }
 
 /// A claim keeps only its citation if its chart would show the key chart's only series again,
@@ -98,24 +104,51 @@ fn describe_lookback(spec: &QuerySpec) -> Option<String> {
 
 pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Option<Proof> {
     let state = context.stored.state;
-    let mut proof = prove_effect(context.stored, id).await.ok()?;
+    let (.., after) = state.actions.get(&id)?.measured.as_ref()?;
+    // An effect has the mark of its own action, and the key times only if an author chose them.
+    let options = match context.presentation.and_then(Presentation::find_chosen_marks) {
+        Some(_) => FigureOptions::for_claim(state, ""),
+        None => FigureOptions::default(),
+    };
+    let options = present(context, after.evidence, options);
+    let mut proof = prove_effect(context.stored, id, &options).await.ok()?;
     let record = state.evidence.get(&proof.evidence)?;
     proof.title = context.engine.title_proof(state, record, context.options);
-    let measure = context.engine.name_axis(state, record, &proof.title, context.options);
+    let measure = name_axis(context, record, &proof.title);
     if !measure.is_empty() {
         add_detail(&mut proof, &measure);
     }
-    Some(finish_chart(context, proof))
+    Some(proof)
+}
+
+fn present(context: ProofContext<'_>, id: EvidenceId, mut options: FigureOptions) -> FigureOptions {
+    if let Some(presentation) = context.presentation {
+        options.present(context.stored.state, id, presentation);
+    }
+    options
+}
+
+/// Whoever names a chart does so to spare the reader its query, so only the catalog adds to that name.
+fn name_axis(context: ProofContext<'_>, record: &Evidence, title: &str) -> String {
+    let ProofContext { engine, stored, options, presentation } = context;
+    let figure = presentation.and_then(|presentation| presentation.figure.as_ref());
+    let caption =
+        figure.map(|figure| figure.caption.as_str()).filter(|caption| !caption.is_empty());
+    let is_named = caption.or_else(|| find_typed_title(stored.state, record.id)).is_some()
+        || title != engine.title_proof(stored.state, record, options);
+    if presentation.is_some() && is_named {
+        return engine.name_axis_in_words(record, caption.unwrap_or(title));
+    }
+    engine.name_axis(stored.state, record, title, options)
 }
 
 /// Makes a chart's file stand alone, or drops it if none is needed.
 pub(super) fn finish_chart(context: ProofContext<'_>, mut proof: Proof) -> Proof {
-    // The file has its title and detail drawn in, where they could not be masked later.
-    proof.mask_secrets();
+    let description = proof.describe();
     if let ProofContent::Chart(chart) = &mut proof.content {
         chart.svg = if context.options.needs_svg {
             let file =
-                add_title_and_caption(&chart.svg, &proof.title, &proof.detail, "Times are UTC.");
+                add_title_and_caption(&chart.svg, &proof.title, &description, "Times are UTC.");
             to_standalone_svg(&file)
         } else {
             String::new()

@@ -85,8 +85,13 @@ pub(crate) async fn prove_with(
     // Its author saw the series themselves, even if an analysis can read them.
     let was_chart =
         has_series && claim.find_view_of(cited.id).is_some_and(|view| view.find_range().is_some());
+    // Without words, an analysis has no row to choose for series that an author placed.
+    let needs_chart = has_series
+        && claim.text.is_empty()
+        && context.presentation.is_some_and(|presentation| presentation.figure.is_some());
     if !was_chart
         && let Some(proof) = Box::pin(analyses::prove_with_view(context, claim, cited)).await
+        && (matches!(proof.content, ProofContent::Chart(_)) || !needs_chart)
     {
         return Some(proof);
     }

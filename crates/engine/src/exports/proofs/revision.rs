@@ -4,6 +4,7 @@
 //! |---|---|
 //! | Every one | The incident's key times, its episodes, its alert and its redactions |
 //! | Of a claim, or the key chart | The evidence that it shows, and the words of its finding |
+//! | In a report | Also the times that are marked on its charts |
 //! | That an analysis gives | Also all the evidence that the analysis may choose from |
 //! | Of an action's effect | Both measurements, and the actions and timeline entries that may compete |
 //!
@@ -16,6 +17,7 @@ use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::state::State;
 use ledger::post_mortem::evidence_title::title_evidence;
+use ledger::post_mortem::placed_figures::list_evidence;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
 use ledger::rules::{
     absence_of, are_fixes_drafted, find_key_times, incident_start, list_fixes, list_impact_periods,
@@ -53,17 +55,32 @@ impl<'a> Revisions<'a> {
     pub fn compute(&self, request: &ProofRequest) -> u64 {
         let state = self.context.stored.state;
         let mut hasher = self.shared.clone();
+        self.add_request(request, &mut hasher);
+        if let Some(presentation) = self.context.options.present(request) {
+            for id in list_evidence(state, request) {
+                presentation.list_labelled_times(state, id).hash(&mut hasher);
+            }
+        }
+        hasher.finish()
+    }
+
+    fn add_request(&self, request: &ProofRequest, hasher: &mut DefaultHasher) {
+        let state = self.context.stored.state;
         match request {
-            ProofRequest::Claim(claim) => self.add_claim(claim, &mut hasher),
+            ProofRequest::Claim(claim) => self.add_claim(claim, hasher),
             ProofRequest::KeyChart(id) => {
                 let mut claim = Claim::default();
                 claim.evidence.push(CitedEvidence::new(*id, Vec::new()));
-                self.add_claim(&claim, &mut hasher);
+                self.add_claim(&claim, hasher);
             }
-            ProofRequest::Effect(id) => add_effect(state, *id, &mut hasher),
-            _ => state.seq.hash(&mut hasher),
+            ProofRequest::Effect(id) => add_effect(state, *id, hasher),
+            ProofRequest::Figure(request) => {
+                if let Ok(basis) = &request.basis {
+                    self.add_request(basis, hasher);
+                }
+            }
+            _ => state.seq.hash(hasher),
         }
-        hasher.finish()
     }
 
     fn add_claim(&self, claim: &Claim, hasher: &mut DefaultHasher) {
