@@ -15,6 +15,7 @@ const LINES = ".proof-log code, .references code, .figure-effect > p > :is(stron
  */
 export async function renderRichText(source) {
   const copy = /** @type {HTMLElement} */ (source.cloneNode(true));
+  copy.querySelectorAll("figure > [data-evidence]").forEach(linkToEvidence);
   for (const control of copy.querySelectorAll(CONTROLS)) control.remove();
   for (const image of copy.querySelectorAll("img")) image.replaceWith(await embedImage(image));
   const styles = readStyles();
@@ -26,6 +27,16 @@ export async function renderRichText(source) {
   copy.querySelectorAll(":not(img)").forEach(reduceAttributes);
   copy.querySelectorAll("table").forEach(addGrid);
   return new Blob(['<meta charset="utf-8">', copy.innerHTML], { type: "text/html" });
+}
+
+/**
+ * Some editors, such as Confluence's, drop embedded pictures. The link then shows that one is missing, and leads to it.
+ * @param {Element} address
+ */
+function linkToEvidence(address) {
+  const link = create("a", "Open this figure in Inquest");
+  link.setAttribute("href", address.getAttribute("data-evidence") ?? "");
+  address.replaceWith(create("p", link));
 }
 
 /**
