@@ -62,7 +62,7 @@ test("a cause that is ruled out has a proof only if its author saw one", async (
   const section = (await read(".md")).split(/^## /m).find((text) => text.startsWith("Ruled out"));
   assert.match(section, /Nothing arrives[^]*web-1 was 3 at 13:00:00/);
   assert.doesNotMatch(section, /retries/);
-  assert.match(await read(""), /Change proof of F-2/);
+  assert.match(await read(""), /Change figure of F-2/);
   assert.doesNotMatch(await read(".md?profile=management"), /## Ruled out[^]*web-1 was 3/);
 });
 
@@ -88,7 +88,6 @@ test("an editor changes and hides a proof, but not that of a published version",
   assert.match(await read(".html"), /<b>The &lt;new&gt; timeout<\/b>/);
   await change({ evidence: "E-2", hidden: "true" });
   assert.doesNotMatch(await readSteps(), /timeout|web-1/);
-  assert.match(await read(""), /Change hidden proof/);
   assert.equal(await read(".html?version=1"), published);
 });
 

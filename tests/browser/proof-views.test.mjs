@@ -6,11 +6,13 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
 const buildSeries = (pod, valueAt) => ({ metric: { pod }, values: Array.from({ length: 41 }, (_, minute) => [Date.UTC(2026, 8, 10, 13, minute) / 1000, String(valueAt(minute))]) });
 const result = [buildSeries("web-1", (minute) => (minute < 20 ? 3 : 42)), buildSeries("web-2", () => 9)];
 /** Zooming in once leaves the middle half of the 40 minutes. */
 const ZOOMED = /^(?!.*web-2).*web-1 was 3 at 13:10:00/;
+const SWAPPED = /^(?!.*web-1).*web-2 stayed at 9/;
 
 test("a finding keeps the range and the series of its chart", async (context) => {
   const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
@@ -32,12 +34,26 @@ test("a finding keeps the range and the series of its chart", async (context) =>
   await hydrated(page);
   const proof = page.locator(".report-steps").getByRole("img", { name: ZOOMED });
   await proof.waitFor();
-  await page.getByRole("link", { name: "Change proof of F-1" }).click();
+  await page.getByRole("link", { name: "Change figure of F-1" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("img", { name: ZOOMED }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
-  await dialog.getByLabel("Hide this proof").check();
-  await dialog.getByRole("button", { name: "Save" }).click();
-  await proof.waitFor({ state: "detached" });
+  await dialog.getByRole("checkbox", { name: "web-2" }).uncheck();
+  await dialog.getByRole("checkbox", { name: "web-1" }).check();
+  await dialog.getByRole("img", { name: SWAPPED }).waitFor();
+  await dialog.getByLabel("Caption").fill("The other pod");
+  await page.keyboard.press("Enter");
+  const changed = page.locator(".report-steps figure", { hasText: "The other pod" });
+  await changed.getByRole("img", { name: SWAPPED }).waitFor();
+
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"], { origin: server.address });
+  await chooseFromMenu(page, "Export", "Copy as rich text");
+  await page.getByText("Copied").waitFor();
+  const copy = await page.evaluate(async () => (await (await navigator.clipboard.read())[0].getType("text/html")).text());
+  assert.equal(copy.match(/<img[^>]*><\/p><p><a href="([^"]*)"/)?.[1], `${server.address}/i/${server.slug}/E-1`);
+
+  await page.getByRole("link", { name: "Change figure of F-1" }).click();
+  await dialog.getByRole("button", { name: "Remove" }).click();
+  await changed.waitFor({ state: "detached" });
   assert.deepEqual(complaints, []);
 });

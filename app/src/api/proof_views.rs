@@ -3,25 +3,24 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
-use ledger::model::command::CommandResult;
+use ledger::id::Slug;
 use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
 use super::load_snapshot;
 #[cfg(feature = "ssr")]
 use super::request::{
-    execute, invalid, now, parse_evidence_ids, parse_lines, parse_optional_window, request_context,
-    time_context,
+    execute, invalid, now, parse_evidence_ids, parse_optional_window, request_context, time_context,
 };
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use evidence::time::Window;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::id::{AnyId, CommandId, EvidenceId};
+#[cfg(feature = "ssr")]
+use ledger::model::command::{Command, CommandResult};
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
@@ -29,14 +28,13 @@ use ledger::model::state::State;
 #[cfg(feature = "ssr")]
 use ledger::proof::{Claim, ProofView, draft_claim, find_claim};
 #[cfg(feature = "ssr")]
-use std::collections::BTreeSet;
+use ledger::text::figure::parse_lines;
+#[cfg(feature = "ssr")]
+use serde::{Deserialize, Serialize};
 
 /// No finding is this long, and each word is compared with every line of the evidence.
 #[cfg(feature = "ssr")]
 const MAX_DRAFT_BYTES: usize = 20_000;
-/// About three printed pages.
-#[cfg(feature = "ssr")]
-const MAX_LINES: usize = 200;
 /// Two lines of a caption.
 #[cfg(feature = "ssr")]
 const MAX_TITLE_CHARS: usize = 200;
@@ -94,6 +92,7 @@ fn parse_seen_view(json: &str, evidence: &[EvidenceId]) -> Result<ProofView, Api
     Ok(view)
 }
 
+#[cfg(feature = "ssr")]
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ProofForm {
@@ -110,6 +109,7 @@ pub struct ProofForm {
 }
 
 /// The markup of the proof that [`change_proof`] would give. Empty if there is none.
+#[cfg(feature = "ssr")]
 #[server(prefix = "/rpc", endpoint = "preview-changed-proof", output = Text)]
 pub async fn preview_changed_proof(
     slug: Slug,
@@ -122,7 +122,9 @@ pub async fn preview_changed_proof(
     render_proof(&slug, &state, claim).await
 }
 
-/// Changes or hides the proof of the claim whose view `item` stores.
+/// Changes or hides the proof of the claim whose view `item` stores. Scripts use this route, whereas
+/// the report's page changes a figure.
+#[cfg(feature = "ssr")]
 #[server(prefix = "/rpc", endpoint = "change-proof")]
 pub async fn change_proof(
     slug: Slug,
@@ -157,7 +159,7 @@ impl ProofForm {
         let mut view = claim.find_view_of(id).cloned().unwrap_or_default();
         view.evidence = Some(id);
         self.title.trim().clone_into(&mut view.title);
-        view.lines = self.parse_line_ranges()?;
+        view.lines = parse_lines(&self.lines).map_err(|why| invalid(CHANGE, &why))?;
         view.from = range.map(|range| range.start);
         view.to = range.map(|range| range.end);
         view.hidden_series = names.map(str::to_owned).collect();
@@ -177,18 +179,6 @@ impl ProofForm {
             return Err(invalid(CHANGE, &why));
         }
         Ok(range)
-    }
-
-    fn parse_line_ranges(&self) -> Result<Vec<u32>, ApiError> {
-        let mut lines = BTreeSet::new();
-        for range in self.lines.split(',') {
-            let Some((first, last)) = parse_lines(range)? else { continue };
-            lines.extend((first..=last).take(MAX_LINES + 1));
-            if lines.len() > MAX_LINES {
-                return Err(invalid(CHANGE, &format!("a proof shows at most {MAX_LINES} lines")));
-            }
-        }
-        Ok(Vec::from_iter(lines))
     }
 }
 
