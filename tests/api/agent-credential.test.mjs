@@ -6,8 +6,8 @@ import { connectBridge, connectHttp, createToken, restClient } from "../support/
 import { inquest } from "../support/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 
-// About a fifth of the 150 kB in which an agent should solve an incident.
-const MAX_TOOL_BYTES = 31 * 1024;
+// A fifth of the 150 kB in which an agent should solve an incident.
+const MAX_TOOL_BYTES = 30 * 1024;
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const lines = { took: 1, timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, hits: { total: { value: 1, relation: "eq" }, hits: [{ _index: "logs", _id: "1", _source: { "@timestamp": window.from, message: "disk queue is full" } }] } };
 

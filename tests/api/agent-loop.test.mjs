@@ -7,7 +7,7 @@ import { inquest } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 // The tool list measures 4.1 bytes per token with the o200k_base encoding.
-const MAX_TOOL_BYTES = 8250 * 4;
+const MAX_TOOL_BYTES = 8000 * 4;
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const tokens = {};
 let server, slug, lead, metrics, code;

@@ -55,10 +55,7 @@ pub(super) fn operations() -> Vec<Operation> {
             Access::Contribute,
             add_timeline_entry,
         )
-        .describe(
-            "Put an event on the incident's timeline, at the time it happened in the \
-                 system.",
-        ),
+        .describe("Put an event on the timeline, at its time in the system."),
     ]
 }
 
@@ -68,10 +65,10 @@ struct ProposeAction {
     text: String,
     /// The action in up to ten words.
     title: Option<String>,
-    /// The hypothesis that it acts on, such as H-1.
+    /// What it acts on, such as H-1.
     #[schema(value_type = Option<String>)]
     hypothesis: Option<HypothesisId>,
-    /// The exact command or configuration change.
+    /// The exact command or config change.
     #[serde(default)]
     command: String,
     expected_effect: Option<ExpectedEffect>,
@@ -88,7 +85,7 @@ pub(super) struct ExpectedEffect {
     /// PromQL.
     query: String,
     direction: Direction,
-    /// A Prometheus stream. Default: your own stream.
+    /// A Prometheus stream. Default: your stream.
     stream: Option<String>,
 }
 
@@ -338,7 +335,7 @@ struct AddTimelineEntry {
     text: String,
     /// The event in up to six words.
     title: Option<String>,
-    /// RFC 3339, or relative such as `now-5m`.
+    /// RFC 3339, or e.g. `now-5m`.
     at: String,
     /// The end, if the event lasted.
     until: Option<String>,

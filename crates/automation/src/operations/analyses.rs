@@ -60,8 +60,8 @@ fn list_typed_operations() -> Vec<Operation> {
             request_path::analyze,
         )
         .describe(
-            "Find the first stage at which a Kafka broker's requests were slower than in a \
-                 healthy window, from recorded evidence.",
+            "Find the first stage where a Kafka broker's requests were slower than when healthy, \
+             from recorded evidence.",
         )
         .sized(),
         Operation::new(
@@ -71,8 +71,8 @@ fn list_typed_operations() -> Vec<Operation> {
             playbooks::analyze,
         )
         .describe(
-            "Evaluate the checks for known failure modes against recorded metrics and \
-                 files. A match suggests hypotheses to test; it is not a conclusion.",
+            "Check recorded metrics and files for known failure modes. A match is a hypothesis to \
+             test, not a conclusion.",
         )
         .paged(),
         Operation::new(

@@ -32,8 +32,8 @@ pub(super) fn operations() -> Vec<Operation> {
             create_upload_url,
         )
         .describe(
-            "For a file too large to write out: get a URL, valid for 15 minutes, that records \
-                 what you PUT to it as evidence.",
+            "For a file too large to write out: get a URL to PUT it to as evidence, valid for 15 \
+             minutes.",
         ),
     ]
 }
@@ -46,17 +46,17 @@ struct AttachEvidence {
     text: Option<String>,
     /// A binary or compressed file of up to 3 MB.
     base64: Option<String>,
-    /// The file that the content came from.
+    /// The file it came from.
     file_name: Option<String>,
     code: Option<CodeReference>,
     /// Recorded, but never fetched.
     url: Option<String>,
-    /// When the content was captured, if earlier than now.
+    /// When it was captured. Default: now.
     captured_at: Option<String>,
-    /// The question that this is for, such as Q-1.
+    /// Its question, such as Q-1.
     #[schema(value_type = Option<String>)]
     question: Option<QuestionId>,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 
@@ -132,7 +132,7 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
 #[derive(Deserialize, ToSchema)]
 struct CreateUploadUrl {
     file_name: String,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 

@@ -16,7 +16,7 @@ const PATH: &str = "/evidence/{id}/comparison";
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("run_comparison", Route::Post(PATH), Access::Query, run_comparison)
-            .describe("Repeat a query over another or the same window, and list what differs.")
+            .describe("Repeat a query over any window, and list what differs.")
             .with_page_fields(&["limit", "max_bytes"]),
         Operation::new("get_comparison", Route::Get(PATH), Access::Read, get_comparison)
             .describe("Compare two stored results of one query, without querying the source.")
@@ -48,7 +48,7 @@ enum OtherWindow {
 struct GetComparison {
     #[schema(value_type = String)]
     id: EvidenceId,
-    /// Default: the result's latest baseline, or the result that it reruns.
+    /// Default: its latest baseline, or the result it reruns.
     #[schema(value_type = Option<String>)]
     baseline: Option<EvidenceId>,
 }

@@ -13,8 +13,8 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("diagnose_empty", route, Access::Query, diagnose_empty)
             .describe(
-                "Find out why a query found nothing, with at most four small queries. Returns the \
-                 cause and, where possible, a corrected query.",
+                "Find why a query found nothing, with up to four small queries. Returns the cause \
+                 and any corrected query.",
             )
             .sized(),
     ]

@@ -28,9 +28,9 @@ pub(super) fn operations() -> Vec<Operation> {
             record_finding,
         )
         .describe(
-            "Record one measured fact with its evidence, and optionally answer a question \
-                 or test with it. Give the raw number and the UTC time. `meaning` makes it a step \
-                 of an explanation, or a reason for or against a hypothesis.",
+            "Record one measured fact with its evidence. It can answer a question or test. Give \
+             the raw number and the UTC time. `meaning` makes it a step of an explanation, or a \
+             reason for or against a hypothesis.",
         ),
         Operation::new(
             "retract_claim",
@@ -40,9 +40,8 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .destructive()
         .describe(
-            "Retract a finding, hypothesis, timeline entry or piece of evidence that is \
-                 wrong or overstated. It stays visible. What depends on it is flagged and \
-                 returned.",
+            "Retract a wrong or overstated finding, hypothesis, timeline entry or evidence. It \
+             stays visible. What depends on it is flagged and returned.",
         ),
     ]
 }
@@ -57,7 +56,7 @@ struct RecordFinding {
     #[serde(deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
-    /// The question that this answers, such as Q-1.
+    /// The question it answers, such as Q-1.
     #[schema(value_type = Option<String>)]
     question: Option<QuestionId>,
     /// If `question` is a test: refuted, not_refuted or cannot_tell.
@@ -73,7 +72,7 @@ struct RecordFinding {
     reasoning: Option<String>,
     /// What the evidence leaves open.
     could_not_check: Option<String>,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 
@@ -177,7 +176,7 @@ struct RetractClaim {
     /// Such as F-2.
     #[schema(value_type = String)]
     claim: AnyId,
-    /// The IDs of the evidence or findings that refute it. Omit if it only overstates its own.
+    /// IDs of refuting evidence or findings. Omit if it only overstates its own.
     #[serde(default)]
     #[schema(value_type = Vec<String>)]
     refuted_by: Vec<AnyId>,

@@ -26,8 +26,8 @@ pub(super) fn operations() -> Vec<Operation> {
             propose_hypothesis,
         )
         .describe(
-            "Propose a possible cause with at least one test that could refute it, or add \
-                 tests to an existing hypothesis. Each test becomes a question to its stream.",
+            "Propose a possible cause with tests that could refute it, or add tests to a \
+             hypothesis. Each test becomes a question to its stream.",
         ),
         Operation::new(
             "record_test_result",
@@ -36,8 +36,8 @@ pub(super) fn operations() -> Vec<Operation> {
             record_test_result,
         )
         .describe(
-            "Answer a question that tests a hypothesis. Only evidence collected after the \
-                 hypothesis can pass it.",
+            "Answer a test of a hypothesis. Only evidence collected after the hypothesis can pass \
+             it.",
         ),
         Operation::new(
             "record_prediction",
@@ -46,8 +46,7 @@ pub(super) fn operations() -> Vec<Operation> {
             record_prediction,
         )
         .describe(
-            "Record what you expect a measurement to show, before anyone looks. A person \
-                 scores it against later evidence.",
+            "Predict a measurement before anyone looks. A person scores it against later evidence.",
         ),
     ]
 }
@@ -68,11 +67,11 @@ struct ProposeHypothesis {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct NewTest {
-    /// An observation that would prove the hypothesis wrong.
+    /// An observation that would disprove it.
     refuted_if: String,
-    /// The stream that looks for it. Default: your own stream.
+    /// The stream that looks for it. Default: your stream.
     stream: Option<String>,
-    /// The start of the window to look in.
+    /// The window's start.
     from: Option<String>,
     to: Option<String>,
 }
@@ -129,14 +128,14 @@ struct RecordTestResult {
     result: TestResult,
     /// What you measured. With `cannot_tell`: what you would need.
     text: String,
-    /// Evidence IDs. Required unless the result is `cannot_tell`.
+    /// Evidence IDs. Optional with `cannot_tell`.
     #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
 }
 
 /// `refuted` if you saw what `refuted_if` describes, `not_refuted` if you looked and it was not
-/// there. `observed` and `not_observed` are older names for these two.
+/// there. `observed` and `not_observed` are their older names.
 #[derive(Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum TestResult {
@@ -219,7 +218,7 @@ struct RecordPrediction {
     /// The hypothesis that implies it, such as H-1.
     #[schema(value_type = Option<String>)]
     hypothesis: Option<HypothesisId>,
-    /// The stream that will measure it. Default: your own stream.
+    /// The stream that will measure it. Default: your stream.
     stream: Option<String>,
 }
 

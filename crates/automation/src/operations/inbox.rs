@@ -26,9 +26,9 @@ pub(super) fn operations() -> Vec<Operation> {
             wait_for_questions,
         )
         .describe(
-            "Wait for work. An investigator gets the open questions of its stream, and stops \
-                 if `dismissed` is true. Others get the answers and all else that is new since \
-                 `after`. If nothing came in time, call again.",
+            "Wait for work. An investigator gets its stream's open questions, and stops if \
+             `dismissed`. Others get answers and other news since `after`. If nothing came, call \
+             again.",
         )
         .sized(),
         Operation::new(
@@ -43,7 +43,7 @@ pub(super) fn operations() -> Vec<Operation> {
 
 #[derive(Deserialize, ToSchema)]
 struct WaitForQuestions {
-    /// Wait for this stream's questions. Default: your own stream.
+    /// Wait for this stream's questions. Default: your stream.
     stream: Option<String>,
     /// For answers: the last `next_after`.
     #[serde(default)]

@@ -16,7 +16,7 @@ pub(super) fn operations() -> Vec<Operation> {
             Access::Read,
             get_instructions,
         )
-        .describe("The workflow for your role and the working rules. Read them once, first.")
+        .describe("Your role's workflow and rules. Read them once, first.")
         .sized(),
     ]
 }

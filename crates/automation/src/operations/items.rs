@@ -26,7 +26,7 @@ pub(super) fn operations() -> Vec<Operation> {
             .describe("List the items of one kind, oldest first, with their status and citations.")
             .paged(),
         Operation::new("get_item", Route::Get("/items/{id}"), Access::Read, get_item)
-            .describe("Read one item of any kind. For the data behind evidence, use get_evidence.")
+            .describe("Read one item of any kind. For evidence's data, use get_evidence.")
             .sized(),
         Operation::new("search", Route::Get("/search"), Access::Read, search)
             .describe("Search this incident's record, not its sources.")
@@ -63,7 +63,7 @@ struct Filter {
 #[derive(Deserialize, ToSchema)]
 struct ListItems {
     kind: Kind,
-    /// A stream's key. Default: all streams.
+    /// A stream's key. Default: all.
     stream: Option<String>,
     status: Option<Status>,
 }

@@ -18,9 +18,9 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("explore_logs", Route::Post("/logs"), Access::ReadOrQuery, explore_logs)
             .describe(
-                "Summarize logs instead of paging through lines: message patterns with new errors \
-                 first, the field values that set lines apart, counts or percentiles. Reads a \
-                 `file`, or your search source.",
+                "Summarize logs instead of paging: message patterns with new errors first, the \
+                 field values that set lines apart, counts or percentiles. Reads a `file`, or your \
+                 search source.",
             )
             .paged(),
     ]
@@ -35,7 +35,7 @@ struct ExploreLogs {
     /// KQL. Default: all lines.
     #[serde(default)]
     query: String,
-    /// RFC 3339, or relative such as `now-3h`. Default: an hour ago, or the start of the file.
+    /// RFC 3339, or e.g. `now-3h`. Default: an hour ago, or the start of the file.
     #[serde(default)]
     from: String,
     /// Excluded. Default: now, or the end of the file.
@@ -61,7 +61,7 @@ struct ExploreLogs {
     /// Default: the source's index.
     #[serde(default)]
     index: String,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 

@@ -23,8 +23,8 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("run_query", Route::Post("/queries"), Access::Query, run_query)
             .describe(
-                "Query your stream's source and keep the complete response as evidence. Returns \
-                 the top ten series or rows. Read more with get_evidence instead of running it again.",
+                "Query your stream's source and keep the whole response as evidence. Returns the \
+                 top ten series or rows. For more, use get_evidence, not a rerun.",
             )
             .with_page_fields(&["limit", "max_bytes"])
             .without_names(),
@@ -35,9 +35,8 @@ pub(super) fn operations() -> Vec<Operation> {
             run_control,
         )
         .describe(
-            "Verify a zero or no-data result: repeat its query over a window in which such \
-                 an event is known to have happened. If that finds nothing either, the query is \
-                 at fault.",
+            "Verify a zero or no-data result: repeat its query over a window known to have such an \
+             event. If that finds nothing either, the query is at fault.",
         )
         .sized(),
     ]
@@ -51,7 +50,7 @@ struct RunQuery {
     /// Default: `promql` for Prometheus; otherwise `dsl` for JSON, `kql` for its own syntax, else
     /// `lucene`.
     language: Option<Language>,
-    /// The window's start: RFC 3339, or relative such as `now-3h`. Without it, PromQL runs as an
+    /// The window's start: RFC 3339, or e.g. `now-3h`. Without it, PromQL runs as an
     /// instant query at `to`, and a search starts an hour ago.
     from: Option<String>,
     /// Default: now.
@@ -62,24 +61,24 @@ struct RunQuery {
     /// Searches only. Default: the source's index.
     #[serde(default)]
     index: String,
-    /// Searches only: the field that the window filters on.
+    /// Searches only: the window's field.
     #[serde(default)]
     time_field: String,
     /// Lucene and KQL: how many documents to fetch, oldest first. 0 only counts. Default: 20.
     size: Option<u32>,
-    /// The fields to show of each document, such as `http.*`. Default: all but shipper metadata.
+    /// Document fields to show, such as `http.*`. Default: all but shipper metadata.
     fields: Option<Vec<String>>,
     /// As in get_evidence.
     compact: Option<bool>,
-    /// The question that this is for, such as Q-1.
+    /// Its question, such as Q-1.
     #[schema(value_type = Option<String>)]
     question: Option<QuestionId>,
-    /// The result you expect. It is recorded before the query runs.
+    /// The result you expect, recorded before the run.
     prediction: Option<String>,
-    /// How long to wait before returning the outcome `pending`. Default: 50.
+    /// The wait before it returns `pending`. Default: 50.
     #[schema(minimum = 0, maximum = 50)]
     wait_secs: Option<u64>,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 

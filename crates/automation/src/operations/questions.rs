@@ -26,8 +26,8 @@ pub(super) fn operations() -> Vec<Operation> {
             answer_question,
         )
         .describe(
-            "Answer a question with evidence, or close it with `cannot_tell`. For a fact that \
-                 others should build on, use record_finding.",
+            "Answer a question with evidence, or close it with `cannot_tell`. For a fact to build \
+             on, use record_finding.",
         ),
     ]
 }
@@ -48,7 +48,7 @@ struct AskQuestion {
     /// The stream that should answer.
     stream: String,
     text: String,
-    /// The start of the window: RFC 3339, or relative such as `now-3h`.
+    /// The window's start: RFC 3339, or e.g. `now-3h`.
     from: Option<String>,
     /// Default: now.
     to: Option<String>,
@@ -72,7 +72,7 @@ struct AnswerQuestion {
     id: QuestionId,
     /// The answer. With `cannot_tell`: what you checked and what you would need.
     text: String,
-    /// Evidence IDs. Required unless `cannot_tell` is set.
+    /// Evidence IDs. Optional with `cannot_tell`.
     #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,

@@ -18,13 +18,10 @@ pub(super) fn operations() -> Vec<Operation> {
     let suggestions = Route::Post("/post-mortem/suggestions");
     vec![
         Operation::new("get_outline", outline, Access::Read, get_outline)
-            .describe("Read the post-mortem's sections, and how to write them.")
+            .describe("The post-mortem's sections and writing guide.")
             .with_page_fields(&["cursor", "max_bytes"]),
         Operation::new("suggest_section", suggestions, Access::Contribute, suggest_section)
-            .describe(
-                "Offer text or a remark for the post-mortem, for a person to accept. Call \
-                 get_outline first.",
-            ),
+            .describe("Suggest post-mortem text or a remark to a person. Read get_outline first."),
     ]
 }
 
@@ -135,9 +132,9 @@ fn describe_suggestion(context: &Context, open: &DraftSuggestion) -> OpenSuggest
 
 #[derive(Deserialize, ToSchema)]
 struct SuggestSection {
-    /// Its `key`. Omit to add one, with `heading` and `before`.
+    /// Its `key`. Omit to add one.
     section: Option<String>,
-    /// All of its Markdown. Cite as (F-2). `![Caption](E-5)` is a figure.
+    /// Markdown.
     text: Option<String>,
     remark: Option<String>,
     heading: Option<String>,

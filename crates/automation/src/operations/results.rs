@@ -69,16 +69,16 @@ struct GetEvidence {
     /// Such as E-3, or a citation such as E-3:26-30.
     #[schema(value_type = String)]
     id: Reference,
-    /// The `index` of a series, to see its values over time and when they changed.
+    /// The `index` of a series, to see its values and changes over time.
     series: Option<usize>,
-    /// Several such indexes, to see those series in one table by time.
+    /// Several indexes, to see them in one table by time.
     compare: Option<Vec<usize>>,
     /// Limits series to a time range.
     from: Option<String>,
     to: Option<String>,
-    /// For a file: return the lines that contain this text.
+    /// For a file: only lines with this text.
     contains: Option<String>,
-    /// The fields to show of each document, such as `http.*`. Default: all.
+    /// Document fields to show, such as `http.*`. Default: all.
     fields: Option<Vec<String>>,
     /// Returns code and files as plain text.
     compact: Option<bool>,

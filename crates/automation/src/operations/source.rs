@@ -26,9 +26,9 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("describe_source", Route::Get("/source"), Access::Query, describe_source)
             .describe(
-                "Show the source's query languages, limits and health, and search its metrics, \
-                 fields or tools. With `metric`, lists that metric's labels; with `label`, that label's \
-                 values. Uses no query budget.",
+                "Show the source's languages, limits and health, and search its metrics, fields or \
+                 tools. Lists the labels of a `metric`, or the values of a `label`. Uses no query \
+                 budget.",
             )
             .paged(),
     ]
@@ -46,7 +46,7 @@ struct DescribeSource {
     /// Prometheus only: list what has data between `from` and `to`.
     from: Option<String>,
     to: Option<String>,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
 }
 

@@ -20,8 +20,8 @@ pub(super) fn operations() -> Vec<Operation> {
             .describe("Search the known traps: queries that succeed but mislead.")
             .paged(),
         Operation::new("save_trap", Route::Post("/traps"), Access::Contribute, save_trap).describe(
-            "After retracting a claim that a misleading query caused, save a warning for similar \
-             queries. It applies to this incident at once, and to all once a person confirms it.",
+            "After a misleading query led to a retraction, save a warning for similar ones. It \
+             applies here at once, and to all incidents once a person confirms it.",
         ),
         Operation::new("update_trap", Route::Post("/traps/{id}"), Access::PeopleOnly, update_trap)
             .describe("Mute a trap in this incident, or confirm a saved trap for every incident.")

@@ -215,7 +215,7 @@ pub(super) fn with_title(
 
 #[derive(Deserialize, ToSchema)]
 struct SetOnset {
-    /// RFC 3339, or relative such as `now-5m`.
+    /// RFC 3339, or e.g. `now-5m`.
     at: String,
 }
 

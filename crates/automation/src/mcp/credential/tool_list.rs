@@ -48,7 +48,7 @@ const UNLISTED_FIELDS: [(&str, &[&str]); 11] = [
 ];
 
 /// The instructions explain the default once.
-const OWN_STREAM: &str = "Default: your own stream.";
+const OWN_STREAM: &str = "Default: your stream.";
 
 pub(in crate::mcp) fn list_tools(operations: &Operations, style: SchemaStyle) -> Vec<Tool> {
     let mut tools = vec![describe_listing(style)];

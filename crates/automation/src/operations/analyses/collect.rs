@@ -29,23 +29,23 @@ const SLOW_LOOKUP_HINT: &str = "\
 #[derive(Deserialize, ToSchema)]
 struct RunAnalysisQueries {
     analysis: String,
-    /// RFC 3339, or relative such as `now-3h`. Only `changes` has a default: the onset.
+    /// RFC 3339, or e.g. `now-3h`. Only `changes` has a default: the onset.
     #[serde(default)]
     from: String,
     /// Default: now.
     to: Option<String>,
-    /// `changes` and `request_path`: the start of a healthy window to compare with.
+    /// `changes` and `request_path`: the start of a healthy baseline.
     #[serde(default)]
     healthy_from: String,
     #[serde(default)]
     healthy_to: String,
-    /// `leadership` only: a regular expression that selects topics.
+    /// `leadership` only: a regex that selects topics.
     #[serde(default)]
     topics: String,
-    /// Label matchers that select one cluster, such as `cluster="prod"`.
+    /// Label matchers for one cluster, such as `cluster="prod"`.
     #[serde(default)]
     matchers: String,
-    /// Default: your own stream.
+    /// Default: your stream.
     stream: Option<String>,
     #[serde(flatten)]
     other_options: BTreeMap<String, String>,
@@ -83,7 +83,7 @@ pub(super) fn operation(names: Vec<String>, analyses: &[Descriptor]) -> Operatio
     let options: Vec<_> = analyses.iter().flat_map(|analysis| analysis.options.clone()).collect();
     let mut operation = Operation::new("run_analysis_queries", route, Access::Query, run)
         .describe(
-            "Collect the evidence for an analysis: `changes` scans your stream's metrics or logs. \
+            "Collect an analysis's evidence: `changes` scans your stream's metrics or logs. \
              Inquest writes the queries; each counts against your budget. Then call the matching \
              analyze_ tool.",
         )

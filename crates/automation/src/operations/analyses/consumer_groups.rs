@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeConsumerGroups {
-    /// The group to show in detail. Default: the one with the most lag.
+    /// The group to detail. Default: the most lagging.
     #[serde(default)]
     group: String,
     /// Lag metrics or `kafka-consumer-groups --describe` output. Default: the newest with lag.

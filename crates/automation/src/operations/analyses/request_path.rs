@@ -14,7 +14,7 @@ use utoipa::ToSchema;
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeRequestPath {
-    /// Default: the broker that changed most.
+    /// Default: the most changed.
     #[serde(default)]
     broker: String,
     /// Request metrics of the incident window. Default: the newest run.
