@@ -33,7 +33,7 @@ use store::blobs::BlobIdentity;
 use store::{Appended, LedgerKind, Ledgers};
 
 /// Entries with the same timestamp are replayed in this order.
-const SCRIPTS: [Script; 6] = [
+const SCRIPTS: [Script; 7] = [
     Script { file: "coordinator.story", text: include_str!("../demo/stories/coordinator.story") },
     Script { file: "responders.story", text: include_str!("../demo/stories/responders.story") },
     Script { file: "metrics.story", text: include_str!("../demo/stories/metrics.story") },
@@ -43,6 +43,7 @@ const SCRIPTS: [Script; 6] = [
         text: include_str!("../demo/stories/application-logs.story"),
     },
     Script { file: "code-review.story", text: include_str!("../demo/stories/code-review.story") },
+    Script { file: "report.story", text: include_str!("../demo/stories/report.story") },
 ];
 
 /// Additional queries for visitors to try. They are recorded but are not part of the incident.

@@ -15,7 +15,7 @@ const FOLDER = new URL("../../docs/example/", import.meta.url);
  * @returns {Promise<void>}
  */
 export async function exportExample(address, cookie) {
-  const response = await fetch(`${address}/i/lock-convoy/post-mortem.tar`, { headers: { cookie } });
+  const response = await fetch(`${address}/i/lock-convoy/post-mortem.tar?appendices=evidence`, { headers: { cookie } });
   if (!response.ok) throw new Error(`the export of the post-mortem failed with status ${response.status}`);
   const input = Buffer.from(await response.arrayBuffer());
   await rm(FOLDER, { recursive: true, force: true });

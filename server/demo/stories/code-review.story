@@ -64,3 +64,11 @@ code-review by demo-code-review
 2026-09-10T18:03:52Z rate H-5 on E-25 rating very_consistent
 
 2026-09-10T18:08:00Z mark-seen Q-26
+
+2026-09-11T09:16:59Z paste E-117
+    DelayedOperation.scala, abridged
+    | // Kafka 2.6.0, in maybeTryComplete
+    | if (lock.tryLock()) { ... done = tryComplete() ... }
+    | else { retry = !tryCompletePending.getAndSet(true) }
+    | // Kafka 2.7.0
+    | def safeTryComplete(): Boolean = inLock(lock)(tryComplete())

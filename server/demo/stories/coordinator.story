@@ -518,7 +518,7 @@ coordinator by demo-coordinator
     next Shard the replication job.
 
 2026-09-11T09:17:30Z set H-4
-    steps trigger | 2026-09-02T17:43:00Z | F-16 | A migration concentrated leadership.
+    steps trigger | 2026-09-02T17:43:00Z |  | A migration concentrated leadership (E-116).
     steps cause |  | F-11 | Replication consumers each read 4,742 partitions.
     steps effect |  | F-17 | Request handlers queued on one lock.
     steps impact | 2026-09-02T17:46:00Z | F-2 | Publisher batches timed out.
@@ -538,6 +538,7 @@ coordinator by demo-coordinator
     resolution On 10 September we rebalanced leadership, and the last batch failed at 16:48 (F-21, F-26). We stopped the replication consumers at 17:41: throughput rose 2.8× and p99 latency fell from 354 to 55 ms (F-27). A rewritten producer has run without errors since 11 September (F-30).
 
 2026-09-11T09:18:00Z set
+    fixes A-2
     post_mortem_owner SRE lead
     key_figures 1.85M | Peak daily failed batches
     key_figures 40 hours | Longest consumer delay

@@ -498,3 +498,10 @@ metrics queries prometheus-main by demo-metrics
 
 2026-09-11T09:16:57Z set H-2
     ruled_out_by F-31
+
+2026-09-11T09:16:58Z run E-116
+    at 2026-09-02T17:43:00Z
+    promql sort_desc(count_values("broker", kafka_topic_partition_leader))
+
+2026-09-11T09:16:58Z set E-116
+    title Leadership after the migration

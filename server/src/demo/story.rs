@@ -90,8 +90,13 @@ pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, Syntax
             ));
         }
         let mut body = Vec::new();
-        while let Some((_, line)) = lines.next_if(|(_, line)| line.starts_with("    ")) {
+        while let Some((_, line)) =
+            lines.next_if(|(_, line)| line.is_empty() || line.starts_with("    "))
+        {
             body.push(line.get(4..).unwrap_or_default().trim_end());
+        }
+        while body.last() == Some(&"") {
+            body.pop();
         }
         entries.push(
             commands::parse(current_author, place, line, &body, files).map_err(syntax_error)?,

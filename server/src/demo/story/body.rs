@@ -16,6 +16,12 @@ pub(super) fn join_lines(lines: &[&str]) -> String {
     text
 }
 
+/// Like [`join_lines`], but an empty line starts a new paragraph.
+pub(super) fn join_paragraphs(lines: &[&str]) -> String {
+    let paragraphs = lines.split(|line| line.is_empty()).filter(|lines| !lines.is_empty());
+    paragraphs.map(join_lines).collect::<Vec<_>>().join("\n\n")
+}
+
 /// The value of a field: the rest of its line, and the lines below it up to the next field.
 pub(super) fn find_field(lines: &[&str], names: &[&str], name: &str) -> Option<String> {
     let begins = |line: &str, name: &str| line.split_whitespace().next() == Some(name);

@@ -21,6 +21,7 @@ use std::collections::BTreeMap;
 mod attributes;
 mod document;
 mod episodes;
+mod report;
 
 /// Option names of all verbs. Each verb ignores those it does not use.
 const OPTION_NAMES: [&str; 35] = [
@@ -103,6 +104,7 @@ pub(super) fn parse(
         "hunch" | "hypothesis" | "refuter" | "test-result" | "rate" | "relate" | "demote"
         | "cause" | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "section" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
+        "write-section" | "add-section" | "edit-report" => parser.parse_report_edit(verb)?,
         "set" => parser.parse_attributes()?,
         "level" => parser.parse_level()?,
         "compare" => parser.parse_comparison()?,

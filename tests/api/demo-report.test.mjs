@@ -1,0 +1,37 @@
+// The post-mortem of the demo's Kafka incident, which server/demo/stories/report.story writes.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { startDemo } from "../browser/demo.mjs";
+import { desk } from "../browser/desk.mjs";
+
+const demo = await startDemo();
+after(() => demo.stop());
+const visitor = desk(demo.address, await demo.be("demo-coordinator"));
+const read = async (path) => (await visitor.get(path)).text();
+const archive = await read("/i/lock-convoy/post-mortem.tar?appendices=open-points");
+const report = archive.slice(archive.indexOf("## Summary"), archive.indexOf("## Appendix"));
+const readSection = (heading) => report.split(`\n## ${heading}\n`)[1].split("\n## ")[0];
+
+test("the report shows its charts, the stack and the code", () => {
+  const charts = [...report.matchAll(/\]\(charts\/(.+?)\.svg\)/g)].map(([, id]) => id);
+  assert.deepEqual(charts, ["E-113", "E-116", "F-16", "E-91", "E-92", "A-1", "A-2"]);
+  for (const line of ["at kafka.server.DelayedOperation.safeTryComplete", "inLock(lock)(tryComplete())"]) assert.ok(report.includes(line), line);
+});
+
+test("the migration is shown with the leaders of its own minute, and with no signal from another time", () => {
+  const section = readSection("Why it began on 2 September");
+  assert.match(section, /2 Sep 17:43[^]*id 1: 905; .*id 4: 860/);
+  assert.doesNotMatch(section, /10 Sep|idle share|local time/i);
+});
+
+test("the timeline has the fix once", () => {
+  assert.equal(readSection("Timeline").match(/^- 10 Sep 17:41/gm).length, 1);
+});
+
+test("no typed section has a wrong number, an open point or an unsettled retraction", async () => {
+  assert.doesNotMatch(archive, /differs from the cited evidence|^- The section /im);
+  const { view } = JSON.parse(await read("/rpc/report-draft?slug=lock-convoy&profile=internal"));
+  assert.deepEqual(view.sections.flatMap(({ flags }) => flags), []);
+  assert.match(readSection("Why the metrics misled us"), /queue was empty.{0,10}past belief/);
+});
