@@ -25,7 +25,7 @@ pub struct ReportDraft {
     pub owner: String,
     /// In the order of the report, including those that are [not shown](DraftSection::is_shown).
     pub sections: Vec<DraftSection>,
-    /// The appendices that no author can remove, such as that of the retracted claims.
+    /// The appendices that no author can remove, and that follow the last section.
     pub closing_html: String,
     /// The sections of the team's template that the report lacks.
     pub questions: Vec<TemplateQuestion>,
@@ -46,6 +46,8 @@ pub struct DraftSection {
     /// The section as an export has it, with its heading and with the [`DraftControls`]. It is empty
     /// if nothing would be printed, and in the result of [`outline_draft`].
     pub html: String,
+    /// The appendices in front of it that no author can remove, such as that of the retracted claims.
+    pub preceding_html: String,
     /// The Markdown that editing starts from. It lacks a [live table](SectionKey::has_live_table).
     pub source: String,
     /// Identifies what the record says for this section. A save passes it back.

@@ -50,6 +50,7 @@ impl DraftSection {
             name,
             kind,
             html: String::new(),
+            preceding_html: String::new(),
             source: String::new(),
             basis: String::new(),
             question: None,

@@ -1,10 +1,9 @@
 //! Builds the draft in two steps, between which the engine loads its proofs.
 
 use super::unused::list_unused;
-use super::{DraftControls, DraftSection, ReportDraft, outline_draft};
+use super::{DraftControls, ReportDraft, outline_draft};
 use crate::id::{ActorId, Slug};
 use crate::model::actor::Names;
-use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, Profile};
 use crate::model::state::State;
 use crate::post_mortem::arrangement::Compiler;
@@ -78,9 +77,13 @@ impl<'a> PendingDraft<'a> {
         let article = report.render_for_editor(media, &url, Editing { state, controls });
         let mut closing_html = String::new();
         for part in article.parts {
-            find_html(&mut sections, part.key.as_ref())
-                .unwrap_or(&mut closing_html)
-                .push_str(&part.html);
+            match sections.iter_mut().find(|section| Some(&section.key) == part.key.as_ref()) {
+                Some(section) => {
+                    section.preceding_html.push_str(&std::mem::take(&mut closing_html));
+                    section.html.push_str(&part.html);
+                }
+                None => closing_html.push_str(&part.html),
+            }
         }
         let context = ViewContext::new(state, names, &viewer);
         let reviewers = state.list_reviewers();
@@ -99,13 +102,6 @@ impl<'a> PendingDraft<'a> {
             sections,
         }
     }
-}
-
-fn find_html<'a>(
-    sections: &'a mut [DraftSection],
-    key: Option<&SectionKey>,
-) -> Option<&'a mut String> {
-    Some(&mut sections.iter_mut().find(|section| Some(&section.key) == key)?.html)
 }
 
 /// Adds a section for each suggestion, whose key is its anchor. Evidence that only a suggestion
