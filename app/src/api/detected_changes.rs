@@ -130,7 +130,8 @@ fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> boo
     let row = change.row.and_then(|row| u32::try_from(row).ok());
     let is_cited = change.evidence.zip(row).is_some_and(|(id, row)| is_row_cited(state, id, row));
     let is_trigger = times.trigger.is_some_and(|at| at.secs().abs_diff(change.at.secs()) <= 1);
-    (is_release || is_cited && !is_trigger)
+    (is_release || is_cited)
+        && !is_trigger
         && change.entry.is_none()
         && change.action.is_none()
         && !state.is_lead_dismissed(&change.to_key())
