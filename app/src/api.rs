@@ -20,6 +20,7 @@ pub(crate) mod credentials;
 pub(crate) mod detected_changes;
 pub mod document;
 pub(crate) mod explore;
+pub(crate) mod figures;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;
@@ -37,6 +38,7 @@ pub mod queue_map;
 pub mod read;
 pub mod redaction;
 pub(crate) mod related;
+pub(crate) mod report_editor;
 #[cfg(feature = "ssr")]
 pub(crate) mod request;
 pub(crate) mod resolution;

@@ -113,6 +113,8 @@ export async function copyRich(id) {
   const source = document.getElementById(id);
   // Safari allows the write only during the click, so it takes the promise.
   const html = import(new URL("./rich-text.js", import.meta.url).href).then((bundle) => bundle.renderRichText(source));
+  source.classList.add("is-copied");
   const text = new Blob([source.innerText], { type: "text/plain" });
+  source.classList.remove("is-copied");
   await navigator.clipboard.write([new ClipboardItem({ "text/html": html, "text/plain": text })]);
 }

@@ -25,6 +25,7 @@ const entries = {
   numbers: join(folder, "src", "numbers.js"),
   proof: join(folder, "src", "proof.js"),
   hover: join(folder, "src", "hover.js"),
+  "report-editor": join(folder, "src", "report-editor.js"),
   "rich-text": join(folder, "src", "rich-text.js"),
   timeline: join(folder, "src", "timeline.js"),
   inquest: join(folder, "..", "..", "style", "index.css"),

@@ -28,7 +28,7 @@ const readEditor = async () => (await server.ada.get(`/rpc/own-sections?slug=${s
 
 test("the file prefills the editor, also without scripts, and prints nothing by itself", async () => {
   assert.equal(await readEditor(), TEMPLATE);
-  assert.ok((await read("post-mortem?dialog=edit-section&section=what-happened")).includes(TEMPLATE));
+  assert.match(await read("post-mortem?edit=new.1"), /value="Luck".*<textarea[^>]*>What could have been worse\?/s);
   await write(TEMPLATE);
   assert.doesNotMatch(await read("post-mortem.md"), /What happened|Detection|Luck|Lessons/);
 });

@@ -65,14 +65,14 @@ test("a base that is no number is refused", async () => {
 });
 
 test("a form without JavaScript names its base, and a conflict returns both texts", async () => {
-  const page = await (await ben.get(`/i/${slug}/post-mortem?dialog=edit-section&section=summary`)).text();
-  const [, action] = page.match(/action="(\/rpc\/write-section[^"]*)"/);
-  await ada.send("write-section", { slug, part: "summary", text: "By Ada" });
+  const page = await (await ben.get(`/i/${slug}/post-mortem?edit=title`)).text();
+  const [, action] = page.match(/action="(\/rpc\/set-report-title[^"]*)"/);
+  await ada.send("set-report-title", { slug, title: "By Ada" });
   const response = await fetch(address + action, {
     method: "POST",
     redirect: "manual",
     headers: { cookie: ben.cookie, accept: "text/html", "sec-fetch-site": "same-origin" },
-    body: new URLSearchParams({ slug, command_id: "plain-form", part: "summary", text: "By <b>Ben" }),
+    body: new URLSearchParams({ slug, command_id: "plain-form", title: "By <b>Ben" }),
   });
   assert.deepEqual([response.status, response.headers.get("content-type")], [409, "text/plain; charset=utf-8"]);
   assert.match(await response.text(), /By Ada.*By <b>Ben/s);

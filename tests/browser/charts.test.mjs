@@ -307,7 +307,7 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   await context.close();
   const named = new Set([...text.matchAll(/\]\((charts\/[^)]+)\)/g)].map(([, name]) => name));
   assert.deepEqual(names.toSorted(), [...named, "post-mortem.md"].toSorted());
-  assert.ok(text.includes("](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
+  assert.ok(text.includes("](charts/F-16.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
 test("the leadership history is drawn for the window it is zoomed to", async () => {

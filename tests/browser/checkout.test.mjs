@@ -174,7 +174,7 @@ async function exportFor(page, audience) {
   await follow(page.getByRole("main"), audience);
   await page.locator("main [aria-current]", { hasText: audience }).waitFor();
   if (audience === "Internal") {
-    await page.getByRole("checkbox", { name: "Running note" }).check();
+    await chooseFromMenu(page, "Add section", "Appendix: Running note");
     await page.locator(".sheet").getByText(COMMAND).waitFor();
   }
   if (audience === "Customer") {

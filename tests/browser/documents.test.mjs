@@ -20,6 +20,13 @@ async function complete(button, fields = {}) {
   await submitDialog(dialog(page), button);
 }
 
+/** Replaces the text in the form that is open on the sheet, and saves it. */
+async function write(text) {
+  await sheet.getByLabel("Text", { exact: true }).fill(text);
+  await sheet.getByRole("button", { name: "Done" }).click();
+  await sheet.locator(".draft-form").waitFor({ state: "detached" });
+}
+
 before(async () => {
   browser = await launchBrowser();
   room = await startPrometheusRoom(async (request, response) => {
@@ -40,14 +47,14 @@ after(async () => {
 });
 
 test("written sections replace the generated ones, and an uncited number is an open point", async () => {
-  await chooseFromMenu(page, "Edit", "Root cause");
-  await complete("Save", { "Root cause": "A lock was held for 54 s." });
+  await follow("Edit Root cause");
+  await write("A lock was held for 54 s.");
   await sheet.getByText("A lock was held for 54 s.", { exact: true }).waitFor();
-  await chooseFromMenu(page, "Edit", "Key figures");
-  await complete("Save", { "Key figures": "1,240 | Failed orders" });
+  await chooseFromMenu(page, "Add section", "Key figures");
+  await write("1,240 | Failed orders");
   await sheet.getByRole("definition").getByText("1,240").waitFor();
-  await openPoints().getByText("Numbers that cite no evidence").click();
-  await openPoints().getByRole("link", { name: /held for 54 s/ }).waitFor();
+  await openPoints().getByText("Numbers and times in written sections").click();
+  await openPoints().getByRole("link", { name: /54 s/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 });
 
@@ -68,9 +75,9 @@ test("code, screenshots and pasted texts reach the preview and the internal expo
 test("a follow-up is added, assigned and completed", async () => {
   await follow("Add follow-up");
   await complete("Add", { Task: "Limit the fetch sessions." });
-  for (const field of ["owner", "due date"]) await sheet.getByText(`One open follow-up has no ${field}.`).waitFor();
   await openPoints().getByText("Incomplete follow-ups").click();
   await openPoints().getByText("U-1 has no owner, no due date, no ticket").waitFor();
+  await sheet.getByText("Manage follow-ups").click();
   await chooseFromMenu(page, "Actions for U-1", "Edit");
   await dialog(page).getByLabel("Priority").selectOption("P1");
   await complete("Save", { Owner: "Platform", Due: "2027-03-24", "Ticket URL": "https://tickets.example.org/7" });
@@ -80,12 +87,9 @@ test("a follow-up is added, assigned and completed", async () => {
 });
 
 test("the default sections are asked for, and only the answered one is printed", async () => {
-  await chooseFromMenu(page, "Edit", "What happened");
-  const field = dialog(page).locator("textarea:focus");
-  const text = await field.inputValue();
-  assert.match(text, /^It crashed[^]*## How it was detected\s+## What went well\s+## What to improve\s+$/);
-  await field.fill(`${text}Alert on the lock.`);
-  await complete("Save");
+  assert.match(await page.getByLabel("Add section").textContent(), /How it was detected.*What went well.*What to improve/);
+  await chooseFromMenu(page, "Add section", "What to improve");
+  await write("Alert on the lock.");
   await sheet.getByRole("heading", { name: "What to improve" }).waitFor();
   assert.doesNotMatch(await sheet.innerText(), /How it was detected|What went well/);
 });
@@ -165,13 +169,13 @@ test("a published version can be signed and compared, and later edits do not cha
 
 test("a version is published with the appendices that the preview shows", async () => {
   await follow("Internal");
-  await page.getByRole("checkbox", { name: "Open points", exact: true }).uncheck();
-  await sheet.locator("#open-points").waitFor({ state: "detached" });
+  await chooseFromMenu(page, "Add section", "Appendix: Open points");
+  await sheet.locator("#open-points").waitFor();
   await follow("Publish");
   await complete("Publish", { "What changed": "For the team." });
   const published = await download("post-mortem.md?version=2");
-  assert.match(published, /Appendix: evidence/i);
-  assert.doesNotMatch(published, /Appendix: (open points|findings)/i);
+  assert.match(published, /Appendix: evidence[^]*Appendix: open points/i);
+  assert.doesNotMatch(published, /Appendix: findings/i);
 });
 
 test("the brief has the summary of the last pass, the open questions and the owners", async () => {

@@ -125,8 +125,10 @@ test("an incident is opened, investigated and exported by keyboard alone", async
   await follow(page, "Post-mortem");
   await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
   for (const appendix of ["Findings", "Running note"]) {
-    await tabTo(page, appendix);
-    await page.keyboard.press("Space");
+    await follow(page, "Add section");
+    await page.locator(".menu:popover-open").waitFor();
+    await follow(page, `Appendix: ${appendix}`);
+    await page.getByRole("link", { name: `Appendix: ${appendix}` }).waitFor();
   }
   await page.locator(".sheet").getByText("slow disks hold the lock.").first().waitFor();
   await follow(page, "Export");

@@ -70,6 +70,8 @@ before(async () => {
   const lines = (await readFile(new URL("../compat/forms.jsonl", import.meta.url), "utf8")).trim().split("\n");
   steps = lines.map((line) => JSON.parse(line)).filter((step) => step.status === 200 && !SKIPPED_FORMS.has(step.rpc) && (step.method === "POST" || step.save));
   for (const step of steps.splice(0, steps.findIndex(({ rpc }) => rpc === "close-incident"))) await submit(step);
+  await submit({ rpc: "save-report-section", fields: { slug: "$slug", section: "background", heading: MARKUP, text: "Typed" } });
+  await submit({ rpc: "suggest-for-report", fields: { slug: "$slug", heading: MARKUP, text: "Suggested", remark: MARKUP } });
   // An open hunch and an open pass have forms of their own.
   await submit({ rpc: "note-hunch", fields: { slug: "$slug", text: "Perhaps" } });
   await submit({ rpc: "start-pass", fields: { slug: "$slug", title: "Second pass" } });
@@ -95,7 +97,8 @@ async function listPages() {
   const encoded = encodeURIComponent(MARKUP);
   const pages = [
     "hypotheses", "timeline", "leadership", "queue-map", "brief", "wall", "people", "playbooks", "thread-dumps", "calculate?e=E-1", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
-    "post-mortem", "post-mortem?for=management", "post-mortem?for=customer",
+    "post-mortem", "post-mortem?for=management", "post-mortem?for=customer", "post-mortem?view=preview",
+    ...["title", "new", "background", "background.suggest", encoded].map((form) => `post-mortem?edit=${form}`),
     `s/metrics?text=${encoded}&from=${encoded}`, `s/metrics?paste=${encoded}`, `timeline?at=${encoded}`, `leadership?topics=${encoded}`,
   ];
   return [

@@ -63,7 +63,7 @@ test("a claim shows its marks, and a draft its hints", async (context) => {
 
   await page.goto(`${server.address}/i/${server.slug}/post-mortem`);
   assert.match(await page.getByRole("region", { name: "Open points" }).textContent(), OPEN_POINT);
-  assert.match(await page.locator(".sheet").textContent(), OPEN_POINT);
+  assert.doesNotMatch(await page.locator(".sheet").textContent(), OPEN_POINT);
   assert.deepEqual(complaints, []);
 });
 

@@ -19,8 +19,8 @@ const countPages = async (page) => (await page.pdf({ preferCSSPageSize: true }))
 const readText = (page) =>
   page.locator(".sheet").evaluate((sheet) => {
     const copy = sheet.cloneNode(true);
-    for (const chart of copy.querySelectorAll("svg, .change-proof")) chart.remove();
-    for (const cell of copy.querySelectorAll("th, td")) cell.append(" ");
+    for (const chart of copy.querySelectorAll("svg, .screen-only")) chart.remove();
+    for (const cell of copy.querySelectorAll("th, td, section, header")) cell.append(" ");
     return copy.textContent.replace(/\s+/g, " ").trim();
   });
 
@@ -51,23 +51,26 @@ test("each export matches its preview and opens offline", async (context) => {
     assert.ok(y + height <= PRINTABLE.height, `the chart ends at ${y + height} px`);
   }
 
-  await context.test("internal: only evidence and open points are appended, and IDs stay out of the rest", async () => {
-    const checked = await page.getByRole("checkbox", { checked: true }).evaluateAll((all) => all.map((box) => box.parentElement.textContent.trim()));
-    assert.deepEqual(checked, ["Cited evidence", "Open points"]);
+  await context.test("internal: only the evidence is appended, and IDs stay out of the rest", async () => {
     const text = await exportFile();
     await assertFirstPageIsComplete();
     assert.equal(text.slice(0, text.indexOf("Appendix: ")).match(ID), null);
-    assert.match(await file.locator("section").last().innerText(), /open points[^]*is not explained/i);
-    assert.match(await file.locator("footer").innerText(), /Exported by /);
+    assert.equal(await file.locator("#open-points").count(), 0);
     assert.match(await file.locator("footer").innerText(), /[0-9a-f]{64}/);
   });
 
   await context.test("appendices can be added and left out", async () => {
-    await page.getByRole("checkbox", { name: "Hypotheses and retractions" }).check();
-    await page.locator("#retractions").waitFor();
+    for (const name of ["Hypotheses and retractions", "Open points"]) {
+      await chooseFromMenu(page, "Add section", `Appendix: ${name}`);
+      await page.getByRole("link", { name: `Appendix: ${name}` }).waitFor();
+    }
     assert.match(await exportFile(), /7 claims were retracted/);
-    for (const name of ["Hypotheses and retractions", "Cited evidence", "Open points"]) await page.getByRole("checkbox", { name, exact: true }).uncheck();
-    await page.locator("#open-points").waitFor({ state: "detached" });
+    assert.match(await file.locator("section").last().innerText(), /open points[^]*is not explained/i);
+    assert.match(await file.locator("footer").innerText(), /Exported by /);
+    for (const name of ["Hypotheses and retractions", "Cited evidence", "Open points"]) {
+      await chooseFromMenu(page, `Actions for Appendix: ${name}`, "Remove section");
+      await page.getByRole("link", { name: `Appendix: ${name}` }).waitFor({ state: "detached" });
+    }
     assert.doesNotMatch(await exportFile(), /\bE-\d/);
     assert.deepEqual(await findBarriers(file), []);
   });

@@ -12,15 +12,20 @@ const { ada, ben, slug } = server;
 const browser = await launchBrowser();
 after(() => browser.close());
 const { page, complaints } = await server.open(browser, ben, `/i/${slug}/post-mortem`);
-const readState = async () => (await (await ada.get(`/i/${slug}/state`)).json()).state;
-const field = (name) => dialog(page).locator(`[name="${name}"]`);
+const field = (name) => page.locator(`:is(dialog, .draft-form) [name="${name}"]`);
 const press = (name) => dialog(page).getByRole("button", { name, exact: true }).click();
-const waitForValue = (name, value) => page.waitForFunction(([name, value]) => document.querySelector(`dialog [name="${name}"]`)?.value === value, [name, value]);
+const waitForValue = (name, value) => page.waitForFunction(([name, value]) => document.querySelector(`:is(dialog, .draft-form) [name="${name}"]`)?.value === value, [name, value]);
 
 async function reopen(name, params) {
   await page.reload();
   await hydrated(page);
   await openDialog(page, name, params);
+}
+
+async function reopenSection(name) {
+  await page.reload();
+  await hydrated(page);
+  await page.getByRole("link", { name: `Edit ${name}` }).click();
 }
 
 /** Saves as Ada, and waits until Ben's page has the events. */
@@ -31,19 +36,19 @@ async function saveAsAda(endpoint, fields) {
   await page.getByText(title).first().waitFor({ state: "attached" });
 }
 
-test("two authors' sections are both kept", async () => {
+test("two authors' texts for customers are both kept", async () => {
   const [theirs, mine] = ["## Detection\n\nAn alert fired.", "## Lessons\n\nBound the queue."];
-  await openDialog(page, "edit-section", { section: "what-happened" });
+  await openDialog(page, "customer-text");
   await field("text").fill(mine);
-  await saveAsAda("write-section", { part: "what_happened", text: theirs });
-  await press("Save");
+  await saveAsAda("accept-for-customers", { title: "Late orders", text: theirs });
+  await press("Accept for customers");
   await press("Use my draft");
   assert.equal(await field("text").inputValue(), mine);
   await press("Use both");
   assert.match(await dialog(page).getByRole("alert").innerText(), /Ada/);
   assert.deepEqual(await findBarriers(page), []);
-  await submitDialog(dialog(page), "Save");
-  const { text } = (await readState()).parts.what_happened;
+  await submitDialog(dialog(page), "Accept for customers");
+  const text = await (await ada.get(`/i/${slug}/post-mortem.md?profile=customer`)).text();
   assert.ok(text.includes(theirs) && text.includes(mine), text);
   assert.deepEqual(complaints.filter((line) => !line.includes("409")), []);
 });
@@ -62,10 +67,10 @@ test("two authors' steps are both kept, each with its own role", async () => {
 });
 
 test("a draft survives a colleague's save and a reload", async () => {
-  await reopen("edit-section", { section: "summary" });
+  await reopenSection("Summary");
   await field("text").fill("By Ben.");
   await saveAsAda("write-section", { part: "summary", text: "By Ada." });
-  await reopen("edit-section", { section: "summary" });
+  await reopenSection("Summary");
   await waitForValue("text", "By Ada.\n\nBy Ben.");
 });
 
@@ -73,15 +78,15 @@ test("a redaction removes its word from every draft, and leaves the author's add
   const text = "Orders of quillfeather failed.";
   await ada.send("write-section", { slug, part: "impact", text });
   await ben.send("write-paragraph", { slug, text });
-  const editors = [["edit-section", { section: "impact" }], ["edit-note", { item: "N-1" }]];
-  for (const editor of editors) {
-    await reopen(...editor);
+  const editors = [() => reopenSection("Impact"), () => reopen("edit-note", { item: "N-1" })];
+  for (const openEditor of editors) {
+    await openEditor();
     await field("text").fill(`${text} Refunds are due.`);
   }
   await Promise.all([page.waitForEvent("load"), ada.send("redact", { slug, text: "quillfeather", why: "A customer's name" })]);
   await page.waitForFunction(() => !JSON.stringify(localStorage).includes("quillfeather"));
-  for (const editor of editors) {
-    await reopen(...editor);
+  for (const openEditor of editors) {
+    await openEditor();
     await waitForValue("text", "Orders of [redacted] failed. Refunds are due.");
   }
 });

@@ -7,6 +7,8 @@ const HOME: &str = "app/src/markup/html.rs";
 #[test]
 fn only_markup_that_another_crate_has_escaped_is_trusted() {
     let callers = [
+        // The ledger renders the sections of the post-mortem.
+        "app/src/markup/report_editor.rs",
         // `Scope::describe` puts fixed words between the names that its caller escapes.
         "app/src/markup/scope.rs",
         // These two show drawings of `charts::inline`.

@@ -13,9 +13,11 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, invalid, now, parse_due_time, parse_id, request_context};
+use super::request::{execute, invalid, now, parse_due_time, parse_id, read_base, request_context};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use ledger::model::authoring::ReportEdit;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
@@ -37,18 +39,29 @@ pub async fn read_preview(
     #[server(default)] appendices: String,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemPreview>, ApiError> {
+    let snapshot = super::load_snapshot(&slug, at).await?;
+    let view = load_preview(&snapshot, profile, parse_appendices(&appendices)?).await?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[cfg(feature = "ssr")]
+pub(super) async fn load_preview(
+    snapshot: &api::backend::IncidentSnapshot,
+    profile: Profile,
+    appendices: Vec<Appendix>,
+) -> Result<PostMortemPreview, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let slug = &snapshot.frame.slug;
     // Redactions apply to earlier times too.
     let redactions = snapshot.now.redactions.clone();
     let state = State { redactions, ..State::clone(&snapshot.state) };
-    let numbers = super::numbers::list_points(&*backend, &session, &slug, &state).await?;
-    let appendices = parse_appendices(&appendices)?;
+    let numbers = super::numbers::list_points(&*backend, &session, slug, &state).await?;
     let mut pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
         .ok_or(ApiError::Missing)?;
-    let proofs = backend.load_report_proofs(&session, &slug, &state, pending.report_mut()).await?;
-    let view = pending.render(&slug, &snapshot.frame.me.actor.id, &proofs);
-    Ok(Page { frame: snapshot.frame, view })
+    let proofs = backend.load_report_proofs(&session, slug, &state, pending.report_mut()).await?;
+    let mut preview = pending.render(slug, &snapshot.frame.me.actor.id, &proofs);
+    preview.later_retractions = backend.list_later_retractions(&session, slug).await?;
+    Ok(preview)
 }
 
 /// Publishes a version with the `appendices` that its preview showed.
@@ -143,18 +156,19 @@ pub async fn write_section(
         _ => text,
     };
     let write = |text| Command::Document(DocumentCommand::Write { part, text });
-    let Some(attribute) = attribute_for(part) else {
-        return execute(slug, command_id, write(text)).await;
-    };
-    let (backend, session) = request_context().await?;
-    let replaces_part = backend
-        .load_snapshot(&session, &slug, None)
-        .await?
-        .state
-        .attribute(None, attribute)
-        .is_none();
-    let mut commands = vec![Command::set_attribute(None, attribute, text)];
-    commands.extend(replaces_part.then(|| write(String::new())));
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let mut commands = Vec::new();
+    if let Some(attribute) = attribute_for(part) {
+        commands.push(Command::set_attribute(None, attribute, text));
+        let replaces_part = state.attribute(None, attribute).is_none();
+        commands.extend(replaces_part.then(|| write(String::new())));
+    } else {
+        commands.push(write(text));
+    }
+    let edits = ReportEdit::list_for_part(&state, part, read_base()?);
+    commands.extend(edits.iter().map(ReportEdit::to_command));
+    // While the state is held, the write would have to copy it.
+    drop(state);
     execute(slug, command_id, commands).await
 }
 

@@ -22,20 +22,37 @@ pub mod pages {
 
 pub mod panels {
     pub mod papers {
-        pub use crate::features::post_mortem::editor::{
-            Aliases, AliasesProps, Parts, PartsProps, audience_name as profile_word,
-        };
+        pub use crate::features::post_mortem::aliases::{Aliases, AliasesProps};
+        use crate::features::post_mortem::export::join_names;
         pub use crate::features::post_mortem::follow_ups::{
             FollowUps, FollowUpsProps, follow_up_page,
         };
         use crate::features::post_mortem::versions::render_versions;
+        pub use crate::markup::report_screen::audience_name as profile_word;
+        use crate::ui::dialog::dialog_button;
+        use ledger::id::Slug;
         use ledger::post_mortem::Appendix;
         use ledger::post_mortem::pages::PostMortemPage;
         use leptos::prelude::*;
 
+        /// Leads to the page on which the sections are edited.
+        #[component]
+        pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
+            let audience = profile_word(page.read_untracked().profile);
+            let href =
+                use_context::<Slug>().map(|slug| format!("/i/{slug}/post-mortem?for={audience}"));
+            view! { <a class="button" href=href>"Edit"</a> }
+        }
+
         #[component]
         pub fn Versions(page: Memo<PostMortemPage>, writes: Memo<bool>) -> impl IntoView {
-            render_versions(page, writes, Memo::new(|_| Appendix::defaults()))
+            let audience = profile_word(page.read_untracked().profile);
+            let publish = move || {
+                let names = join_names(&Appendix::defaults());
+                let params = [("for", audience), ("appendices", names.as_str())];
+                writes.get().then(|| dialog_button("Publish", "link", "publish", &params))
+            };
+            view! { {render_versions(page, writes, Memo::new(|_| Vec::new()))} {publish} }
         }
     }
 }

@@ -1,14 +1,15 @@
 //! The post-mortem and the handover brief.
 
+pub(crate) mod aliases;
 pub(crate) mod brief;
 mod customer;
 pub(crate) mod dialogs;
-pub(crate) mod editor;
+mod editor;
+pub(crate) mod export;
+mod figure_dialog;
 pub(crate) mod follow_ups;
 mod open_points;
 pub(crate) mod page;
 pub(crate) mod preview;
-mod proof_dialog;
-mod sections;
 mod unfinished;
 pub(crate) mod versions;

@@ -37,13 +37,9 @@ impl PageContext {
 
     /// Whether to offer controls that write. The server makes the actual decision.
     pub(crate) fn can_write(self) -> bool {
-        let has_reader_link = self.frame.with_value(|frame| {
-            matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader })
-        });
         let header = self.header.read();
         let is_past = use_context::<Live>().is_some_and(|live| live.past.is_on());
-        let is_reader = header.me.role.map_or(has_reader_link, |role| role == Role::Reader);
-        !(is_reader || is_past || header.read_only)
+        !is_past && self.frame.with_value(|frame| may_write(frame, &header))
     }
 
     /// Whether to offer the coordinator's controls.
@@ -63,6 +59,13 @@ impl PageContext {
             .with_value(|frame| matches!(frame.me.actor.via, AuthMethod::Account { admin: true }));
         self.can_write() && (is_admin || self.header.read().me.coordinates)
     }
+}
+
+/// Whether the user is more than a reader, in an incident that takes changes.
+pub(crate) fn may_write(frame: &Frame, header: &Header) -> bool {
+    let has_reader_link = matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader });
+    let is_reader = header.me.role.map_or(has_reader_link, |role| role == Role::Reader);
+    !(is_reader || header.read_only)
 }
 
 /// The incident named in the URL.

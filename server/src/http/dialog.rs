@@ -1,4 +1,4 @@
-//! Closes a server-rendered dialog after its form succeeds.
+//! Closes a server-rendered dialog, or a form on the post-mortem, after its form succeeds.
 
 use axum::extract::Request;
 use axum::http::HeaderValue;
@@ -19,7 +19,10 @@ pub(super) async fn close_on_success(request: Request, next: Next) -> Response {
 }
 
 fn remove_dialog(location: &HeaderValue) -> Option<HeaderValue> {
-    let (page, params) = location.to_str().ok()?.split_once("?dialog=")?;
+    let url = location.to_str().ok()?;
+    let on_sheet = url.split_once("?edit=").or_else(|| url.split_once("&edit="));
+    let on_sheet = on_sheet.filter(|(page, _)| page.contains("/post-mortem"));
+    let (page, params) = url.split_once("?dialog=").or(on_sheet)?;
     // Leptos appends a refusal to the URL, and the dialog displays it.
     if params.contains("&__err=") { None } else { page.parse().ok() }
 }

@@ -1,6 +1,6 @@
 //! Adds citations, mentions and attachments to a text area.
 
-use super::suggestions::{Suggestion, word_before};
+use super::suggestions::{Suggestion, has_open_bracket, word_before};
 use crate::features::files::transfer::post_file;
 use crate::live::Live;
 use crate::ui::icon::{Icon, icon};
@@ -29,11 +29,18 @@ pub(crate) fn Composer(
     /// Appended to the toolbar.
     #[prop(optional)]
     buttons: Option<AnyView>,
+    /// Renders another way to use a suggested item, given its ID.
+    #[prop(optional)]
+    alternative: Option<fn(&str) -> Option<AnyView>>,
+    /// A report prints an ID in brackets as a reference, and any other as a part of its sentence.
+    #[prop(optional)]
+    cites_in_brackets: bool,
     /// Must contain a `<textarea>`.
     children: Children,
 ) -> impl IntoView {
     let editor = Editor {
         page,
+        cites_in_brackets,
         live: use_context().unwrap_or_default(),
         root: NodeRef::new(),
         suggestions: RwSignal::default(),
@@ -50,12 +57,13 @@ pub(crate) fn Composer(
         editor.attach(&event, event.data_transfer().and_then(|data| data.files()))
     };
     let suggestions = move || {
-        editor
-            .suggestions
-            .get()
-            .into_iter()
-            .map(|found| render_suggestion(editor, found))
-            .collect_view()
+        let mut buttons = Vec::new();
+        for found in editor.suggestions.get() {
+            let other = alternative.and_then(|render| render(&found.insertion));
+            buttons.push(render_suggestion(editor, found));
+            buttons.extend(other);
+        }
+        buttons
     };
     view! {
         <div
@@ -115,6 +123,7 @@ fn render_suggestion(editor: Editor, Suggestion { insertion, description }: Sugg
 #[derive(Clone, Copy)]
 struct Editor {
     page: PageContext,
+    cites_in_brackets: bool,
     live: Live,
     root: NodeRef<html::Div>,
     suggestions: RwSignal<Vec<Suggestion>>,
@@ -134,6 +143,10 @@ impl Editor {
         self.caret()
             .map(|(area, caret)| word_before(&area.value(), caret as usize))
             .unwrap_or_default()
+    }
+
+    fn is_in_brackets(self) -> bool {
+        self.caret().is_some_and(|(area, caret)| has_open_bracket(&area.value(), caret as usize))
     }
 
     fn update_suggestions(self) {
@@ -169,7 +182,12 @@ impl Editor {
         let word = self.current_word();
         // The caret may have moved to another word since the list appeared.
         if word.starts_with(['#', '@']) {
-            self.replace_before_caret(&word, &format!("{insertion} "));
+            let text = match self.cites_in_brackets && word.starts_with('#') {
+                true if self.is_in_brackets() => insertion.to_owned(),
+                true => format!("({insertion})"),
+                false => format!("{insertion} "),
+            };
+            self.replace_before_caret(&word, &text);
         }
         self.suggestions.set(Vec::new());
     }

@@ -23,6 +23,15 @@ pub(super) fn word_before(text: &str, caret: usize) -> String {
         .to_owned()
 }
 
+/// Whether the line has a bracket that is still open at `caret`.
+pub(super) fn has_open_bracket(text: &str, caret: usize) -> bool {
+    text.encode_utf16().take(caret).fold(false, |is_open, unit| match u8::try_from(unit) {
+        Ok(b'(') => true,
+        Ok(b')' | b'\n') => false,
+        _ => is_open,
+    })
+}
+
 pub(crate) fn suggest(state: &State, names: &Names, word: &str) -> Vec<Suggestion> {
     match word.split_at_checked(1) {
         Some(("#", search)) => find_items(state, "", search, MAX_SUGGESTIONS)

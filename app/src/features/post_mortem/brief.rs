@@ -1,6 +1,6 @@
 //! The handover brief. With `?welcome=1`, a newcomer's short brief comes first.
 
-use super::editor::copy_document;
+use super::export::copy_document;
 use super::preview::{PREVIEW_ID, render_document};
 use crate::api::arrival::{ArrivalData, read_arrival};
 use crate::api::numbers::read_number_points;

@@ -1,10 +1,10 @@
 //! Dialogs for the post-mortem and its follow-ups.
 
-use super::editor::join_names;
-use super::sections::edit_section;
+use super::export::join_names;
 use crate::api::document::{CloseFollowUp, SetAlias};
-use crate::api::post_mortem::{AcceptForCustomers, PublishVersion, SaveFollowUp, SetKeyFigures};
+use crate::api::post_mortem::{AcceptForCustomers, PublishVersion, SaveFollowUp};
 use crate::api::read::changed_since;
+use crate::api::report_editor::EditReport;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
@@ -12,21 +12,23 @@ use crate::ui::list::CollectView;
 use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
 use ledger::id::FollowUpId;
-use ledger::model::event::Attribute;
+use ledger::model::authoring::{ReportEdit, SectionKey};
+use ledger::model::event::{Attribute, Role};
 use ledger::model::state::{FollowUp, State};
-use ledger::post_mortem::{Appendix, CustomerDraft, Difference};
+use ledger::post_mortem::{CustomerDraft, Difference};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
+use serde_json::json;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
-        "edit-section" => edit_section(request),
+        "restore-section" => restore_section(request),
         "customer-text" => Some(review_customer_text(request)),
-        "key-figures" => Some(edit_key_figures(request.state)),
+        "ask-for-review" => Some(ask_for_review(request)),
         "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
         "follow-up" => edit_follow_up(request),
         "close-follow-up" => request.parse("item").map(close_follow_up),
-        "proof" => super::proof_dialog::change_proof(request),
+        "figure" => super::figure_dialog::change_figure(request),
         "alias" => Some(add_alias()),
         "publish" => Some(publish(request)),
         "compare-version" => compare_version(request),
@@ -55,23 +57,47 @@ fn review_customer_text(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Text for customers", form).wide()
 }
 
-fn edit_key_figures(state: &State) -> Dialog {
-    let [figures, owner] = [Attribute::KeyFigures, Attribute::PostMortemOwner]
-        .map(|attribute| state.attribute(None, attribute).unwrap_or_default().to_owned());
+fn restore_section(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let section = SectionKey::from(request.param("section")?);
+    let title = format!("Restore “{}”", request.state.name_section(&section));
+    let edit = json!(ReportEdit::Restore { section, base: Some(request.state.seq) });
     let form = view! {
-        <DialogForm action={Submission::to::<SetKeyFigures>()} name="key-figures" submit="Save">
-            <TextAreaField
-                name="key_figures"
-                label="Key figures"
-                value=figures
-                rows=4
-                placeholder="1,240 | Failed orders"
-                hint="Up to four lines of “value | label”. Durations come from the timeline."
-            />
-            <TextField name="owner" label="Post-mortem owner" value=owner/>
+        <DialogForm action={Submission::to::<EditReport>()} name="restore-section" submit="Restore" danger=true>
+            {hidden("edit", edit)}
+            <p>
+                "The section will follow the record again. This discards the text that was typed in \
+                 it, and the changes to its figures and rows."
+            </p>
         </DialogForm>
     };
-    Dialog::new("Key figures and owner", form)
+    Some(Dialog::new(title, form))
+}
+
+fn ask_for_review(request: &DialogRequest<'_>) -> Dialog {
+    const TITLE: &str = "Ask for review";
+    let mut options = Vec::new();
+    for (person, role) in &request.page.header.read_untracked().members {
+        if !person.is_me && !person.agent && *role != Role::Reader {
+            let edit = ReportEdit::AskForReview { reviewer: person.id.clone() };
+            options.push((json!(edit).to_string(), person.name.clone()));
+        }
+    }
+    if options.is_empty() {
+        let advice = view! {
+            <p class="card-body">
+                "No other person can write in this incident. Invite a reviewer on the page "
+                <a href=request.page.path("people")>"People"</a> "."
+            </p>
+        };
+        return Dialog::new(TITLE, advice);
+    }
+    let form = view! {
+        <DialogForm action={Submission::to::<EditReport>()} name="ask-for-review" submit="Ask">
+            <SelectField name="edit" label="Reviewer" options/>
+            <p class="meta">"The request appears in their inbox."</p>
+        </DialogForm>
+    };
+    Dialog::new(TITLE, form)
 }
 
 fn add_follow_up(state: &State) -> Dialog {
@@ -154,14 +180,20 @@ fn publish(request: &DialogRequest<'_>) -> Dialog {
         ("customer", "Customer"),
     ]);
     let appendices = request.param("appendices");
-    let appendices = appendices.map_or_else(|| join_names(&Appendix::preselected()), str::to_owned);
+    let appendices = appendices
+        .map_or_else(|| join_names(&request.state.list_chosen_appendices()), str::to_owned);
+    let reminder = (!request.state.list_suggestions().is_empty())
+        .then_some(" The suggestions that nobody has accepted are left out.");
     let required = !request.state.published.is_empty();
     let form = view! {
         <DialogForm action={Submission::to::<PublishVersion>()} name="publish" submit="Publish">
             {hidden("appendices", appendices)}
             <SelectField name="profile" label="Audience" options=audiences value=audience/>
             <TextField name="why" label="What changed" required/>
-            <p class="meta">"This saves a version for sign-off and download. Nothing is sent."</p>
+            <p class="meta">"This saves a version for sign-off and download. Nothing is sent." {reminder}</p>
+            <p class="notice warning unsaved-warning">
+                "A section is still open. What you have not saved there is left out."
+            </p>
         </DialogForm>
     };
     Dialog::new("Publish a version", form)

@@ -1,173 +1,116 @@
-//! The menus and options of the post-mortem page.
+//! The editor of the post-mortem.
+//!
+//! The server draws the sections and their controls, in `app/src/markup/report_editor.rs`. This module
+//! keeps the open forms apart from that markup, so that no live update touches them.
+//! `app/web/src/report-editor.js` looks after the focus and the caret.
 
-use super::preview::PREVIEW_ID;
-use super::sections::label_part;
-use crate::api::document::SetAlias;
-use crate::glue;
-use crate::live::Live;
-use crate::ui::dialog::dialog_button;
-use crate::ui::icon::{Icon, icon};
-use crate::ui::menu::{MenuItem, button_menu, menu};
+mod forms;
+pub(super) mod rail;
+pub(super) mod sheet;
+
+use crate::api::report_editor::EditReport;
+use crate::markup::html::Html;
+use crate::markup::report_screen::{EDIT_FORM, EditorScreen, ReportScreen, SheetForm};
+use crate::ui::dom::closest;
+use crate::ui::error::{FormError, describe};
+use crate::ui::field::hidden;
+use crate::ui::form::{command_id, form_error, name_form};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
+use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use ledger::model::event::{Part, Profile};
-use ledger::post_mortem::Appendix;
-use ledger::post_mortem::pages::PostMortemPage;
+use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::prelude::*;
-use server_fn::ServerFn;
+use leptos_router::hooks::use_query_map;
 
-/// The name of an audience in URLs and forms.
-pub fn audience_name(profile: Profile) -> &'static str {
-    match profile {
-        Profile::Internal => "internal",
-        Profile::Management => "management",
-        Profile::Customer => "customer",
-    }
-}
-
-pub(super) fn audience_label(profile: Profile) -> String {
-    crate::format::capitalize(audience_name(profile))
-}
-
-/// The "Edit" menu, with the sections that the selected audience sees.
-#[component]
-pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
-    let profile = page.read_untracked().profile;
-    if profile == Profile::Customer {
-        return dialog_button("Review text", "button", "customer-text", &[]);
-    }
-    let section = |part: Part| {
-        MenuItem::dialog(label_part(part), "edit-section", &[("section", part.anchor())])
-    };
-    // These rows come from the steps and roles of hypotheses, and have no text of their own.
-    let hypotheses =
-        use_context::<PageContext>().map(|context| context.path("hypotheses")).unwrap_or_default();
-    let mut items = vec![
-        section(Part::Summary),
-        section(Part::Impact),
-        MenuItem::link("Trigger (in Hypotheses)", hypotheses.clone()),
-        section(Part::Hypotheses),
-        MenuItem::link("Contributing (in Hypotheses)", hypotheses),
-        section(Part::Actions),
-        MenuItem::dialog("Actions and periods", "name-fixes", &[]),
-        MenuItem::dialog("Key figures and owner", "key-figures", &[]),
-        section(Part::FollowUps),
-        section(Part::WhatHappened),
-        section(Part::NotKnown),
-    ];
-    if profile == Profile::Internal {
-        items.push(section(Part::Findings));
-    }
-    button_menu("Edit", "button", view! { {icon(Icon::Edit)} "Edit" }.into_any(), items)
-}
-
-/// The appendices as URLs and forms name them.
-pub(super) fn join_names(appendices: &[Appendix]) -> String {
-    appendices.iter().map(|appendix| appendix.as_str()).collect::<Vec<_>>().join(",")
-}
-
-pub(super) fn export_menu(
+#[derive(Clone, Copy)]
+pub(crate) struct Editor {
     context: PageContext,
-    page: Memo<PostMortemPage>,
-    appendices: Memo<Vec<Appendix>>,
-) -> AnyView {
-    let (past, toasts) = (use_context::<Live>().unwrap_or_default().past, Toasts::current());
-    let query = Memo::new(move |_| export_query(&page.read(), &appendices.read(), past.is_on()));
-    let is_internal = page.read_untracked().profile == Profile::Internal;
-    let render = move || {
-        let download = |text: &str, extension: &str| {
-            MenuItem::external(
-                text,
-                context.path(&format!("post-mortem.{extension}?{}", query.get())),
-            )
-        };
-        let mut items = vec![
-            MenuItem::action("Print or save as PDF", || drop(window().print())),
-            download("HTML", "html"),
-            download("Markdown", "md"),
-            download("Markdown with images", "tar"),
-            MenuItem::action("Copy as rich text", move || copy_document(toasts)),
-        ];
-        // The bundle ignores the audience.
-        items.extend(is_internal.then(|| download("Whole incident (JSON)", "json")));
-        let face = view! { {icon(Icon::Download)} "Export" {icon(Icon::Down)} };
-        button_menu("Export", "button primary", face.into_any(), items)
-    };
-    render.into_any()
+    /// It is empty while the page shows the preview.
+    pub screen: Memo<EditorScreen>,
+    pub is_on: Memo<bool>,
+    /// The last event that the screen reflects.
+    seq: Memo<u64>,
+    open_forms: RwSignal<Vec<SheetForm>>,
+    /// Loads the screen up to this event, even if the live connection is lost.
+    catch_up: Callback<u64>,
 }
 
-/// The parameters that make a download match the preview.
-fn export_query(page: &PostMortemPage, appendices: &[Appendix], is_past: bool) -> String {
-    let mut query = format!("profile={}", audience_name(page.profile));
-    if page.profile == Profile::Internal {
-        query.push_str(&format!("&appendices={}", join_names(appendices)));
-    }
-    if is_past {
-        query.push_str(&format!("&upto={}", page.document.seq));
-    }
-    query
-}
-
-pub(super) fn copy_document(toasts: Toasts) {
-    if !window().is_secure_context() {
-        let why = "Browsers copy rich text only over HTTPS, and this page uses plain HTTP.";
-        return toasts.warn(format!("{why} Download the document instead."));
-    }
-    glue::copy_rich(PREVIEW_ID, move |succeeded| {
-        if succeeded {
-            toasts.show("Copied");
-        } else {
-            toasts.warn("The browser could not copy the document. Download it instead.".to_owned());
+impl Editor {
+    pub fn new(context: PageContext, report: Memo<ReportScreen>, catch_up: Callback<u64>) -> Self {
+        let requested = use_query_map().read_untracked().get_str("edit").map(SheetForm::parse);
+        Self {
+            context,
+            screen: Memo::new(move |_| report.read().editor.clone().unwrap_or_default()),
+            is_on: Memo::new(move |_| report.read().editor.is_some()),
+            seq: Memo::new(move |_| report.read().preview.page.document.seq),
+            open_forms: RwSignal::new(Vec::from_iter(requested)),
+            catch_up,
         }
-    });
-}
+    }
 
-#[component]
-pub(super) fn Appendices(selected: RwSignal<Vec<Appendix>>) -> impl IntoView {
-    let rows = Appendix::ALL.map(|appendix| {
-        let toggle = move |event: leptos::ev::Event| {
-            selected.update(|selected| {
-                selected.retain(|other| *other != appendix);
-                selected.extend(event_target_checked(&event).then_some(appendix));
-            });
+    /// Opens the form of a clicked link without leaving the page.
+    pub fn follow_link(self, event: &MouseEvent) {
+        let url = closest(event, "a[href^='?for=']").and_then(|link| link.get_attribute("href"));
+        if let Some((_, name)) = url.as_deref().and_then(|url| url.split_once("#edit-"))
+            && self.is_on.get_untracked()
+        {
+            event.prevent_default();
+            let form = SheetForm::parse(name);
+            if !self.open_forms.read_untracked().contains(&form) {
+                self.open_forms.write().push(form);
+            }
+        }
+    }
+
+    fn close(self, form: &SheetForm) {
+        self.open_forms.write().retain(|open| open != form);
+    }
+
+    /// A drawn part, which is replaced only if it changes.
+    fn follow(self, part: fn(&EditorScreen) -> &Html) -> Memo<String> {
+        Memo::new(move |_| part(&self.screen.read()).as_str().to_owned())
+    }
+
+    /// The form that all drawn buttons submit. The value of each is its edit.
+    fn render_edit_form(self) -> AnyView {
+        let (action, toasts) = (Submission::to::<EditReport>(), Toasts::current());
+        let error = form_error(action);
+        let identify = move |edit: &str| {
+            let (name, seq) = (name_form("edit", edit), self.seq.get_untracked());
+            self.context.frame.with_value(|frame| command_id(&frame.command_seed, &name, seq).0)
         };
-        let checked = selected.read_untracked().contains(&appendix);
+        let submit = move |event: SubmitEvent| {
+            event.prevent_default();
+            let edit = event.submitter().and_then(|button| button.get_attribute("value"));
+            let Some(edit) = edit else { return };
+            toasts.clear();
+            action.send(&[
+                ("slug", &self.context.slug().0),
+                ("command_id", &identify(&edit)),
+                ("edit", &edit),
+                ("seen", &self.seq.get_untracked().to_string()),
+            ]);
+        };
+        effect(move |_| match action.value.get() {
+            Some(Ok(result)) => {
+                self.catch_up.run(result.seq);
+                match result.hint {
+                    Some(hint) => toasts.inform(hint),
+                    None => toasts.confirm(None),
+                }
+            }
+            Some(Err(error)) => toasts.warn(format!("{} {}", describe(&error), error.hint())),
+            None => {}
+        });
         view! {
-            <label class="row compact">
-                <input type="checkbox" autocomplete="off" checked=checked on:change=toggle/>
-                {appendix.label()}
-            </label>
+            <form id=EDIT_FORM method="post" action=action.url hidden on:submit=submit>
+                {hidden("slug", self.context.slug())}
+                {hidden("command_id", identify(""))}
+                {hidden("seen", self.seq.get_untracked())}
+            </form>
+            <FormError error=error.get_untracked()/>
         }
-    });
-    view! {
-        <section class="card needs-script" aria-label="Appendices">
-            <header class="card-header"><h2>"Appendices"</h2></header>
-            {rows.collect_view()}
-        </section>
-    }
-}
-
-/// Replacements for internal names in the management and customer versions.
-#[component]
-pub fn Aliases(page: Memo<PostMortemPage>) -> impl IntoView {
-    let context = use_context::<PageContext>();
-    let can_edit = Memo::new(move |_| context.is_some_and(PageContext::coordinates));
-    let aliases = Memo::new(move |_| page.read().aliases.clone());
-    let row = move |(name, alias): (String, String)| {
-        let remove = MenuItem::command("Remove", SetAlias::url(), &[("name", &name)]);
-        let actions = can_edit.get().then(|| menu(&format!("Actions for {name}"), vec![remove]));
-        view! { <li class="row"><p class="grow">{name} " → " {alias}</p> {actions}</li> }
-    };
-    let note = match page.read_untracked().profile {
-        Profile::Customer => "Aliases replace internal names in the text.",
-        _ => "Aliases replace internal names. Charts and images are then left out.",
-    };
-    let add = move || can_edit.get().then(|| dialog_button("Add alias", "link push", "alias", &[]));
-    view! {
-        <section class="card" aria-label="Aliases">
-            <header class="card-header"><h2>"Aliases"</h2> {add}</header>
-            <ul>{move || aliases.get().into_iter().map(row).collect_view()}</ul>
-            <p class="card-footer meta">{note}</p>
-        </section>
+        .into_any()
     }
 }

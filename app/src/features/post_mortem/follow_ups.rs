@@ -24,6 +24,33 @@ pub fn FollowUps(
     chips: Signal<Chips>,
     writes: Memo<bool>,
 ) -> impl IntoView {
+    let rows = render_rows(page, chips, writes);
+    let add =
+        move || writes.get().then(|| dialog_button("Add follow-up", "link push", "follow-up", &[]));
+    view! {
+        <section class="card" aria-label="Follow-ups">
+            <header class="card-header"><h2>"Follow-ups"</h2> {add}</header>
+            <ul>{rows}</ul>
+        </section>
+    }
+}
+
+/// Stands beneath the report's table of follow-ups.
+pub(super) fn render_follow_up_tools(page: Memo<PostMortemPage>) -> AnyView {
+    let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
+    view! {
+        <div class="table-tools screen-only">
+            {dialog_button("Add follow-up", "link", "follow-up", &[])}
+            <details hidden=move || page.read().follow_ups.is_empty()>
+                <summary class="link">"Manage follow-ups"</summary>
+                <ul>{render_rows(page, chips, Memo::new(|_| true))}</ul>
+            </details>
+        </div>
+    }
+    .into_any()
+}
+
+fn render_rows(page: Memo<PostMortemPage>, chips: Signal<Chips>, writes: Memo<bool>) -> AnyView {
     let tasks = Memo::new(move |_| page.read().follow_ups.clone());
     let template = load_ticket_template();
     let rows = move || {
@@ -33,14 +60,7 @@ pub fn FollowUps(
             .map(|row| render_row(row, chips, template, writes.get()))
             .collect_view()
     };
-    let add =
-        move || writes.get().then(|| dialog_button("Add follow-up", "link push", "follow-up", &[]));
-    view! {
-        <section class="card" aria-label="Follow-ups">
-            <header class="card-header"><h2>"Follow-ups"</h2> {add}</header>
-            <ul>{rows}</ul>
-        </section>
-    }
+    rows.into_any()
 }
 
 fn load_ticket_template() -> RwSignal<Option<String>> {

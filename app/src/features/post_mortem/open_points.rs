@@ -1,16 +1,20 @@
 //! Unfinished work, grouped by kind.
 
+use crate::markup::report_screen::{EditorScreen, SheetForm};
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
 use ledger::id::AnyId;
-use ledger::model::event::Part;
+use ledger::model::authoring::SectionKey;
+use ledger::model::event::{Part, Profile};
 use ledger::post_mortem::pages::PostMortemPage;
 use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
+
+const RETRACTIONS: &str = "Affected by a retraction or failed test";
 
 #[derive(Clone, PartialEq)]
 struct Point {
@@ -21,12 +25,19 @@ struct Point {
     url: String,
 }
 
+impl Point {
+    fn in_section(group: &'static str, section: SectionKey, message: String) -> Self {
+        Self { group, message, item: None, url: link_to_section(section) }
+    }
+}
+
 #[component]
 pub(super) fn OpenPoints(
     context: PageContext,
     page: Memo<PostMortemPage>,
     numbers: Memo<NumberPoints>,
     gaps: Memo<Vec<String>>,
+    screen: Memo<EditorScreen>,
 ) -> impl IntoView {
     let of_lint = move |lint: &Lint| Point {
         group: group_of(lint),
@@ -56,6 +67,19 @@ pub(super) fn OpenPoints(
     let points = Memo::new(move |_| {
         let mut points: Vec<Point> = page.read().document.lint.iter().map(of_lint).collect();
         points.extend(numbers.get().list().map(of_numbers));
+        for point in numbers.read().list_for_sections() {
+            points.push(Point::in_section(
+                "Numbers and times in written sections",
+                point.section,
+                point.message,
+            ));
+        }
+        for section in &screen.read().sections {
+            for sentence in &section.flagged {
+                let message = format!("{}: “{sentence}”", section.name);
+                points.push(Point::in_section(RETRACTIONS, section.key.clone(), message));
+            }
+        }
         points.extend(gaps.get().into_iter().map(of_gap));
         points
     });
@@ -73,9 +97,7 @@ pub(super) fn OpenPoints(
 
 fn group_of(point: &Lint) -> &'static str {
     match point {
-        Lint::RestsOnFallen(_) | Lint::TextRestsOnFallen(_) | Lint::CauseRefuted(_) => {
-            "Affected by a retraction or failed test"
-        }
+        Lint::RestsOnFallen(_) | Lint::TextRestsOnFallen(_) | Lint::CauseRefuted(_) => RETRACTIONS,
         Lint::UncitedNumber { .. } => "Numbers that cite no evidence",
         Lint::RelativeTime { .. } => "Relative times",
         Lint::AbsenceUnproven { .. } => "Unverified zeros",
@@ -128,9 +150,14 @@ fn find_url(context: PageContext, lint: &Lint) -> String {
     }
 }
 
+/// Only the team's version has every section.
+fn link_to_section(section: SectionKey) -> String {
+    SheetForm::Write(section).to_url(Profile::Internal)
+}
+
 fn find_text_url(context: PageContext, place: Place) -> String {
     match place {
-        Place::Part(part) => dialog_url("edit-section", &[("section", part.anchor())]),
+        Place::Part(part) => link_to_section(SectionKey::of_part(part)),
         _ => context.path(""),
     }
 }

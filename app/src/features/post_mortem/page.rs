@@ -1,90 +1,101 @@
-//! The post-mortem page: the preview of the export, and the tools to finish it.
+//! The post-mortem page: its editor or the preview of its export, and the tools around them.
 
+use super::aliases::Aliases;
 use super::customer::{render_accept_button, render_status_notice};
-use super::editor::{
-    Aliases, Appendices, Parts, audience_label, audience_name, export_menu, join_names,
-};
+use super::editor::Editor;
+use super::editor::rail::render_rail;
+use super::editor::sheet::render_draft;
+use super::export::{audience_label, export_menu};
 use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
 use super::preview::PREVIEW_ID;
-use super::unfinished::render_missing_decision;
-use super::versions::render_versions;
-use crate::api::post_mortem::read_preview;
+use super::unfinished::offer_status_change;
+use super::versions::{render_badge, render_versions};
+use crate::api::report_editor::read_report_screen;
 use crate::features::timeline::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
+use crate::markup::report_screen::{ReportScreen, audience_name};
 use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
-use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};
-use crate::ui::reactive::{Show, effect, resource};
+use crate::ui::reactive::{effect, resource};
 use crate::ui::reload::reloading;
-use crate::ui::status::{Tone, badge, notice};
+use crate::ui::status::{Tone, notice};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::event::Profile;
-use ledger::post_mortem::Appendix;
 use ledger::post_mortem::pages::{PostMortemPage, PostMortemPreview};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
 const AUDIENCES: [Profile; 3] = [Profile::Internal, Profile::Management, Profile::Customer];
 
+/// What the URL asks for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Mode {
+    profile: Profile,
+    is_preview: bool,
+}
+
+impl Mode {
+    fn to_url(self, context: PageContext) -> String {
+        let view = if self.is_preview { "&view=preview" } else { "" };
+        context.path(&format!("post-mortem?for={}{view}", audience_name(self.profile)))
+    }
+}
+
 #[component]
 pub fn PostMortemPageView() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let profile = Memo::new(move |_| {
+    let mode = Memo::new(move |_| {
         let name = query.read().get("for").unwrap_or_default();
-        AUDIENCES.into_iter().find(|profile| audience_name(*profile) == name).unwrap_or_default()
+        let profile = AUDIENCES.into_iter().find(|profile| audience_name(*profile) == name);
+        let is_preview = query.read().get_str("view") == Some("preview");
+        Mode { profile: profile.unwrap_or_default(), is_preview }
     });
     let page = resource(
-        move || (slug.get(), profile.get()),
-        move |(slug, profile)| {
-            read_preview(slug, profile, join_names(&Appendix::preselected()), fetched_time(query))
+        move || (slug.get(), mode.get()),
+        move |(slug, mode)| {
+            read_report_screen(slug, mode.profile, mode.is_preview, fetched_time(query))
         },
     );
-    in_frame(page, || Tab::PostMortem, render)
+    in_frame(page, || Tab::PostMortem, move |context, initial| render(context, mode.get(), initial))
 }
 
-fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
-    let profile = initial.page.profile;
-    let selected = RwSignal::new(initial.appendices.clone());
-    let preview = follow_preview(context, initial, selected);
+fn render(context: PageContext, mode: Mode, initial: ReportScreen) -> AnyView {
+    let FollowedScreen { screen, catch_up } = follow_screen(context, mode, initial);
+    let editor = Editor::new(context, screen, catch_up);
+    let preview = Memo::new(move |_| screen.read().preview.clone());
     let page = Memo::new(move |_| preview.read().page.clone());
     let numbers = Memo::new(move |_| preview.read().numbers.clone());
     let gaps = Memo::new(move |_| preview.read().gaps.clone());
-    let appendices = Memo::new(move |_| selected.get());
+    let retractions = Memo::new(move |_| preview.read().later_retractions.clone());
     let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
     let writes = Memo::new(move |_| context.can_write());
-    let draft = Memo::new(move |_| preview.read().customer_draft.clone());
-    // Printing or copying would export a draft that nobody has accepted.
-    let main_action = move || match draft.get() {
-        Some(draft) => writes.get().then(|| render_accept_button(draft)),
-        None => Some(export_menu(context, page, appendices)),
-    };
-    let options = match profile {
-        Profile::Internal => view! { <Appendices selected/> }.into_any(),
-        Profile::Management | Profile::Customer => view! { <Aliases page/> }.into_any(),
-    };
     view! {
-        <main id="main" class="page stack" tabindex="-1">
+        <main id="main" class="page stack" tabindex="-1" on:click=move |event| editor.follow_link(&event)>
             <header class="page-header screen-only">
                 <h1>"Post-mortem"</h1>
-                {move || page.with(publication_badge)}
+                {move || render_badge(&page.read(), &retractions.read())}
+                <span class="meta needs-script wide-only" hidden=move || !editor.is_on.get()>
+                    "Click any text to edit it."
+                </span>
                 <div class="cluster push">
-                    {audience_switch(context, profile)}
-                    <Show when=move || writes.get()><Parts page/></Show>
-                    {main_action}
+                    {audience_switch(context, mode)}
+                    {move || writes.get().then(|| render_author_links(context, mode))}
+                    {render_main_actions(context, preview, page, writes)}
                 </div>
             </header>
             <div class="with-rail">
-                {render_sheet(preview, writes)}
-                <div class="stack screen-only">
-                    {render_missing_decision(context, gaps)}
+                {render_sheet(editor, preview, page, writes)}
+                <div class="stack report-rail screen-only">
+                    {offer_status_change(context, gaps)}
                     {render_detected_changes(context)}
-                    <OpenPoints context page numbers gaps/>
-                    {options}
-                    <FollowUps page chips writes/>
-                    {render_versions(page, writes, appendices)}
+                    {move || editor.is_on.get().then(|| render_rail(editor))}
+                    <OpenPoints context page numbers gaps screen=editor.screen/>
+                    {(mode.profile != Profile::Internal).then(|| view! { <Aliases page/> })}
+                    {move || (!editor.is_on.get()).then(|| view! { <FollowUps page chips writes/> })}
+                    {render_versions(page, writes, retractions)}
                 </div>
             </div>
         </main>
@@ -92,7 +103,44 @@ fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
     .into_any()
 }
 
-fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView {
+fn render_author_links(context: PageContext, mode: Mode) -> AnyView {
+    if mode.profile == Profile::Customer {
+        return dialog_button("Review text", "button", "customer-text", &[]);
+    }
+    let other = Mode { is_preview: !mode.is_preview, ..mode }.to_url(context);
+    view! {
+        <a class="button" href=other>{if mode.is_preview { "Edit" } else { "Preview" }}</a>
+        {dialog_button("Ask for review", "button", "ask-for-review", &[])}
+    }
+    .into_any()
+}
+
+fn render_main_actions(
+    context: PageContext,
+    preview: Memo<PostMortemPreview>,
+    page: Memo<PostMortemPage>,
+    writes: Memo<bool>,
+) -> AnyView {
+    let appendices = Memo::new(move |_| preview.read().appendices.clone());
+    let draft = Memo::new(move |_| preview.read().customer_draft.clone());
+    let params = [("for", audience_name(page.read_untracked().profile))];
+    let publish = move || {
+        writes.get().then(|| dialog_button("Publish", "button primary", "publish", &params))
+    };
+    // Printing or copying would export a draft that nobody has accepted.
+    let render = move || match draft.get() {
+        Some(draft) => writes.get().then(|| render_accept_button(draft)),
+        None => Some((export_menu(context, page, appendices, writes), publish).into_any()),
+    };
+    render.into_any()
+}
+
+fn render_sheet(
+    editor: Editor,
+    preview: Memo<PostMortemPreview>,
+    page: Memo<PostMortemPage>,
+    writes: Memo<bool>,
+) -> AnyView {
     let html = Memo::new(move |_| preview.read().html.clone());
     set_page_style(Memo::new(move |_| preview.read().page_style.clone()));
     let status = Memo::new(move |_| preview.read().customer_status);
@@ -103,13 +151,20 @@ fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView
             "sheet report"
         }
     };
+    let sheet = move || {
+        if editor.is_on.get() {
+            untrack(|| render_draft(editor, page, html))
+        } else {
+            view! { <article class=class id=PREVIEW_ID inner_html=html></article> }.into_any()
+        }
+    };
     view! {
-        <div class="stack" class:is-editable=move || writes.get()>
+        <div class="stack">
             {move || render_status_notice(status.get()?, writes.get())}
             {move || preview.with(render_secret_warning)}
             {move || preview.with(render_rewording_request)}
             {move || preview.read().untitled_chart.filter(|_| writes.get()).map(render_title_request)}
-            <article class=class id=PREVIEW_ID inner_html=move || html.get()></article>
+            {sheet}
         </div>
     }
     .into_any()
@@ -168,20 +223,23 @@ struct Revision {
     redactions: usize,
 }
 
-/// Only the server has the evidence, so it renders the preview again after each change. It keeps
+struct FollowedScreen {
+    screen: Memo<ReportScreen>,
+    /// Takes the last event of a save, which may be known before it arrives as a live update.
+    catch_up: Callback<u64>,
+}
+
+/// Only the server has the evidence, so it renders the screen again after each change. It keeps
 /// the proofs and the checked numbers in its caches.
-fn follow_preview(
-    context: PageContext,
-    initial: PostMortemPreview,
-    appendices: RwSignal<Vec<Appendix>>,
-) -> Memo<PostMortemPreview> {
+fn follow_screen(context: PageContext, mode: Mode, initial: ReportScreen) -> FollowedScreen {
     let live = use_context::<Live>().unwrap_or_default();
-    let profile = initial.page.profile;
-    let revision = RwSignal::new(Revision { seq: initial.page.document.seq, redactions: 0 });
-    let preview = reloading(initial, move || {
+    let is_past = Memo::new(move |_| live.past.is_on());
+    let revision =
+        RwSignal::new(Revision { seq: initial.preview.page.document.seq, redactions: 0 });
+    let screen = reloading(initial, move || {
         revision.track();
-        let names = join_names(&appendices.read());
-        let response = read_preview(context.slug(), profile, names, live.past.at.get_untracked());
+        let at = if is_past.get() { live.past.at.get_untracked() } else { None };
+        let response = read_report_screen(context.slug(), mode.profile, mode.is_preview, at);
         async move { Ok(response.await?.view) }
     });
     // Unlike a memo, this also notices an event that arrived while the page was loading.
@@ -191,7 +249,12 @@ fn follow_preview(
             revision.set(shown);
         }
     });
-    preview
+    let catch_up = Callback::new(move |seq| {
+        if revision.get_untracked().seq < seq {
+            revision.write().seq = seq;
+        }
+    });
+    FollowedScreen { screen, catch_up }
 }
 
 /// `None` until the state at the displayed time has loaded.
@@ -206,17 +269,10 @@ fn find_revision(live: Live, slug: &Slug) -> Option<Revision> {
     Some(Revision { seq, redactions })
 }
 
-fn publication_badge(page: &PostMortemPage) -> AnyView {
-    match page.versions.iter().find(|row| row.profile == page.profile) {
-        Some(row) => badge(Tone::Success, Icon::Ok, &format!("Version {} published", row.version)),
-        None => badge(Tone::Neutral, Icon::Edit, "Draft"),
-    }
-}
-
-fn audience_switch(context: PageContext, selected: Profile) -> AnyView {
+fn audience_switch(context: PageContext, mode: Mode) -> AnyView {
     let links = AUDIENCES.map(|profile| {
-        let href = context.path(&format!("post-mortem?for={}", audience_name(profile)));
-        let current = (profile == selected).then_some("true");
+        let href = Mode { profile, ..mode }.to_url(context);
+        let current = (profile == mode.profile).then_some("true");
         view! { <a href=href aria-current=current>{audience_label(profile)}</a> }
     });
     view! { <div class="segmented" role="group" aria-label="Audience">{links.collect_view()}</div> }

@@ -1,43 +1,66 @@
 //! Published versions of the post-mortem.
 
-use super::editor::{audience_label, audience_name, join_names};
+use super::export::audience_label;
 use crate::api::document::Sign;
-use crate::ui::dialog::dialog_button;
+use crate::ui::chip::id_chip;
+use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
-use ledger::id::Slug;
-use ledger::post_mortem::Appendix;
+use crate::ui::status::{Tone, badge, status};
+use ledger::id::{AnyId, Slug};
 use ledger::post_mortem::pages::{PostMortemPage, VersionRow};
+use ledger::post_mortem::published::LaterRetractions;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 
-/// A new version gets the `appendices`.
+/// Names the newest version for the page's audience.
+pub(super) fn render_badge(page: &PostMortemPage, retractions: &[LaterRetractions]) -> AnyView {
+    let newest = page.versions.iter().find(|row| row.profile == page.profile);
+    match newest.map(|row| row.version) {
+        None => badge(Tone::Neutral, Icon::Edit, "Draft"),
+        Some(version) if list_retracted(retractions, version).is_empty() => {
+            badge(Tone::Success, Icon::Ok, &format!("Version {version} published"))
+        }
+        Some(version) => badge(
+            Tone::Warning,
+            Icon::Warn,
+            &format!("Version {version} rests on a retracted claim"),
+        ),
+    }
+}
+
+fn list_retracted(retractions: &[LaterRetractions], version: u32) -> &[AnyId] {
+    let later = retractions.iter().find(|later| later.version == version);
+    later.map(|later| later.claims.as_slice()).unwrap_or_default()
+}
+
 pub(crate) fn render_versions(
     page: Memo<PostMortemPage>,
     writes: Memo<bool>,
-    appendices: Memo<Vec<Appendix>>,
+    retractions: Memo<Vec<LaterRetractions>>,
 ) -> AnyView {
     let url =
         use_context::<Slug>().map(|slug| format!("/i/{slug}/post-mortem")).unwrap_or_default();
-    let audience = audience_name(page.read_untracked().profile);
     let versions = Memo::new(move |_| page.read().versions.clone());
     let rows = move || {
-        versions.get().into_iter().map(|row| render_row(row, &url, writes.get())).collect_view()
-    };
-    let publish = move || {
-        let names = join_names(&appendices.read());
-        let params = [("for", audience), ("appendices", names.as_str())];
-        writes.get().then(|| dialog_button("Publish", "link push", "publish", &params))
+        let render = |row| render_row(row, &retractions.read(), &url, writes.get());
+        versions.get().into_iter().map(render).collect_view()
     };
     view! {
-        <section class="card" aria-label="Versions">
-            <header class="card-header"><h2>"Versions"</h2> {publish}</header>
+        <section class="card" aria-label="Versions" hidden=move || versions.read().is_empty()>
+            <header class="card-header"><h2>"Versions"</h2></header>
             <ul>{rows}</ul>
         </section>
     }
     .into_any()
 }
 
-fn render_row(row: VersionRow, url: &str, can_write: bool) -> AnyView {
+fn render_row(
+    row: VersionRow,
+    retractions: &[LaterRetractions],
+    url: &str,
+    can_write: bool,
+) -> AnyView {
     let version = row.version.to_string();
     let mut items = vec![
         MenuItem::external("Download HTML", format!("{url}.html?version={version}")),
@@ -54,12 +77,18 @@ fn render_row(row: VersionRow, url: &str, can_write: bool) -> AnyView {
     } else {
         format!("Signed by {}", signers.join(", "))
     };
+    let retracted = list_retracted(retractions, row.version);
+    let warning = (!retracted.is_empty()).then(|| {
+        let claims = retracted.iter().copied().map(id_chip).collect_view();
+        view! { <p class="cluster">{status(Tone::Warning, Icon::Warn, "Retracted since:")} {claims}</p> }
+    });
     view! {
         <li class="row multiline">
             <div class="grow">
                 <b>{format!("Version {version} · {}", audience_label(row.profile))}</b>
                 <p>{row.why}</p>
                 <p class="meta">{format!("{} UTC · {signed}", row.published.at.short())}</p>
+                {warning}
             </div>
             {menu(&format!("Actions for version {version}"), items)}
         </li>

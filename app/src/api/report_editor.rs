@@ -1,0 +1,213 @@
+//! Endpoints that show the post-mortem to its authors, and save their changes.
+
+use super::codec::Text;
+use crate::markup::report_screen::ReportScreen;
+use api::error::ApiError;
+use api::records::Page;
+use evidence::time::Micros;
+use ledger::id::{CommandId, Slug};
+use ledger::model::command::CommandResult;
+use ledger::model::event::Profile;
+use ledger::post_mortem::draft::ReportDraft;
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use {
+    super::load_snapshot,
+    super::post_mortem::load_preview,
+    super::request::{execute, invalid, non_blank, read_base, request_context},
+    crate::markup::report_editor::{InlineControls, draw_editor},
+    crate::ui::page::may_write,
+    api::backend::IncidentSnapshot,
+    ledger::model::authoring::{ReportEdit, SectionKey, SuggestedChange},
+    ledger::model::command::Command,
+    ledger::model::event::Attribute,
+    ledger::post_mortem::SectionTemplate,
+    ledger::post_mortem::draft::PendingDraft,
+};
+
+/// Readers, customers and earlier times always get the preview.
+#[server(prefix = "/rpc", endpoint = "report-screen", input = GetUrl, output = Text)]
+pub async fn read_report_screen(
+    slug: Slug,
+    #[server(default)] profile: Profile,
+    #[server(default)] is_preview: bool,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<ReportScreen>, ApiError> {
+    let snapshot = load_snapshot(&slug, at).await?;
+    let is_author = at.is_none() && may_write(&snapshot.frame, &snapshot.frame.header);
+    let view = if is_author && !is_preview && profile != Profile::Customer {
+        let draft = load_draft(&snapshot, profile).await?;
+        ReportScreen {
+            editor: Some(draw_editor(&slug, &snapshot.state, &draft)),
+            preview: draft.preview,
+        }
+    } else {
+        let appendices = snapshot.state.list_chosen_appendices();
+        ReportScreen { editor: None, preview: load_preview(&snapshot, profile, appendices).await? }
+    };
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// The data from which the editor is drawn.
+#[server(prefix = "/rpc", endpoint = "report-draft", input = GetUrl, output = Text)]
+pub async fn read_report_draft(
+    slug: Slug,
+    #[server(default)] profile: Profile,
+) -> Result<Page<ReportDraft>, ApiError> {
+    let snapshot = load_snapshot(&slug, None).await?;
+    if profile == Profile::Customer {
+        return Err(invalid("read the draft", "the text for customers has no sections"));
+    }
+    let view = load_draft(&snapshot, profile).await?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[cfg(feature = "ssr")]
+async fn load_draft(
+    snapshot: &IncidentSnapshot,
+    profile: Profile,
+) -> Result<ReportDraft, ApiError> {
+    let template = use_context::<SectionTemplate>().unwrap_or_default();
+    let (backend, session) = request_context().await?;
+    let IncidentSnapshot { frame, state, names, .. } = snapshot;
+    let slug = &frame.slug;
+    let numbers = super::numbers::list_points(&*backend, &session, slug, state).await?;
+    let mut pending = PendingDraft::build(state, names, &frame.me.actor.id, profile, numbers)
+        .ok_or(ApiError::Missing)?;
+    let proofs = backend.load_report_proofs(&session, slug, state, pending.report_mut()).await?;
+    let mut draft = pending.render(slug, &proofs, &template, &InlineControls);
+    draft.preview.later_retractions = backend.list_later_retractions(&session, slug).await?;
+    Ok(draft)
+}
+
+/// `edit` is the JSON of a `ReportEdit`, or of a list of them that is saved as a whole. `seen` is the
+/// base of each edit that names none.
+#[server(prefix = "/rpc", endpoint = "edit-report")]
+pub async fn edit_report(
+    slug: Slug,
+    command_id: CommandId,
+    edit: String,
+    #[server(default)] seen: Option<u64>,
+) -> Result<CommandResult, ApiError> {
+    let parsed = if edit.trim_start().starts_with('[') {
+        serde_json::from_str(&edit)
+    } else {
+        serde_json::from_str(&edit).map(|edit: ReportEdit| vec![edit])
+    };
+    let mut edits = parsed.map_err(|error| invalid("read the edit", &error.to_string()))?;
+    for edit in &mut edits {
+        if let ReportEdit::Write { base, .. }
+        | ReportEdit::Restore { base, .. }
+        | ReportEdit::Accept { base, .. } = edit
+        {
+            *base = base.or(seen);
+        }
+    }
+    execute(slug, command_id, Vec::from_iter(edits.iter().map(ReportEdit::to_command))).await
+}
+
+/// What the form of a section began with.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct InitialSection {
+    heading: String,
+    text: String,
+    basis: String,
+    /// The suggestion that the form rewords, and that saving accepts. May be empty.
+    suggestion: String,
+}
+
+/// Saves only what differs from `initial`, so that an untouched section still follows the record.
+#[server(prefix = "/rpc", endpoint = "save-report-section")]
+pub async fn save_report_section(
+    slug: Slug,
+    command_id: CommandId,
+    section: String,
+    #[server(default)] heading: String,
+    #[server(default)] text: String,
+    #[server(default)] initial: InitialSection,
+) -> Result<CommandResult, ApiError> {
+    let section = SectionKey::from(section.as_str());
+    let (base, basis) = (read_base()?, initial.basis);
+    let text = find_change(&initial.text, &text);
+    let write = match non_blank(initial.suggestion) {
+        Some(suggestion) => Some(ReportEdit::Accept { suggestion, text, base, basis }),
+        None => text.map(|text| ReportEdit::Write { section: section.clone(), text, base, basis }),
+    };
+    let rename = find_change(&initial.heading, &heading)
+        .map(|heading| ReportEdit::Rename { section, heading });
+    let commands = Vec::from_iter(write.iter().chain(&rename).map(ReportEdit::to_command));
+    execute(slug, command_id, commands).await
+}
+
+/// An empty `before` adds the section at the end.
+#[server(prefix = "/rpc", endpoint = "add-report-section")]
+pub async fn add_report_section(
+    slug: Slug,
+    command_id: CommandId,
+    heading: String,
+    #[server(default)] text: String,
+    #[server(default)] before: String,
+) -> Result<CommandResult, ApiError> {
+    let edit = ReportEdit::Add { heading, text: normalize(&text), before: parse_key(before) };
+    execute(slug, command_id, edit.to_command()).await
+}
+
+/// An empty `section` suggests a new one. If the text is that of `initial`, only the remark is made.
+#[server(prefix = "/rpc", endpoint = "suggest-for-report")]
+pub async fn suggest_for_report(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] section: String,
+    #[server(default)] heading: String,
+    #[server(default)] text: String,
+    #[server(default)] remark: String,
+    #[server(default)] initial: InitialSection,
+) -> Result<CommandResult, ApiError> {
+    let mut change = SuggestedChange::default();
+    change.section = parse_key(section);
+    change.heading = heading;
+    change.text = find_change(&initial.text, &text).unwrap_or_default();
+    change.remark = remark;
+    execute(slug, command_id, change.to_command()).await
+}
+
+/// Saves only the values that differ from those with which the form began.
+#[server(prefix = "/rpc", endpoint = "set-report-title")]
+pub async fn set_report_title(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] title: String,
+    #[server(default)] owner: String,
+    #[server(default)] initial_title: String,
+    #[server(default)] initial_owner: String,
+) -> Result<CommandResult, ApiError> {
+    let set = |attribute, initial: &str, typed: &str| {
+        find_change(initial, typed).map(|value| Command::set_attribute(None, attribute, value))
+    };
+    let commands = [
+        set(Attribute::ReportTitle, &initial_title, &title),
+        set(Attribute::PostMortemOwner, &initial_owner, &owner),
+    ];
+    execute(slug, command_id, Vec::from_iter(commands.into_iter().flatten())).await
+}
+
+#[cfg(feature = "ssr")]
+fn parse_key(text: String) -> Option<SectionKey> {
+    non_blank(text).as_deref().map(SectionKey::from)
+}
+
+/// The typed text, unless it is the same as the initial one.
+#[cfg(feature = "ssr")]
+fn find_change(initial: &str, typed: &str) -> Option<String> {
+    Some(normalize(typed)).filter(|typed| *typed != normalize(initial))
+}
+
+/// A browser without the page's code sends each line break as two characters.
+#[cfg(feature = "ssr")]
+fn normalize(text: &str) -> String {
+    text.trim_end().replace("\r\n", "\n")
+}

@@ -1,0 +1,187 @@
+//! What waits for an author's decision: retractions, changes of the record, suggestions and reviews.
+
+use super::controls::draw_button;
+use super::menus::link_to_restore;
+use super::{Sheet, adopt, is_in_outline};
+use crate::format::count;
+use crate::markup::html::{Html, html};
+use crate::markup::report_screen::SheetForm;
+use crate::ui::dialog::dialog_url;
+use crate::ui::icon::Icon;
+use crate::ui::status::Tone;
+use ledger::model::authoring::{ReportEdit, SectionKey};
+use ledger::model::event::{IncidentState, Part};
+use ledger::model::publication::section_text;
+use ledger::model::state::State;
+use ledger::post_mortem::draft::{DraftSection, DraftSuggestion, FlaggedSentence, ReportDraft};
+use ledger::rules::{explanations, root_causes};
+
+pub(super) fn draw_notes(sheet: Sheet<'_>, section: &DraftSection) -> Html {
+    html! {
+        (ask_for_decision(sheet.state, section).unwrap_or_default())
+        @for flag in &section.flags { (draw_flag(sheet, section, flag)) }
+        @if let Some(record) = &section.changed_record { (draw_changed_record(section, record)) }
+        @for suggestion in &section.suggestions { (draw_suggestion(sheet, section, suggestion)) }
+    }
+}
+
+/// Asks for the conclusion or the fix, which only a person may give.
+pub(super) fn ask_for_decision(state: &State, section: &DraftSection) -> Option<Html> {
+    let ask = |text: &str, action: &str, url: String| {
+        Some(draw_notice(Tone::Info, html! { p { (text) } a class="link" href=(url) { (action) } }))
+    };
+    match section.key.as_str() {
+        _ if section.is_written || section.is_removed => None,
+        SectionKey::ROOT_CAUSE if section_text(state, Part::Hypotheses).is_none() => {
+            let mut concluded = root_causes(state);
+            concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
+            let mut causes = explanations(state).into_iter().map(|cause| cause.id);
+            let open = causes.find(|id| concluded.iter().all(|cause| cause.id != *id))?;
+            let url = dialog_url("root-cause", &[("item", &open.to_string())]);
+            ask("The report does not have your conclusion yet.", "Write the conclusion", url)
+        }
+        SectionKey::FIX if lacks_fix(state) => {
+            let url = dialog_url("name-fixes", &[]);
+            ask("Nobody has said which actions fixed it.", "Name the fix", url)
+        }
+        _ => None,
+    }
+}
+
+fn lacks_fix(state: &State) -> bool {
+    let mut actions = state.actions.values();
+    state.incident.as_ref().is_some_and(|incident| incident.state != IncidentState::Investigating)
+        && actions.any(|action| action.done.is_some() && !state.is_retracted(action.id))
+        && state.find_named_fixes().is_none()
+}
+
+fn draw_flag(sheet: Sheet<'_>, section: &DraftSection, flag: &FlaggedSentence) -> Html {
+    let FlaggedSentence { belief, reason, .. } = flag;
+    let claims = Vec::from_iter(belief.retracted.iter().map(ToString::to_string));
+    let verb = if claims.len() == 1 { "was" } else { "were" };
+    let form = SheetForm::Write(section.key.clone()).to_url(sheet.profile);
+    let keep =
+        ReportEdit::KeepAsPastBelief { section: section.key.clone(), belief: belief.clone() };
+    let content = html! {
+        p {
+            b { (claims.join(", ")) " " (verb) " retracted." } " " (reason)
+            br; q { (belief.sentence) }
+        }
+        a class="link" href=(form) data-find=(belief.sentence) { "Reword" }
+        (draw_button("Keep as a past belief", "link", &[keep]))
+    };
+    draw_notice(Tone::Warning, content)
+}
+
+fn draw_changed_record(section: &DraftSection, record: &str) -> Html {
+    let subject = if section.key.as_str() == SectionKey::SUMMARY { "root cause" } else { "record" };
+    let keep = ReportEdit::Write {
+        section: section.key.clone(),
+        text: section.source.clone(),
+        base: None,
+        basis: section.basis.clone(),
+    };
+    let content = html! {
+        p {
+            b { "The " (subject) " has changed since this was written." }
+            @if record.is_empty() {
+                " It now has nothing for this section."
+            } @else {
+                " It now says:" br; q { (record) }
+            }
+        }
+        (draw_button("Keep my text", "link", &[keep]))
+        a class="link" href=(link_to_restore(&section.key)) { "Restore" }
+    };
+    draw_notice(Tone::Warning, content)
+}
+
+fn draw_suggestion(sheet: Sheet<'_>, section: &DraftSection, open: &DraftSuggestion) -> Html {
+    let (suggestion, author) = (&open.suggestion, &open.suggested.by);
+    let has_text = !suggestion.text.is_empty();
+    let label = format!("{} by {}", if has_text { "Suggested" } else { "Remark" }, author.name);
+    let symbol = if author.agent { Icon::Agent } else { Icon::Person };
+    let effect = match has_text {
+        true if open.replaces_typed_text => "Accepting it replaces a text that somebody typed.",
+        true => "It is not exported until somebody accepts it.",
+        false => "A remark is never exported.",
+    };
+    let form =
+        SheetForm::Accept { section: section.key.clone(), suggestion: suggestion.key.clone() };
+    let dismiss = ReportEdit::Dismiss { suggestion: suggestion.key.clone() };
+    html! {
+        div class="draft-suggestion stack" role="group" aria-label=(label) {
+            p class="cluster" {
+                span class="status caution info" { span class=(symbol.class()) {} (label) }
+                span class="meta" {
+                    (effect)
+                    @if has_text && section.is_for_management { " Management will see it too." }
+                }
+            }
+            @if !suggestion.remark.is_empty() { p { q { (suggestion.remark) } } }
+            @if !suggestion.heading.is_empty() && is_in_outline(section) {
+                p { "Heading: " b { (suggestion.heading) } }
+            }
+            (adopt(&open.html))
+            div class="cluster" {
+                @if has_text {
+                    (draw_button("Accept", "button", &[accept(section, open)]))
+                    a class="button" href=(form.to_url(sheet.profile)) { "Edit" }
+                }
+                (draw_button("Dismiss", "button quiet", &[dismiss]))
+            }
+        }
+    }
+}
+
+fn accept(section: &DraftSection, open: &DraftSuggestion) -> ReportEdit {
+    let suggestion = open.suggestion.key.clone();
+    ReportEdit::Accept { suggestion, text: None, base: None, basis: section.basis.clone() }
+}
+
+/// Offers to accept the newest suggested text of each section on the sheet.
+pub(super) fn offer_all_suggestions(sheet: Sheet<'_>) -> Html {
+    let mut edits = Vec::new();
+    let mut replaced = Vec::new();
+    let mut has_rivals = false;
+    for section in sheet.list_shown() {
+        let mut texts = section.suggestions.iter().filter(|open| !open.suggestion.text.is_empty());
+        let Some(newest) = texts.next_back() else { continue };
+        edits.push(accept(section, newest));
+        replaced.extend(newest.replaces_typed_text.then_some(section.name.as_str()));
+        has_rivals |= texts.next().is_some();
+    }
+    if edits.is_empty() {
+        return Html::default();
+    }
+    let content = html! {
+        p {
+            (count(edits.len(), "section has", "sections have")) " a suggested text."
+            @if has_rivals { " Where there are several, the newest is accepted." }
+            @if !replaced.is_empty() {
+                " Accepting replaces what somebody typed in: " (replaced.join(", ")) "."
+            }
+        }
+        (draw_button("Accept all", "button", &edits))
+    };
+    draw_notice(Tone::Info, content)
+}
+
+pub(super) fn draw_reviews(draft: &ReportDraft) -> Html {
+    let others = draft.reviewers.iter().filter(|reviewer| !reviewer.is_me);
+    let others = Vec::from_iter(others.map(|reviewer| reviewer.name.as_str()));
+    let request = html! {
+        p { "You were asked to review this report. Each section’s menu has “Suggest a change”." }
+        (draw_button("Finish review", "button", &[ReportEdit::FinishReview]))
+    };
+    let awaited = html! { p { "The report is waiting for a review by " (others.join(", ")) "." } };
+    html! {
+        @if others.len() < draft.reviewers.len() { (draw_notice(Tone::Info, request)) }
+        @if !others.is_empty() { (draw_notice(Tone::Neutral, awaited)) }
+    }
+}
+
+fn draw_notice(tone: Tone, content: Html) -> Html {
+    let symbol = if tone == Tone::Warning { Icon::Warn } else { Icon::Flag };
+    html! { div class={ "notice " (tone.class()) } { span class=(symbol.class()) {} (content) } }
+}
