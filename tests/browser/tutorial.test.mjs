@@ -34,6 +34,8 @@ test("the tutorial leads from the alert to a post-mortem with the true cause and
   assert.match(report, /Root cause[^]*hashes the code once per voucher[^]*ruled out[^]*The catalog release/);
   for (const proof of ["9449386", "pbkdf2Sync", "aborted due to timeout", "POST /v1/vouchers/check", "<svg"]) assert.ok(report.includes(proof), proof);
   assert.match(report, /pricing 3\.5\.1 deployed[^]*improved so far/i);
-  assert.doesNotMatch(report, /were not found in its evidence/);
+  assert.match(report.match(/<section id="timeline"[^]*?<\/section>/)[0], /pricing 3\.5\.0/);
+  assert.match(report, /Seating asks pricing/);
+  assert.doesNotMatch(await page.getByRole("region", { name: "Open points" }).textContent(), /were not found in its evidence/);
   assert.deepEqual(complaints, []);
 });

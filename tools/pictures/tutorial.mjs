@@ -98,9 +98,10 @@ export const TUTORIAL = {
     const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
     await you.fill("How did the trigger cause the impact?", conclusion, you.dialog);
     await you.fill("Title of the report", "Voucher checks blocked pricing, and seat maps failed", you.dialog);
+    await you.choose("Trigger", "pricing 3.5.0", you.dialog);
     await you.submit("Mark as root cause");
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
-    await you.main.locator(".proof").nth(3).waitFor();
+    await you.main.locator(".proof").nth(4).waitFor();
     await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
   },
 
@@ -117,7 +118,13 @@ export const TUTORIAL = {
 
   async "Export the post-mortem"(you) {
     await you.click("Post-mortem", you.sidebar);
+    await you.see("How this normally works");
+    await you.main.locator(".is-ready #draft-background .draft-question").click();
+    await you.fill("Text", "Seating asks pricing for the prices of every seat map.");
+    await you.click("Done");
+    await you.main.locator(".draft-form").waitFor({ state: "detached" });
     await you.see("Open points");
+    await you.main.getByRole("heading", { level: 1 }).click();
     await you.takePicture("post-mortem", you.main, you.main.getByRole("figure").first());
     await you.click("Export");
     await you.click("HTML");
