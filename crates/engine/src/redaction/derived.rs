@@ -29,6 +29,8 @@ pub(super) struct Reach {
     pub has_leads: bool,
     /// The findings that cite an affected result. The sentence that a page offered for one may quote it.
     pub findings: BTreeSet<AnyId>,
+    /// The findings and actions whose figure has nothing left to show.
+    pub without_figure: BTreeSet<AnyId>,
 }
 
 impl Reach {
@@ -86,7 +88,26 @@ impl Reach {
             }
         }
         reach.affected = affected;
+        reach.without_figure = reach.list_without_figure(state);
         reach
+    }
+
+    /// A finding can show any of its evidence, whereas an action needs both of its measurements.
+    fn list_without_figure(&self, state: &State) -> BTreeSet<AnyId> {
+        let is_deleted = |id: &EvidenceId| self.deleted.contains(id);
+        let findings = state.findings.values().filter(|finding| {
+            let is_gone = |id: AnyId| {
+                matches!(id, AnyId::EvidenceId(id) if is_deleted(&id) || state.find_blob(id).is_none())
+            };
+            self.findings.contains(&AnyId::from(finding.id)) && finding.cites.iter().all(|cite| is_gone(cite.id))
+        });
+        let actions = state.actions.values().filter(|action| {
+            action.measured.as_ref().is_some_and(|(_, before, after)| {
+                is_deleted(&before.evidence) || is_deleted(&after.evidence)
+            })
+        });
+        let findings = findings.map(|finding| AnyId::from(finding.id));
+        findings.chain(actions.map(|action| AnyId::from(action.id))).collect()
     }
 
     fn is_quoting(&self, run: &Run, parent: Option<EvidenceId>) -> bool {

@@ -162,9 +162,10 @@ impl<'a> Rewriter<'a> {
             }
             Value::String(text) => {
                 for FoundFigure { range, mut figure, .. } in find_figures(text).into_iter().rev() {
-                    let shown = figure.evidence.map_or(figure.subject, AnyId::from);
-                    let is_deleted =
-                        matches!(shown, AnyId::EvidenceId(id) if self.reach.deleted.contains(&id));
+                    let is_deleted = match figure.evidence.map_or(figure.subject, AnyId::from) {
+                        AnyId::EvidenceId(id) => self.reach.deleted.contains(&id),
+                        subject => self.reach.without_figure.contains(&subject),
+                    };
                     if is_deleted && !figure.hidden_series.is_empty() {
                         figure.hidden_series.clear();
                         text.replace_range(range, &figure.to_markdown());

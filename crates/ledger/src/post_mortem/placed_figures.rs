@@ -25,7 +25,9 @@ pub fn resolve_figure(state: &State, figure: &Figure) -> FigureRequest {
     let evidence = basis.as_ref().map(|basis| list_evidence(state, basis)).unwrap_or_default();
     let mut request = FigureRequest::new(figure, basis);
     request.evidence = evidence;
-    request.warning = find_warning(state, request.figure.subject).map(str::to_owned);
+    request.warning = find_warning(state, request.figure.subject)
+        .or_else(|| warn_of_caption(state, &request.figure.caption))
+        .map(str::to_owned);
     if let Some(obstacle) = obstacles::find_obstacle(state, &request) {
         request.basis = Err(obstacle);
     }
@@ -190,6 +192,17 @@ pub fn list_evidence(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
         }
         ProofRequest::Figure(request) => request.list_evidence(),
     }
+}
+
+/// A caption is plain text, so its citations get no cautions of their own.
+fn warn_of_caption(state: &State, caption: &str) -> Option<&'static str> {
+    let cited = citations(caption);
+    if cited.is_empty() {
+        return None;
+    }
+    let impact = RetractionImpact::of(state);
+    let is_affected = |id: AnyId| state.is_retracted(id) || impact.for_item(id).is_some();
+    cited.iter().any(|(id, _)| is_affected(*id)).then_some("Caption depends on a retracted claim")
 }
 
 /// Retracted evidence needs no warning here, because every proof of it has a caution.

@@ -119,8 +119,8 @@ impl Rewriter<'_> {
 
     fn rewrite_text(&self, Prose(text): &mut Prose, scope: Scope) {
         let scope = Scope {
-            is_flagged: scope.is_flagged || text.contains(DEPENDENCY_FLAG),
-            is_cleared: self.is_cleared(text),
+            is_flagged: scope.is_flagged || !scope.is_typed && text.contains(DEPENDENCY_FLAG),
+            is_cleared: !scope.is_typed && self.is_cleared(text),
             ..scope
         };
         // In a post-mortem, even citations that stay may repeat each other.

@@ -95,6 +95,8 @@ pub struct FoundFigure {
     /// The bytes of its Markdown.
     pub range: Range<usize>,
     pub figure: Figure,
+    /// The first offset after it at which the text can be divided without breaking its markup.
+    pub(crate) next_break: usize,
 }
 
 impl Figure {
@@ -194,9 +196,20 @@ fn search(source: &str) -> Search {
     let locate =
         |offset: usize| offset - GUARD.len_utf8() * guards.partition_point(|at| *at < offset);
     let mut depth = 0_usize;
+    let mut block_end = 0;
+    let mut unbreakable_end = 0;
     for (event, range) in prepared.parse() {
         let range = locate(range.start)..locate(range.end);
+        block_end = range.end.max(block_end);
         match event {
+            Event::Start(
+                Tag::Table(_)
+                | Tag::BlockQuote(_)
+                | Tag::Heading { .. }
+                | Tag::Emphasis
+                | Tag::Strong
+                | Tag::Strikethrough,
+            ) => unbreakable_end = range.end.max(unbreakable_end),
             Event::Start(Tag::Image { link_type: LinkType::Inline, dest_url, title, .. })
                 if depth == 0 =>
             {
@@ -204,7 +217,8 @@ fn search(source: &str) -> Search {
                 let Some(figure) = Figure::read_destination(&unguard(&dest_url)) else { continue };
                 let caption = source.get(range.clone()).and_then(read_caption).unwrap_or_default();
                 let figure = Figure { caption, about: unguard(&title), ..figure };
-                search.figures.push(FoundFigure { range, figure });
+                let next_break = if range.start < unbreakable_end { block_end } else { range.end };
+                search.figures.push(FoundFigure { range, figure, next_break });
             }
             Event::Start(Tag::Image { .. } | Tag::Link { .. } | Tag::CodeBlock(_)) => depth += 1,
             Event::End(TagEnd::Image | TagEnd::Link | TagEnd::CodeBlock) => depth -= 1,

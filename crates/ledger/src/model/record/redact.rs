@@ -7,14 +7,19 @@ mod copies;
 
 use super::{Record, decode};
 use crate::model::entry::Content;
-use crate::model::event::Event;
+use crate::model::event::{Attribute, Event};
 use copies::CopyFinder;
+use serde::Deserialize;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::ops::Range;
 
 /// The replacement for redacted text.
 pub const REDACTED: &str = "[redacted]";
+
+/// The fields of the post-mortem's outline, sections and suggestions that hold nobody's words.
+const REPORT_STRUCTURE: [&str; 7] =
+    ["appendices", "basis", "before", "key", "replaces", "retracted", "section"];
 
 /// Whether the text contains [`REDACTED`], also as it is escaped in a regular expression or a search.
 pub fn has_redaction_mark(text: &str) -> bool {
@@ -89,7 +94,7 @@ impl Secret {
     fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
         let Some(body) = &record.body else { return Ok(None) };
         let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
-        if self.text.is_empty() || !self.redact_value(&mut value) {
+        if self.text.is_empty() || !self.redact_body(&mut value) {
             return Ok(None);
         }
         let rewritten =
@@ -99,6 +104,30 @@ impl Secret {
             Content::Redacted | Content::Unreadable { .. } => {
                 Err(RedactionError { seq: record.seq })
             }
+        }
+    }
+
+    /// Returns whether anything was replaced.
+    fn redact_body(&self, body: &mut Value) -> bool {
+        match body.get("attribute").and_then(|name| Attribute::deserialize(name).ok()) {
+            Some(
+                Attribute::ReportOutline | Attribute::ReportSection | Attribute::ReportSuggestion,
+            ) => body.get_mut("value").is_some_and(|value| self.redact_report(value)),
+            _ => self.redact_value(body),
+        }
+    }
+
+    /// Keeps the names of fields and sections. Without one of them the event would still be readable,
+    /// but the report would print what its author has left out.
+    fn redact_report(&self, value: &mut Value) -> bool {
+        let redact_next = |found: bool, item: &mut Value| self.redact_report(item) | found;
+        match value {
+            Value::Array(items) => items.iter_mut().fold(false, redact_next),
+            Value::Object(fields) => (fields.iter_mut())
+                .filter(|(name, _)| !REPORT_STRUCTURE.contains(&name.as_str()))
+                .map(|(_, item)| item)
+                .fold(false, redact_next),
+            _ => self.redact_value(value),
         }
     }
 

@@ -17,6 +17,7 @@ use crate::post_mortem::summary::is_command;
 use crate::post_mortem::wording::to_sentence;
 use crate::rules::{evidence_behind, explanations};
 use crate::text::{Prose, citations, escape_markdown, markdown_table, single_line};
+use pulldown_cmark::{Event, Parser, Tag};
 use std::collections::BTreeSet;
 
 pub(in crate::post_mortem) struct SourceWriter<'a> {
@@ -94,10 +95,9 @@ impl<'a> SourceWriter<'a> {
         if !details.is_empty() {
             text = format!("**{}.** {text}", escape_markdown(&details.join(", ")));
         }
-        let reasoning = step
-            .reasoning
-            .as_ref()
-            .map(|reasoning| reasoning.0.clone() + &cite(self.list_quoted_findings(&step.text.0)));
+        let reasoning = step.reasoning.as_ref().map(|reasoning| {
+            cite_in_paragraphs(&reasoning.0, &cite(self.list_quoted_findings(&step.text.0)))
+        });
         [text, reasoning.unwrap_or_default(), self.write_figure(step.proof.as_ref())]
     }
 
@@ -130,4 +130,23 @@ impl<'a> SourceWriter<'a> {
             .filter(|id| !cited.contains(&AnyId::from(*id)) && has_evidence_of(id))
             .collect()
     }
+}
+
+/// Ends each paragraph with `aside`, so that a retraction flags them all. After a list or code, it
+/// stands alone.
+fn cite_in_paragraphs(text: &str, aside: &str) -> String {
+    let mut cited = String::new();
+    let mut start = 0;
+    for (event, range) in Parser::new(text).into_offset_iter() {
+        if matches!(event, Event::Start(Tag::Paragraph))
+            && let Some(passage) = text.get(start..range.end).map(str::trim_end)
+        {
+            cited.extend([passage, aside]);
+            start += passage.len();
+        }
+    }
+    if let Some(rest) = text.get(start..).filter(|rest| !rest.trim().is_empty()) {
+        cited.extend([rest, "\n\n", aside.trim_start()]);
+    }
+    cited
 }

@@ -15,7 +15,7 @@ use crate::post_mortem::summary::is_command;
 use crate::post_mortem::{Block, is_image};
 use crate::rules::{HypothesisState, state_of};
 use crate::text::figure::{Figure, FoundFigure, find_figures};
-use crate::text::{Prose, citations};
+use crate::text::{Prose, citations, escape_markdown};
 
 #[derive(Clone, Copy)]
 pub(in crate::post_mortem) struct Compiler<'a> {
@@ -86,6 +86,8 @@ impl Compiler<'_> {
         is_refuted.then(|| Tag::new("Cites a cause that was ruled out", TagTone::Bad))
     }
 
+    /// A figure within a table, quote, heading or emphasis leaves its caption there, and follows that
+    /// block.
     fn split_at_figures(self, text: &str, figures: Vec<FoundFigure>) -> Vec<Content> {
         let to_content = |passage: Option<&str>| {
             let passage = passage.map(str::trim).filter(|passage| !passage.is_empty())?;
@@ -93,10 +95,22 @@ impl Compiler<'_> {
         };
         let mut content = Vec::new();
         let mut start = 0;
-        for FoundFigure { range, figure } in figures {
-            content.extend(to_content(text.get(start..range.start)));
-            content.push(Content::Proof(self.place(&figure)));
-            start = range.end;
+        let mut figures = figures.into_iter().peekable();
+        while let Some(end) = figures.peek().map(|found| found.next_break) {
+            let mut passage = String::new();
+            let mut placed = Vec::new();
+            while let Some(found) = figures.next_if(|found| found.range.start < end) {
+                passage.extend(text.get(start..found.range.start));
+                if found.range.end < end {
+                    passage.push_str(&escape_markdown(&found.figure.caption));
+                }
+                placed.push(Content::Proof(self.place(&found.figure)));
+                start = found.range.end;
+            }
+            passage.extend(text.get(start..end));
+            content.extend(to_content(Some(passage.as_str())));
+            content.append(&mut placed);
+            start = end;
         }
         content.extend(to_content(text.get(start..)));
         share_time_axes(self.state, &mut content);

@@ -96,7 +96,7 @@ impl Describer<'_> {
             is_removed: entry.is_removed,
             is_for_management: entry.is_for_management,
             changed_record: is_outdated.then(|| self.sources.write(key, recorded)),
-            flags: self.list_flags(&printed.content),
+            flags: self.list_flags(&printed.content, edits.text.is_some()),
             ..DraftSection::new(key.clone(), name.clone(), kind)
         }
     }
@@ -112,7 +112,7 @@ impl Describer<'_> {
     }
 
     /// Steps and tables follow the record, and are corrected there.
-    fn list_flags(&self, content: &[Content]) -> Vec<FlaggedSentence> {
+    fn list_flags(&self, content: &[Content], is_typed: bool) -> Vec<FlaggedSentence> {
         let can_be_typed = |content: &&Content| {
             matches!(
                 content,
@@ -120,7 +120,8 @@ impl Describer<'_> {
             )
         };
         let texts = content.iter().filter(can_be_typed).flat_map(Content::texts);
-        let beliefs = texts.flat_map(|text| self.retracted.list_unsettled(self.state, text));
+        let beliefs =
+            texts.flat_map(|text| self.retracted.list_unsettled(self.state, text, is_typed));
         beliefs.map(|belief| self.flag(belief)).collect()
     }
 

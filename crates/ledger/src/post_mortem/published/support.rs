@@ -95,7 +95,10 @@ fn list_cited_by_authors(state: &State) -> Vec<AnyId> {
     let mut cited = Vec::new();
     for text in texts {
         cited.extend(citations(text).into_iter().map(|(id, _)| id));
-        cited.extend(find_figures(text).into_iter().map(|found| found.figure.subject));
+        for found in find_figures(text) {
+            cited.push(found.figure.subject);
+            cited.extend(citations(&found.figure.caption).into_iter().map(|(id, _)| id));
+        }
     }
     cited
 }

@@ -21,6 +21,9 @@ pub(super) struct Scope {
     pub is_flagged: bool,
     /// Whether the text holds despite the retracted claims behind its citations.
     pub is_cleared: bool,
+    /// Whether an author typed the text. It may then make many claims, so neither a warning nor a
+    /// confirmation in one sentence covers the others.
+    pub is_typed: bool,
     /// Whether the author has kept the sentence as what was believed at the time.
     pub is_past_belief: bool,
     /// Whether the proof beneath the text says who supplied its evidence.

@@ -110,7 +110,12 @@ fn list_mentions(report: &Report, state: &State) -> Vec<AnyId> {
 impl Rewriter<'_> {
     fn rewrite_section(&self, section: &mut ReportSection) {
         let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
+        let has_typed_text = section
+            .key
+            .as_ref()
+            .is_some_and(|key| self.state.read_section_edits(key).text.is_some());
         for content in &mut section.content {
+            let scope = Scope { is_typed: has_typed_text && !content.is_table(), ..scope };
             match content {
                 Content::Block(block) => self.rewrite_block(block, scope),
                 Content::Steps(steps) => steps.iter_mut().for_each(|step| self.rewrite_step(step)),
