@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
-import { createToken } from "../support/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -199,4 +199,28 @@ test("a save past a limit is refused with its reason, and changes nothing", asyn
   for (let number = 1; number < 10; number++) await addLong(number);
   await assert.rejects(addLong(10), /200006 characters, at most 200000/);
   assert.equal((await readSection("summary")).source, "Short.");
+});
+
+test("the list of unused items has the finding that no section states, until one cites it", async () => {
+  const { write, readDraft } = await start();
+  const { unused } = await readDraft();
+  assert.deepEqual(unused.map(({ id }) => id), ["F-2"]);
+  await write("obstacles", unused[0].markdown);
+  assert.deepEqual((await readDraft()).unused, []);
+});
+
+test("two alerts with one summary are told apart by the labels in which they differ", async () => {
+  const startsAt = new Date().toISOString();
+  const toAlert = (pod) => ({ status: "firing", labels: { alertname: "Behind", namespace: "kafka", pod }, annotations: { summary: "Replicas lag" }, startsAt, fingerprint: pod });
+  const notification = { version: "4", status: "firing", groupKey: "behind", alerts: ["broker-0", "broker-2"].map(toAlert) };
+  const { incident } = await restClient(server.address, token).call("/webhooks/alertmanager", notification);
+  const report = await (await server.ada.get(`/i/${incident}/post-mortem.md?appendices=`)).text();
+  assert.deepEqual(report.match(/(?<=· Alert Behind: Replicas lag )\(.*?\)/g), ["(pod broker-0)", "(pod broker-2)"]);
+});
+
+test("the text to start from has no figure for a step that shows none", async () => {
+  const { call, readSection } = await start();
+  const { id } = await call(`/streams/${stream}/files?name=core.bin`, "\0\x01\x02\0\0\x7f".repeat(100));
+  await call("/findings", { stream, text: "The worker crashed.", evidence: [id], meaning: "effect", hypothesis: "H-1" });
+  assert.deepEqual((await readSection("proof")).source.match(/!\[.*/g), ["![](F-1)"]);
 });

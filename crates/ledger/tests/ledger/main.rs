@@ -12,6 +12,7 @@ mod action_windows;
 mod actions;
 mod attributes;
 mod audiences;
+mod authoring;
 mod chain;
 mod completeness;
 mod conclusions;

@@ -6,6 +6,7 @@ use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::Names;
 use ledger::model::command::{Command, NewStream};
 use ledger::model::event::{BlobRef, Material, Profile};
+use ledger::model::publication::restore_edition;
 use ledger::post_mortem::report::Reference;
 use ledger::post_mortem::{Appendix, Doubt, NumberMark, NumberPoints, Place, build_report};
 
@@ -35,6 +36,12 @@ fn add_to(mut fixture: Fixture, stream: &str, title: &str, material: Material) -
     fixture
 }
 
+fn name_max_as_agent() -> Names {
+    let mut names = names();
+    names.0.get_mut(&"max".into()).expect("a member").agent = true;
+    names
+}
+
 fn describe(fixture: &Fixture, names: &Names) -> String {
     let sourcing = fixture.state.find_sourcing(E1.into(), names).expect("supplied evidence");
     sourcing.describe(&fixture.state, names)
@@ -42,8 +49,7 @@ fn describe(fixture: &Fixture, names: &Names) -> String {
 
 #[test]
 fn the_accounts_tell_agents_from_people_in_an_older_ledger() {
-    let mut with_agent = names();
-    with_agent.0.get_mut(&"max".into()).unwrap().agent = true;
+    let with_agent = name_max_as_agent();
     for material in [Material::Paste, Material::File { name: "heap.txt".into() }] {
         let fixture = add(material);
         assert_eq!(describe(&fixture, &names()), "supplied by Max");
@@ -83,9 +89,9 @@ fn cite_in_report(material: Material) -> (String, Reference) {
 }
 
 #[test]
-fn the_report_marks_pasted_text_and_names_its_supplier_by_role() {
+fn the_reference_marks_pasted_text_and_names_its_supplier_by_role() {
     let (impact, reference) = cite_in_report(Material::Paste);
-    assert_eq!(impact, "Heap is full (E-1) (not verified).");
+    assert_eq!(impact, "Heap is full (E-1).");
     assert_eq!(reference.origin, "Pasted by an investigator on 10 Sep 13:00");
     assert_eq!(reference.tags[0].text, "Reported, not verified");
 }
@@ -157,9 +163,14 @@ fn mark_impact(text: &str) -> String {
         let mark = |offset| NumberMark::new(Place::Impact, text, offset, number, doubt);
         points.marks.extend(text.find(number).map(mark));
     }
-    let report =
-        build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &points)
-            .expect("the incident is open");
+    let report = build_report(
+        &fixture.state,
+        &name_max_as_agent(),
+        Profile::Internal,
+        &[Appendix::Evidence],
+        &points,
+    )
+    .expect("the incident is open");
     report.texts().find(|text| text.0.starts_with("Lost")).expect("the impact").0.clone()
 }
 
@@ -167,7 +178,7 @@ fn mark_impact(text: &str) -> String {
 fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
     assert_eq!(
         mark_impact("Lost 11, 22 and 33 (E-1)."),
-        "Lost 11, 22 and 33 **(differs from the cited evidence)** (E-1) (not verified)."
+        "Lost 11, 22 and 33 **(differs from the cited evidence)** (E-1) (from an agent, not verified)."
     );
     assert_eq!(
         mark_impact("Lost 11 and 22."),
@@ -177,10 +188,11 @@ fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
 }
 
 #[test]
-fn pasted_text_is_marked_where_it_stands_for_a_finding() {
+fn a_rebuilt_version_still_marks_pasted_text_where_it_stands_for_a_finding() {
     let mut fixture = add(Material::Paste);
     fixture.execute(&person("max"), record("It leaks.", vec![E1]));
     fixture.execute(&person("carla"), Command::WriteImpact { text: "Heap is full (F-1).".into() });
+    restore_edition(&mut fixture.state);
     let numbers = NumberPoints::default();
     let report =
         build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &numbers)

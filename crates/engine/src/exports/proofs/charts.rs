@@ -118,6 +118,11 @@ pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Opti
     if !measure.is_empty() {
         add_detail(&mut proof, &measure);
     }
+    if context.options.is_for_report
+        && let Some(lookback) = record.run().and_then(|run| describe_lookback(&run.query.ask))
+    {
+        add_detail(&mut proof, &lookback);
+    }
     Some(proof)
 }
 

@@ -63,7 +63,7 @@ fn explain_emptiness(figure: &Figure) -> &'static str {
     } else if figure.find_range().is_some() {
         "its range has no data"
     } else {
-        "the evidence has no chart for this time, and no lines were chosen"
+        "Inquest found nothing to draw or quote in the evidence"
     }
 }
 

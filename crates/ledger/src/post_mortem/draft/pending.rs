@@ -1,9 +1,10 @@
 //! Builds the draft in two steps, between which the engine loads its proofs.
 
 use super::unused::list_unused;
-use super::{DraftControls, ReportDraft, outline_draft};
+use super::{DraftControls, DraftSection, ReportDraft, outline_draft};
 use crate::id::{ActorId, Slug};
 use crate::model::actor::Names;
+use crate::model::authoring::FigureSlot;
 use crate::model::event::{Attribute, Profile};
 use crate::model::state::State;
 use crate::post_mortem::arrangement::Compiler;
@@ -13,8 +14,9 @@ use crate::post_mortem::profile::{assemble, prepare_for_reader};
 use crate::post_mortem::report::{Placement, Report, ReportSection};
 use crate::post_mortem::timeline::list_other_rows;
 use crate::post_mortem::{NumberPoints, ReportMedia, SectionTemplate};
-use crate::proof::Proofs;
+use crate::proof::{ProofContent, Proofs};
 use crate::rules::titles::find_report_title;
+use crate::text::figure::find_figures;
 use crate::view::context::ViewContext;
 
 /// A draft whose proofs are yet to be loaded.
@@ -74,6 +76,10 @@ impl<'a> PendingDraft<'a> {
         }
         report.references.truncate(own_references);
 
+        for section in sections.iter_mut().filter(|section| !section.is_written) {
+            remove_empty_figures(section, report, proofs);
+        }
+
         let article = report.render_for_editor(media, &url, Editing { state, controls });
         let mut closing_html = String::new();
         for part in article.parts {
@@ -85,6 +91,7 @@ impl<'a> PendingDraft<'a> {
                 None => closing_html.push_str(&part.html),
             }
         }
+        let unused = list_unused(state, &sections, report, proofs);
         let context = ViewContext::new(state, names, &viewer);
         let reviewers = state.list_reviewers();
         let incident_title = state.incident.as_ref().map(|incident| incident.title.as_str());
@@ -97,9 +104,26 @@ impl<'a> PendingDraft<'a> {
             closing_html,
             questions,
             other_rows: list_other_rows(state),
-            unused: list_unused(state, &sections),
+            unused,
             reviewers: reviewers.iter().map(|asked| context.person(&asked.value)).collect(),
             sections,
+        }
+    }
+}
+
+/// A generated proof with nothing to show is left out, whereas a typed figure would say why. So the
+/// text that an author starts from has only the figures that they saw.
+fn remove_empty_figures(section: &mut DraftSection, report: &Report, proofs: &Proofs) {
+    let printed = report.sections.iter().filter(|own| own.key.as_ref() == Some(&section.key));
+    let empty = printed.flat_map(ReportSection::proofs).filter(|placed| {
+        let proof = proofs.get(&placed.request);
+        proof.is_none_or(|proof| proof.content == ProofContent::NoMatchingLines)
+    });
+    let slots = Vec::from_iter(empty.filter_map(|placed| placed.slot.clone()));
+    for found in find_figures(&section.source).into_iter().rev() {
+        if slots.contains(&FigureSlot::Generated(found.figure.subject)) {
+            let before = section.source.get(..found.range.start).unwrap_or_default();
+            section.source.replace_range(before.trim_end().len()..found.range.end, "");
         }
     }
 }

@@ -7,8 +7,11 @@ use crate::post_mortem::evidence_title::title_evidence;
 use crate::post_mortem::figures::{is_over_time, list_pinned, measured_actions};
 use crate::post_mortem::findings::active_findings;
 use crate::post_mortem::format::cite;
+use crate::post_mortem::placed_figures::describe_as_figure;
+use crate::post_mortem::report::{Placement, Report, ReportSection};
 use crate::post_mortem::wording::to_sentence;
-use crate::text::figure::{Figure, find_figures};
+use crate::proof::Proofs;
+use crate::text::figure::Figure;
 use crate::text::{citations, one_line};
 use std::collections::BTreeSet;
 
@@ -16,11 +19,16 @@ use std::collections::BTreeSet;
 const MAX_LABEL_CHARS: usize = 120;
 
 /// The findings come first, then the measured actions, and then the pinned and the cited charts.
-pub(super) fn list_unused(state: &State, sections: &[DraftSection]) -> Vec<UnusedItem> {
-    let sources = || {
-        sections.iter().filter(|section| !section.is_removed).map(|section| section.source.as_str())
-    };
-    let cited = BTreeSet::from_iter(sources().flat_map(citations).map(|(id, _)| id));
+pub(super) fn list_unused(
+    state: &State,
+    sections: &[DraftSection],
+    report: &Report,
+    proofs: &Proofs,
+) -> Vec<UnusedItem> {
+    let printed = sections.iter().filter(|section| !section.is_removed);
+    let cited = BTreeSet::from_iter(
+        printed.flat_map(|section| citations(&section.source)).map(|(id, _)| id),
+    );
     let findings = active_findings(state).filter(|finding| !cited.contains(&finding.id.into()));
     let mut items = Vec::from_iter(findings.map(|finding| {
         let sentence = to_sentence(&finding.text);
@@ -43,10 +51,20 @@ pub(super) fn list_unused(state: &State, sections: &[DraftSection]) -> Vec<Unuse
     items.extend(
         records.map(|record| offer_figure(record.id.into(), title_evidence(state, record))),
     );
-    let mut seen =
-        BTreeSet::from_iter(sources().flat_map(find_figures).map(|found| found.figure.subject));
+    let mut seen = list_shown(state, report, proofs);
     items.retain(|item| seen.insert(item.id));
     items
+}
+
+/// The items that have a figure before the appendices, and the evidence that those figures show.
+fn list_shown(state: &State, report: &Report, proofs: &Proofs) -> BTreeSet<AnyId> {
+    let body = report.sections.iter().filter(|section| section.placement != Placement::Appendix);
+    let mut shown = BTreeSet::new();
+    for placed in body.flat_map(ReportSection::proofs) {
+        shown.extend(describe_as_figure(state, &placed.request).map(|figure| figure.subject));
+        shown.extend(proofs.get(&placed.request).map(|proof| AnyId::from(proof.evidence)));
+    }
+    shown
 }
 
 fn offer_figure(id: AnyId, label: String) -> UnusedItem {

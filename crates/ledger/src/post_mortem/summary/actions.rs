@@ -162,8 +162,8 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
             remarks.push(format!("Done at {}.", format.format(time)));
         }
         remarks.extend(describe_values(state, action));
-    } else {
-        remarks.extend(verdict.explain().map(|sentence| sentence.to_text()));
+    } else if let Some(assessment) = &verdict.assessment {
+        remarks.push(explain_briefly(state, assessment).to_text());
     }
     if let Some(caveat @ OutcomeCaveat::MetricChosenAfterwards) = verdict.caveat {
         remarks.push(format!("{}.", capitalize(caveat.label())));

@@ -214,7 +214,8 @@ pub(super) fn describe_entry(state: &State, triggers: &[Trigger], entry: &Timeli
     }
 }
 
-/// The webhook's entries end with the alert's labels, which its summary makes redundant.
+/// The webhook's entries end with the alert's labels. A row keeps only those that tell it from
+/// other alerts with the same summary.
 fn word_entry(state: &State, entry: &TimelineEntry) -> String {
     let is_from_webhook = entry
         .cites
@@ -226,12 +227,25 @@ fn word_entry(state: &State, entry: &TimelineEntry) -> String {
     if !is_from_webhook || is_edited {
         return with_citations(&entry.text, &entry.cites);
     }
-    match entry.text.rsplit_once(" (") {
-        Some((summary, _)) if summary.contains(": ") && entry.text.ends_with(')') => {
-            single_line(summary)
-        }
-        _ => single_line(&entry.text),
+    let Some((summary, labels)) = split_labels(&entry.text) else {
+        return single_line(&entry.text);
+    };
+    let alike = state.timeline_entries().filter_map(|other| split_labels(&other.text));
+    let others =
+        Vec::from_iter(alike.filter(|(other, _)| *other == summary).map(|(_, labels)| labels));
+    let is_shared =
+        |label: &str| others.iter().all(|other| other.split(", ").any(|known| known == label));
+    let own = Vec::from_iter(labels.split(", ").filter(|label| !is_shared(label)));
+    if own.is_empty() || state.predates_editor() {
+        single_line(summary)
+    } else {
+        single_line(&format!("{summary} ({})", own.join(", ")))
     }
+}
+
+/// Splits the entry of an alert that has a summary into that summary and the alert's labels.
+fn split_labels(text: &str) -> Option<(&str, &str)> {
+    text.strip_suffix(')')?.rsplit_once(" (").filter(|(summary, _)| summary.contains(": "))
 }
 
 /// Whether it is a change, and all the hypotheses that cite it were ruled out.

@@ -1,0 +1,47 @@
+//! Who may change the post-mortem, and where suggested sections go.
+
+use crate::fixture::{Fixture, by_link, names, person};
+use ledger::model::actor::{Actor, ActorKind};
+use ledger::model::authoring::{ReportEdit, SuggestedChange};
+use ledger::model::command::Command;
+use ledger::model::event::{Attribute, Profile, Role};
+use ledger::model::refusal::RefusalKind;
+use ledger::post_mortem::{NumberPoints, build_report};
+
+fn agent() -> Actor {
+    Actor { nature: ActorKind::Agent, ..by_link("scout", Role::Coordinator) }
+}
+
+/// Lets the agent suggest a section, and returns the command that accepts it.
+fn suggest(fixture: &mut Fixture, heading: &str) -> Command {
+    let mut change = SuggestedChange::default();
+    change.heading = heading.into();
+    change.text = "It was night.".into();
+    fixture.execute(&agent(), change.to_command());
+    let suggestion = fixture.state.list_suggestions().pop().expect("a suggestion").value.key;
+    ReportEdit::Accept { suggestion, text: None, base: None, basis: String::new() }.to_command()
+}
+
+#[test]
+fn an_agent_can_neither_accept_its_suggestion_nor_store_a_section() {
+    let mut fixture = Fixture::open();
+    let accept = suggest(&mut fixture, "Luck");
+    assert_eq!(fixture.try_execute(&agent(), &accept).unwrap_err().kind, RefusalKind::Forbidden);
+    let section = r#"{"key":"summary","text":"It was night."}"#;
+    let store = Command::set_attribute(None, Attribute::ReportSection, section);
+    assert_eq!(fixture.try_execute(&agent(), &store).unwrap_err().kind, RefusalKind::Invalid);
+}
+
+#[test]
+fn suggested_sections_keep_their_order_however_they_are_accepted() {
+    const HEADINGS: [&str; 3] = ["First", "Second", "Third"];
+    let mut fixture = Fixture::open();
+    let [first, second, third] = HEADINGS.map(|heading| suggest(&mut fixture, heading));
+    for accept in [third, first, second] {
+        fixture.execute(&person("carla"), accept);
+    }
+    let numbers = NumberPoints::default();
+    let report = build_report(&fixture.state, &names(), Profile::Internal, &[], &numbers).unwrap();
+    let printed = report.sections.iter().map(|section| section.heading.as_str());
+    assert_eq!(Vec::from_iter(printed.filter(|heading| HEADINGS.contains(heading))), HEADINGS);
+}
