@@ -43,7 +43,8 @@ pub use places::{
 };
 pub use roles::Roles;
 pub use services::{
-    CLIENT_CONNECTION_METRICS, is_proxy_name, normalize_service, workload_of_job, workload_of_pod,
+    CLIENT_CONNECTION_METRICS, is_proxy_name, is_stateful_pod, normalize_service, workload_of_job,
+    workload_of_pod,
 };
 #[cfg(feature = "readers")]
 pub(crate) use spans::reading::{

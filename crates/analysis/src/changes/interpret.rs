@@ -6,6 +6,7 @@
 //! records how the source was read.
 
 pub(super) mod catalog;
+pub(super) mod clusters;
 pub(super) mod directory;
 mod exporters;
 pub(super) mod identity;

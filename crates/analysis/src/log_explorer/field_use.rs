@@ -6,6 +6,7 @@
 
 use crate::logs::record::{self, read_document};
 use api::explore::LogLine;
+use evidence::query::code::find_revision;
 use evidence::reading::Line;
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
@@ -75,6 +76,14 @@ fn find_field<'a>(line: &'a LogLine, roles: &Roles, role: FieldRole) -> Option<&
             let numeric = line.fields.iter().filter(|(_, value)| value.parse::<f64>().is_ok());
             roles.pick_duration(numeric.map(|(name, _)| name.as_str()))
         }
+        // Without a field of its own, the version is a commit or the tag of an image.
+        FieldRole::Version => find(role).or_else(|| {
+            let mut fields =
+                line.fields.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+            fields
+                .find(|field| find_revision(&line.service, &[*field]).is_some())
+                .map(|(name, _)| name)
+        }),
         _ => find(role),
     }
 }

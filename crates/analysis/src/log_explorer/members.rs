@@ -3,6 +3,8 @@
 mod error_text;
 mod parts;
 
+pub(crate) use error_text::RECORD_MARK;
+
 use super::annotation::Part;
 use super::sample::Sample;
 use super::selector::{Matcher, Matching};
@@ -20,6 +22,9 @@ use parts::{Occurrence, Occurrences};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+/// The brokers and controllers of every cluster log as this service, so only the host says whose a
+/// line is.
+pub(crate) const KAFKA_PROGRAM: &str = "kafka";
 /// The lines of one stack trace reach a shipper within this time.
 const TRACE_MICROS: i64 = 50_000;
 
@@ -49,7 +54,7 @@ pub(crate) struct Cause {
 }
 
 /// Returns one `Members` for each row. It reads the first samples of the window and the baseline,
-/// and only if a row lacks a service or may have an error.
+/// and only if a row needs its hosts or may have an error.
 pub(crate) async fn describe_members(
     store: &dyn EvidenceStore,
     result: EvidenceId,
@@ -62,7 +67,7 @@ pub(crate) async fn describe_members(
         let is_wanted = |row: &PatternRow| {
             let is_in_sample = (id == result) == (row.current.count > 0);
             let is_in_both = row.current.count > 0 && row.baseline.count > 0;
-            is_in_sample && row.services.is_empty()
+            is_in_sample && row.services.iter().all(|service| service == KAFKA_PROGRAM)
                 || may_have_error(row) && (is_in_both || is_in_sample && id == result)
         };
         let wanted: BTreeMap<usize, PatternRow> =
@@ -73,7 +78,7 @@ pub(crate) async fn describe_members(
         let roles = annotation.roles.clone();
         // The rows are complete without this, so a sample that was redacted is passed over.
         let Ok(groups) = load_whole_groups(store, id).await else { continue };
-        let found = store.compute(move || describe_each(&wanted, &groups, &roles));
+        let found = store.compute(move || describe_each(&wanted, groups.as_slice(), &roles));
         for (position, mut members) in found.await.unwrap_or_default() {
             let Some((slot, row)) = described.get_mut(position).zip(rows.get(position)) else {
                 continue;
@@ -96,9 +101,9 @@ fn may_have_error(row: &PatternRow) -> bool {
     !row.exception.is_empty() || matches!(row.severity, Severity::Error | Severity::Warn)
 }
 
-fn describe_each(
+pub(super) fn describe_each(
     rows: &BTreeMap<usize, PatternRow>,
-    groups: &[Sample; 2],
+    groups: &[Sample],
     roles: &Roles,
 ) -> BTreeMap<usize, Members> {
     let weighted = groups.iter().flat_map(|group| &group.lines);

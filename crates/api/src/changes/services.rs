@@ -276,6 +276,9 @@ pub struct Instance {
     pub deployed: Option<Micros>,
     /// Whether it moved and its peers did not.
     pub differs: bool,
+    /// The labels that identify its Kafka cluster, if it is a broker, a controller or their exporter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<BTreeMap<String, String>>,
 }
 
 /// Calls or messages that go from one service to another.

@@ -380,8 +380,14 @@ fn to_secs(range: Duration) -> i64 {
 fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) -> Vec<Event> {
     let mut name = state.alert().unwrap_or_default().name;
     let subject = name_subject(&measurement.labels);
-    let siblings =
-        if measurement.includes_siblings { ", and the workload's other pods" } else { "" };
+    // The subject leaves out the pod of an exporter, whose other pods would report the same.
+    let names_pod =
+        subject.iter().flat_map(|text| text.split(", ")).any(|part| part.starts_with("pod "));
+    let siblings = if measurement.includes_siblings && names_pod {
+        ", and the workload's other pods"
+    } else {
+        ""
+    };
     name.extend(subject.map(|subject| format!(" ({subject}{siblings})")));
     let item = Some(chart.id.into());
     let mut events = vec![

@@ -64,6 +64,10 @@ const CLEARLY_LARGER: f64 = 2.0;
 const MAX_REFINEMENTS: usize = 4;
 /// A movement this many times as large as a change is the news instead.
 pub(super) const DOMINANCE: f64 = 4.0;
+/// A value that repeats for this long is no single scrape that several steps show.
+const MIN_REST_SECS: i64 = 60;
+/// A rest at zero that takes a smaller share of a fall is only a dip within it.
+const MIN_REST_SHARE: f64 = 0.2;
 
 /// A change of one series. Its values are samples of the series, never averages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -180,7 +184,44 @@ pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>
     {
         return Some(later);
     }
-    Some(step)
+    Some(extend_fall(&samples, step))
+}
+
+/// A median understates a fall if its side was still moving. So a fall begins at a ceiling at which
+/// the series had come to rest, as a full disk has, and ends at zero if the series rested there.
+fn extend_fall<'a>(samples: &[Sample<'a>], mut fall: Shift<'a>) -> Shift<'a> {
+    let (before, after) = fall.values();
+    if after >= before {
+        return fall;
+    }
+    let count_before = |at: Micros| samples.partition_point(|sample| sample.point.at < at);
+    let start = count_before(fall.began);
+    let earlier = samples.get(..start).unwrap_or_default();
+    let later =
+        samples.get(start..fall.until.map_or(samples.len(), count_before)).unwrap_or_default();
+    let is_same = |one: &Sample<'_>, next: &Sample<'_>| one.value == next.value;
+    if let Some(ceiling) = earlier.chunk_by(is_same).next_back().and_then(find_rest)
+        && ceiling.value > before
+        && earlier.iter().all(|sample| sample.value <= ceiling.value)
+    {
+        fall.before = Some(ceiling.point);
+    }
+    let long_runs = later
+        .chunk_by(is_same)
+        .filter(|run| run.len() as f64 >= MIN_REST_SHARE * later.len() as f64);
+    if after > 0.0
+        && let Some(zero) = long_runs.filter_map(find_rest).find(|rest| rest.value == 0.0)
+    {
+        fall.after = Some(zero.point);
+    }
+    fall
+}
+
+/// The first of a run of equal samples, if the run is long enough to be a level.
+fn find_rest<'a>(run: &[Sample<'a>]) -> Option<Sample<'a>> {
+    let (first, last) = (run.first()?, run.last()?);
+    let is_long = last.point.at >= first.point.at.plus_secs(MIN_REST_SECS);
+    (is_long && run.len() >= MIN_POINTS).then_some(*first)
 }
 
 /// A later and far larger change in the same direction. The running sum favours what lasts, so a few

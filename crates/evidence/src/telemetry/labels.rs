@@ -55,6 +55,8 @@ pub enum LabelRole {
     PlaybookCluster,
     /// A Kubernetes namespace.
     Namespace,
+    /// Where a pod runs, which can change while it keeps its name.
+    PodPlacement,
 }
 
 impl LabelRole {
@@ -106,6 +108,7 @@ impl LabelRole {
                 "namespace",
                 "job",
             ],
+            Self::PodPlacement => &["instance", "pod_ip", "node", "node_name", "node_ip"],
             Self::PlaybookCluster => &["cluster", "namespace", "strimzi_io_cluster"],
             // The spellings of the Prometheus operator, of Prometheus's example, and of OpenTelemetry.
             Self::Namespace => {

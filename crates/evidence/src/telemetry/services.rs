@@ -34,6 +34,12 @@ pub fn workload_of_pod(pod: &str) -> &str {
     }
 }
 
+/// Whether the pod is numbered as those of a StatefulSet are, whose successors have the same name.
+pub fn is_stateful_pod(pod: &str) -> bool {
+    // A generated suffix has five characters, which can all be digits.
+    strip_last(pod, |part| part.len() < 5 && is_number(part)).is_some()
+}
+
 /// The name of a Job without the scheduled time that its CronJob added.
 pub fn workload_of_job(job: &str) -> &str {
     strip_last(job, |part| part.len() >= 8 && is_number(part)).unwrap_or(job)

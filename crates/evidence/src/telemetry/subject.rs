@@ -53,6 +53,7 @@ const OWNERS: &[Kind] = &[
     Kind { noun: "job", labels: &["job"] },
     Kind { noun: "namespace", labels: &["namespace"] },
 ];
+const PARTITION: Kind = Kind { noun: "partition", labels: &["partition"] };
 /// The labels that Prometheus takes from the target that it scrapes.
 const TARGET_LABELS: [&str; 5] = ["job", "service", "app", "pod", "container"];
 /// These exporters report on a whole cluster, so even their `instance` label says nothing about the
@@ -78,7 +79,14 @@ impl fmt::Display for SubjectPart<'_> {
 
 /// Such as `mount point /data, instance db-1`. `None` if no label is known to name a subject.
 pub fn name_subject(labels: &[(String, String)]) -> Option<String> {
-    let parts: Vec<String> = find_subject(labels).iter().map(ToString::to_string).collect();
+    let mut subject = find_subject(labels);
+    // The figures of one partition must not pass for those of its topic.
+    if let Some(topic) = subject.iter().position(|part| part.noun == "topic")
+        && let Some(partition) = list_parts(&[PARTITION], labels).pop()
+    {
+        subject.insert(topic + 1, partition);
+    }
+    let parts: Vec<String> = subject.iter().map(ToString::to_string).collect();
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 

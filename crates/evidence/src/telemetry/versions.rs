@@ -23,8 +23,13 @@ pub(crate) const VERSION_NAMES: [&str; 9] = [
     "release",
     "image_tag",
 ];
-pub(crate) const IMAGE_NAMES: [&str; 4] =
-    ["image_spec", "image", "container_image", "container_image_name"];
+pub(crate) const IMAGE_NAMES: [&str; 5] = [
+    "image_spec",
+    "image",
+    "container_image",
+    "container_image_name",
+    "kubernetes_container_image",
+];
 /// How the name of a version label ends, the most readable first.
 pub const VERSION_WORDS: &[&str] =
     &["version", "release", "tag", "image", "build", "revision", "commit", "sha"];

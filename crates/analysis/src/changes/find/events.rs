@@ -9,6 +9,8 @@
 
 use super::deploys::{Deploy, VersionLabels, find_deploys};
 use super::job_runs::{JOB_ACTIVE, write_activity, write_first_runs};
+use super::restarts::{follow_instances, join_turns};
+use super::scrapes::StableInstance;
 use super::search::{LOOKBACK_SECS, Search};
 use super::titles::{Untitled, Variant};
 use super::versions::{self, InstanceVersion};
@@ -19,7 +21,7 @@ use crate::changes::interpret::directory::address::Address;
 use crate::changes::interpret::directory::find_versioned_app;
 use api::changes::{Event, EventKind, Instance};
 use evidence::display::format_count;
-use evidence::telemetry::normalize_service;
+use evidence::telemetry::{is_stateful_pod, normalize_service};
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
@@ -168,6 +170,9 @@ impl<'a> Search<'a> {
         let scrape = self.scrape_secs;
         let find = |&(at, value): &(i64, f64)| {
             let is_time = (at - LOOKBACK_SECS..=at).contains(&round(value));
+            // A process reports its own start, so it answers by then.
+            let is_start = rule.kind == EventKind::Restart && is_time;
+            let answered = (is_start && range.start == self.near.start).then_some(at);
             let (at, uncertainty_secs) = match rule.kind {
                 EventKind::JobUnfinished if at + step <= range.end => return None,
                 // When an exporter starts, it reports all earlier jobs.
@@ -179,7 +184,7 @@ impl<'a> Search<'a> {
                 }
                 _ => (at, step + scrape),
             };
-            Some(Occurrence { at, uncertainty_secs, value })
+            Some(Occurrence { at, uncertainty_secs, value, answered })
         };
         series.points.iter().filter_map(find).collect()
     }
@@ -188,7 +193,7 @@ impl<'a> Search<'a> {
         &self,
         rule: &Rule<'_>,
         Series { labels, .. }: &Series,
-        Occurrence { at, uncertainty_secs, value }: Occurrence,
+        Occurrence { at, uncertainty_secs, value, answered }: Occurrence,
     ) -> Merged {
         let identity = self.listing.identify(rule.metric, labels);
         let find = |name: &str| labels.get(name).map_or("", String::as_str);
@@ -225,7 +230,18 @@ impl<'a> Search<'a> {
         let variant = if is_reboot { Variant::Reboot } else { Variant::Plain };
         let last = event.at;
         let places = [place.to_owned()].into();
-        Merged { change: Untitled { event, variant, places, is_partial: false }, last }
+        let mut change = Untitled { event, variant, places, ..Untitled::default() };
+        if let Some(answered) = answered {
+            change.end_at(Micros::from_secs(answered));
+        }
+        let is_of_target = rule.metric == "up" && rule.kind != EventKind::Deploy;
+        let is_stable = identity.instance.name == "instance" || is_stateful_pod(place);
+        let target = (is_of_target && is_stable).then(|| StableInstance {
+            service: identity.service.clone(),
+            label: identity.instance.name.to_owned(),
+            name: place.to_owned(),
+        });
+        Merged { change, last, target }
     }
 }
 
@@ -248,12 +264,17 @@ struct Occurrence {
     /// How much earlier it may have happened.
     uncertainty_secs: i64,
     value: f64,
+    /// When a restarted process first answered a scrape.
+    answered: Option<i64>,
 }
 
 /// A change, with the last time of the events that it stands for.
-struct Merged {
-    change: Untitled,
-    last: Micros,
+#[derive(Clone)]
+pub(super) struct Merged {
+    pub change: Untitled,
+    pub last: Micros,
+    /// The instance that appeared, vanished or failed its scrapes, if it keeps its name.
+    pub target: Option<StableInstance>,
 }
 
 /// The discrete changes of a scan. Their titles wait until the instances of services are known.
@@ -276,9 +297,10 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     versions::add_instances(client, search, &labels, &mut deploys);
     let is_of_deploy =
         |merged: &Merged| deploys.iter().any(|deploy| repeats(deploy, &merged.change));
-    let (repeated, found): (Vec<_>, Vec<_>) =
+    let (repeated, mut found): (Vec<_>, Vec<_>) =
         load_events(client, search).into_iter().partition(is_of_deploy);
     date_by_restarts(&mut deploys, &repeated);
+    follow_instances(client, search, &mut found);
     let versions = if search.is_for_origin {
         Vec::new()
     } else {
@@ -300,6 +322,7 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
             None => changes.push(change),
         }
     }
+    join_turns(&mut changes);
     let onset = search.request.windows.incident.start;
     changes.sort_by_key(|change| rank(&change.event, onset));
     if search.is_for_origin {
@@ -352,6 +375,7 @@ fn list_deploys(deploys: Vec<Deploy>) -> Vec<Untitled> {
             variant,
             places: instances.into_keys().collect(),
             is_partial,
+            ..Untitled::default()
         });
     }
     changes.reverse();
@@ -471,8 +495,11 @@ fn rank(event: &Event, onset: Micros) -> (u8, i64) {
 }
 
 fn merge(mut events: Vec<Merged>) -> Vec<Merged> {
-    let identify =
-        |Untitled { event, variant, .. }: &Untitled| (event.kind, event.subject.clone(), *variant);
+    let identify = |Untitled { event, variant, outages, .. }: &Untitled| {
+        // An instance that is still down must not hide among those that are back.
+        let is_back = event.kind == EventKind::TargetDown && !outages.is_empty();
+        (event.kind, event.subject.clone(), *variant, is_back)
+    };
     events.sort_by_cached_key(|merged| (identify(&merged.change), merged.change.event.at));
     events.dedup_by(|next, kept| {
         let Event { kind, at, .. } = kept.change.event;
@@ -483,7 +510,7 @@ fn merge(mut events: Vec<Merged>) -> Vec<Merged> {
         if is_same {
             kept.last = next.last;
             kept.change.event.after.clone_from(&next.change.event.after);
-            kept.change.places.append(&mut next.change.places);
+            kept.change.absorb(&mut next.change);
         }
         is_same
     });

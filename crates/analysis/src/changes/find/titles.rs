@@ -3,13 +3,16 @@
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
 use crate::changes::interpret::directory::{find_only, shorten_instance, strip_port};
 use crate::changes::interpret::identity::is_named_after;
+use crate::input::text::before;
 use api::changes::{Event, EventKind, Instance};
-use evidence::telemetry::workload_of_pod;
-use std::collections::BTreeSet;
+use evidence::telemetry::{is_stateful_pod, workload_of_pod};
+use evidence::time::{Micros, Window};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// More would not fit on one line.
 const MAX_INSTANCES_IN_TITLE: usize = 2;
 const MAX_INSTANCES_IN_DETAIL: usize = 3;
+const END_WORDS: &str = ", and answered again by ";
 
 /// What sets a change apart from others of its kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,7 +26,7 @@ pub(super) enum Variant {
 }
 
 /// A change that has no title yet.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Untitled {
     pub event: Event,
     pub variant: Variant,
@@ -31,12 +34,53 @@ pub(super) struct Untitled {
     pub places: BTreeSet<String>,
     /// Whether it is a deploy beside which the old version kept running.
     pub is_partial: bool,
+    /// For each place that answered scrapes again, the time from the change until then.
+    pub outages: BTreeMap<String, Window>,
 }
 
 impl Untitled {
+    pub fn end_at(&mut self, end: Micros) {
+        let outage = Window { start: self.event.at, end };
+        self.outages = self.places.iter().map(|place| (place.clone(), outage)).collect();
+    }
+
+    /// Takes over the places and outages of another change.
+    pub fn absorb(&mut self, other: &mut Self) {
+        self.places.append(&mut other.places);
+        for (place, outage) in &other.outages {
+            let kept = self.outages.entry(place.clone()).or_insert(*outage);
+            *kept = Window { start: kept.start.min(outage.start), end: kept.end.max(outage.end) };
+        }
+    }
+
+    /// `None` unless all of its places answered again.
+    pub fn find_end(&self) -> Option<Micros> {
+        let last = self.outages.values().map(|outage| outage.end).max();
+        last.filter(|_| self.outages.len() == self.places.len())
+    }
+
+    /// Whether it restarted several instances, each after the previous one answered again.
+    fn is_rolling(&self) -> bool {
+        let mut turns = Vec::from_iter(self.outages.values());
+        turns.sort_by_key(|turn| turn.start);
+        self.event.kind == EventKind::Restart
+            && self.variant == Variant::Plain
+            && self.find_end().is_some()
+            && turns.len() > 1
+            && turns.is_sorted_by(|one, next| one.start < next.start && one.end <= next.start)
+    }
+
+    /// The exact start of a single process is itself the end of its restart, and needs no other.
+    fn write_end(&self) -> Option<String> {
+        let end = self.find_end()?.clock_on(self.event.at);
+        let is_span = self.places.len() > 1 || self.event.uncertainty_secs > 0;
+        is_span.then(|| format!("{END_WORDS}{end}"))
+    }
+
     /// Writes the title. An event on a host is attributed to the service that the host runs.
     pub fn finish(self, instances: &[Instance]) -> Event {
-        let Self { mut event, variant, mut places, is_partial } = self;
+        let (is_rolling, end) = (self.is_rolling(), self.write_end());
+        let Self { mut event, variant, mut places, is_partial, .. } = self;
         places.remove("");
         if let Some(service) = find_service(&event.subject, instances) {
             service.clone_into(&mut event.subject);
@@ -58,13 +102,22 @@ impl Untitled {
         } else {
             let count = instances.iter().filter(|other| other.service == event.subject).count();
             let place = write_place(&event, &names, is_partial, count);
+            let is_of_member = matches!(event.kind, EventKind::Restart | EventKind::TargetDown)
+                && places.iter().all(|place| is_stateful_pod(place));
             event.title = match names.as_slice() {
-                [only] if !place.is_empty() && can_be_subject(only, &event) => {
+                _ if is_rolling => {
+                    format!("{} restarted {} instances in turn", event.subject, places.len())
+                }
+                [only] if event.kind == EventKind::TargetVanished => {
+                    format!("{} lost the instance {only}", event.subject)
+                }
+                [only] if (!place.is_empty() || is_of_member) && can_be_subject(only, &event) => {
                     write_title(&event, variant, only, 1)
                 }
                 _ => write_title(&event, variant, &event.subject, names.len()) + &place,
             };
         }
+        event.title.extend(end);
         event.detail = if names.len() > MAX_INSTANCES_IN_DETAIL {
             format!("{} instances", names.len())
         } else {
@@ -153,7 +206,7 @@ fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) 
 }
 
 /// Lists the prefixes that identify a timeline entry or action made from this change. The first is
-/// the title without the instances, since a later scan may see more instances. The rest are the
+/// the title without the instances and the end, since a later scan may see more. The rest are the
 /// titles that earlier releases used.
 pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
     let endings: &[&str] = match event.kind {
@@ -163,7 +216,7 @@ pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
         EventKind::Reload => &[" reloaded its configuration"],
         EventKind::JobStart | EventKind::JobUnfinished => &[": job started"],
         EventKind::TargetAppeared => &[": target appeared"],
-        EventKind::TargetVanished => &[": target vanished"],
+        EventKind::TargetVanished => &[": target vanished", " lost an instance"],
         EventKind::TargetDown => &[": scrapes failed", " stopped answering scrapes"],
         _ => &[],
     };
@@ -171,7 +224,9 @@ pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
     let without_place = variants.map(|variant| write_title(event, variant, &event.subject, 1));
     let title = without_place.into_iter().find(|start| event.title.starts_with(start));
     let earlier = endings.iter().map(|ending| format!("{}{ending}", event.subject));
-    std::iter::once(title.unwrap_or_else(|| event.title.clone())).chain(earlier).collect()
+    std::iter::once(title.unwrap_or_else(|| before(&event.title, END_WORDS).to_owned()))
+        .chain(earlier)
+        .collect()
 }
 
 #[cfg(test)]
@@ -196,7 +251,8 @@ mod tests {
         let event =
             Event { kind, subject: subject.into(), after: "1.1".into(), ..Event::default() };
         let places = [place.to_owned()].into();
-        Untitled { event, variant, places, is_partial: true }.finish(&instances)
+        Untitled { event, variant, places, is_partial: true, ..Untitled::default() }
+            .finish(&instances)
     }
 
     #[test]
@@ -217,7 +273,7 @@ mod tests {
         let event =
             Event { kind: EventKind::TargetVanished, subject: "mail".into(), ..Event::default() };
         let places = ["mail-01".to_owned(), "mail-02".to_owned()].into();
-        let change = Untitled { event, variant: Variant::Plain, places, is_partial: false };
+        let change = Untitled { event, places, ..Untitled::default() };
         assert_eq!(change.finish(&[]).title, "mail lost 2 instances");
     }
 

@@ -86,6 +86,7 @@ impl<'a> Identity<'a> {
                 || entry.merge.iter().any(|name| is_named(label, name))
                 || label == self.origin.name
                 || label == self.instance.name
+                || self.is_from_pod && LabelRole::PodPlacement.includes(label)
                 || self.is_from_pod && value == self.instance.value;
             !is_instance
         });

@@ -160,6 +160,8 @@ struct ServiceFacts<'a> {
     /// For each label, the number of series in which that label named the service.
     naming_labels: BTreeMap<&'a str, usize>,
     instances: BTreeSet<&'a str>,
+    /// The other services of its Kafka cluster.
+    cluster: BTreeSet<&'a str>,
 }
 
 fn list_services(inputs: &Inputs<'_>) -> Vec<NamedService> {
@@ -185,6 +187,17 @@ fn list_services(inputs: &Inputs<'_>) -> Vec<NamedService> {
     for (service, instances) in reported {
         services.entry(service).or_default().instances = instances;
     }
+    let members = inputs.report.instances.iter().filter(|instance| instance.cluster.is_some());
+    for member in members.clone() {
+        let others = members
+            .clone()
+            .filter(|other| other.cluster == member.cluster && other.service != member.service);
+        services
+            .entry(&member.service)
+            .or_default()
+            .cluster
+            .extend(others.map(|other| other.service.as_str()));
+    }
     let describe = |(name, facts): (&str, ServiceFacts<'_>)| {
         let mut service = NamedService::default();
         service.name = truncate(name, MAX_NAME_BYTES).to_owned();
@@ -205,6 +218,12 @@ impl ServiceFacts<'_> {
         if !self.instances.is_empty() {
             let count = format_count(self.instances.len(), "instance");
             parts.push(format!("{count}: {}", join_names(self.instances.iter().copied())));
+        }
+        if !self.cluster.is_empty() {
+            parts.push(format!(
+                "In one Kafka cluster with {}",
+                join_names(self.cluster.iter().copied())
+            ));
         }
         parts.join(". ")
     }

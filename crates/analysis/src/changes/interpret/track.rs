@@ -8,6 +8,7 @@
 //! give three tracks of traffic, one for each route and a total, and likewise three of errors.
 
 use super::catalog::{Entry, Meaning, Metric, health};
+use super::clusters::mark_members;
 use super::directory::{Directory, PORT_LABELS, is_loopback};
 use super::exporters::{assign_probes, assign_to_machines};
 use super::identity::Identity;
@@ -198,7 +199,8 @@ pub(in crate::changes) fn build_tracks<'a>(
         metrics.values_mut().flat_map(|series| &mut series.members).collect();
     assign_to_machines(&mut all, &listing.roles);
     assign_probes(&mut all);
-    let directory = Directory::new(&mut all, grid.start);
+    let mut directory = Directory::new(&mut all, grid.start);
+    mark_members(&mut directory, samples, listing);
     let mut builder = Builder {
         listing,
         grid,

@@ -3,8 +3,9 @@
 use super::lines::{Course, Labels, Values};
 use api::alerts::MetricSeries;
 use evidence::secrets::mask;
-use evidence::telemetry::shorten_instance;
+use evidence::telemetry::{LabelRole, shorten_instance};
 use evidence::time::Micros;
+use std::collections::BTreeSet;
 
 /// More lanes could not be read across a room.
 const MAX_SERIES: usize = 3;
@@ -57,6 +58,9 @@ impl Course {
     fn name_series(&self, labels: &Labels) -> String {
         let all = || self.written.iter().map(|(labels, _)| labels);
         let own = labels.iter().filter(|label| !all().all(|others| others.contains(label)));
+        // The name of a pod says where it runs, and outlasts its address.
+        let has_pod = own.clone().any(|(name, _)| LabelRole::Pod.includes(name));
+        let own = own.filter(|(name, _)| !(has_pod && LabelRole::PodPlacement.includes(name)));
         let values = own.map(|(name, value)| {
             let host = shorten_instance(value);
             let is_ambiguous = all().flatten().any(|(other_name, other)| {
@@ -64,6 +68,7 @@ impl Course {
             });
             if name == "instance" && !is_ambiguous { host } else { value.as_str() }
         });
-        mask(&Vec::from_iter(values).join(", ")).into_owned()
+        let mut seen = BTreeSet::new();
+        mask(&Vec::from_iter(values.filter(|value| seen.insert(*value))).join(", ")).into_owned()
     }
 }

@@ -12,7 +12,7 @@ use crate::model::state::State;
 use crate::rules::alert::Span;
 use crate::text::one_line;
 use evidence::secrets::mask;
-use evidence::telemetry::{LabelRole, name_subject, workload_of_pod};
+use evidence::telemetry::{LabelRole, is_stateful_pod, name_subject, workload_of_pod};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -355,12 +355,18 @@ fn end_by_notifications(history: &mut History, spans: &[Span<'_>]) {
     }
 }
 
-/// A rule that is read covers all pods of its workload.
+/// Names the workload if several of its pods fired, or if the rule is read for a pod whose successor
+/// will have another name.
 fn describe_subject(rule: &AlertRule) -> Option<String> {
     let mut labels = rule.list_common_labels();
-    for (name, value) in labels.iter_mut().filter(|_| rule.query.is_some()) {
-        if LabelRole::Pod.includes(name) && workload_of_pod(value) != value.as_str() {
-            *value = format!("{}-*", workload_of_pod(value));
+    for (name, pods) in rule.labels.iter().filter(|(name, _)| LabelRole::Pod.includes(name)) {
+        let Some(first) = pods.first() else { continue };
+        let workload = workload_of_pod(first);
+        if (pods.len() > 1 || rule.query.is_some() && !is_stateful_pod(first))
+            && pods.iter().all(|pod| pod != workload && workload_of_pod(pod) == workload)
+        {
+            labels.retain(|(other, _)| other != name);
+            labels.push((name.clone(), format!("{workload}-*")));
         }
     }
     name_subject(&labels)

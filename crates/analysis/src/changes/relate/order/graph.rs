@@ -3,6 +3,7 @@
 //! A service uses those that it calls, those whose messages it consumes, and the machines that share
 //! a name or an address with its instances.
 
+use super::clusters::Clusters;
 use crate::changes::relate::services::row::{Row, Rows, find_consumed_topic, find_published_topic};
 use api::changes::Instance;
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ struct Use<'a> {
 
 pub(super) struct Graph<'a> {
     pub rows: &'a Rows<'a>,
+    pub clusters: Clusters<'a>,
     uses: BTreeSet<Use<'a>>,
 }
 
@@ -37,7 +39,7 @@ impl<'a> Graph<'a> {
             }
         }
         uses.retain(|pair| pair.user != pair.used);
-        Self { rows, uses }
+        Self { rows, clusters: Clusters { instances }, uses }
     }
 
     pub fn uses(&self, user: &str, used: &str) -> bool {

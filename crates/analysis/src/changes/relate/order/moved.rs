@@ -4,6 +4,8 @@
 //! that it uses, and is no symptom. Running out and being down come first, and a guessed metric only if
 //! nothing known qualifies. Where nothing says who uses a database or a worker, it qualifies by its time
 //! alone, but only if it is under strain, and the answer says that no link was measured.
+//! The other members of a cluster are linked. Much moves in all of them when one fails, so they too
+//! qualify only under strain.
 //!
 //! For example, `cart` fails from 10:02. The memory of `cache` rose from 10:00 until it was full, and
 //! the CPU use of `cart` tripled at 10:01. Both are answers, and without the CPU there is only one.
@@ -99,14 +101,16 @@ fn find_movement<'a>(
 ) -> Option<Movement<'a>> {
     let steps = graph.count_steps(&focus.row.name, &row.name);
     let is_linked = steps.is_some_and(|steps| steps <= MAX_STEPS);
-    if !is_linked && !graph.is_unmapped(&row.name) {
+    let is_member = graph.clusters.are_together(&focus.row.name, &row.name)
+        || graph.clusters.is_alerted(&row.name, viewpoint.labels);
+    if !is_linked && !is_member && !graph.is_unmapped(&row.name) {
         return None;
     }
     let onset = focus.find_onset();
     let latest = find_latest_start(focus);
     let is_timely = |signal: &Signal| match signal.shift.began {
         Some(began) if began > latest => false,
-        Some(began) => is_linked || began >= onset.plus_secs(-UNLINKED_SECS),
+        Some(began) => is_linked || is_member || began >= onset.plus_secs(-UNLINKED_SECS),
         // Traces have no times, and show calls that no metric counts.
         None => is_troubled_call(signal) && signal.shift.points.is_empty(),
     };
@@ -116,7 +120,7 @@ fn find_movement<'a>(
         is_focus && signal.kind == SignalKind::Traffic
             || is_store && signal.service == focus.row.name
     });
-    let unlinked_from = (!is_linked).then_some(focus.row.name.as_str());
+    let unlinked_from = (!is_linked && !is_member).then_some(focus.row.name.as_str());
     let mut movements = Vec::new();
     for signal in row.own.iter().copied().chain(seen) {
         let is_seen = signal.service != row.name;
@@ -203,7 +207,7 @@ pub(super) fn describe(movement: &Movement<'_>, failed: Option<Micros>) -> Answe
     answer.at = failed.and_then(|failed| find_early_sample(movement, failed)).or(answer.at);
     if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
-        "May be unrelated".clone_into(&mut sentence.text);
+        Answer::TIMING_ONLY.clone_into(&mut sentence.text);
         answer.sentences.push(sentence);
     }
     answer

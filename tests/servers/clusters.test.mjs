@@ -1,0 +1,104 @@
+// Restarts of pods that keep their names, and the members of two Kafka clusters in one namespace, through a real Prometheus.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { serveSamples } from "../browser/prometheus.mjs";
+import { describeMetrics, openFromAlert } from "../browser/recordings.mjs";
+import { connect, describeSource } from "../support/connected.mjs";
+import { loadServices } from "../support/order.mjs";
+
+const START = Date.parse("2026-11-04T10:00:00Z") / 1000;
+const END_MINUTE = 30;
+const minute = (count) => new Date(1000 * (START + 60 * count)).toISOString().replace(".000", "");
+
+/** A pod has another address in each stay. A stay lasts `from` one minute `to` another, and its scrapes fail from `down` to `back`. */
+const PODS = {
+  "db-0": [{ to: 16 }, { from: 16.5 }],
+  "db-1": [{ to: 18 }, { from: 18.5 }],
+  "db-2": [{ to: 20 }, { from: 20.5 }],
+  "cache-0": [{ to: 16 }, { from: 16.5 }],
+  "cache-1": [{ to: 16 }, { from: 16.5 }],
+  "queue-0": [{ to: 16 }, { from: 16.5 }],
+  "queue-1": [{ to: 17 }, { from: 17.5, down: 0 }],
+  "index-0": [{ down: 15, to: 20 }, { from: 20 }],
+  "store-0": [{ down: 16, back: 18 }],
+  "store-1": [{ down: 16 }],
+};
+
+/** Each of the `series` has a `name`, `labels` and a function that gives its `value` in a minute, if it has one. */
+function writeSamples(series) {
+  const times = Array.from({ length: 6 * END_MINUTE + 1 }, (_, index) => 10 * index);
+  const write = ({ name, labels, value }) =>
+    times.filter((secs) => value(secs / 60) !== undefined).map((secs) => `${name}{namespace="prod",${labels}} ${value(secs / 60)} ${START + secs}\n`);
+  return `${series.flatMap(write).join("")}# EOF\n`;
+}
+
+async function look(context, series, labels) {
+  const prometheus = await serveSamples(writeSamples(series));
+  context.after(() => prometheus.stop());
+  const alerts = [{ status: "firing", labels: { alertname: "Trouble", namespace: "prod", ...labels }, annotations: {}, startsAt: minute(27) }];
+  const webhook = { version: "4", status: "firing", groupKey: "trouble", commonLabels: alerts[0].labels, alerts };
+  const server = await openFromAlert({ webhook, blind_cutoff: minute(END_MINUTE) }, describeMetrics(prometheus));
+  context.after(() => server.stop());
+  return loadServices(server);
+}
+
+test("a pod that returns has restarted, and one that does not is named", async (context) => {
+  const series = Object.entries(PODS).flatMap(([pod, stays], podIndex) =>
+    stays.map(({ from = 0, to = Infinity, down = Infinity, back = Infinity }, stayIndex) => ({
+      name: "up",
+      labels: `job="pods",pod="${pod}",instance="10.0.${podIndex}.${stayIndex}:80"`,
+      value: (now) => (now >= from && now < to ? Number(now < down || now >= back) : undefined),
+    })),
+  );
+  const { services, events } = await look(context, series, {});
+  const titles = [...services.flatMap((service) => service.events), ...events].map(({ title }) => title);
+  assert.deepEqual(titles.sort(), [
+    "cache restarted, and answered again by 10:16:30",
+    "db restarted 3 instances in turn, and answered again by 10:20:30",
+    "index-0 restarted, and answered again by 10:20:00",
+    "index-0 stopped answering scrapes, and answered again by 10:20:00",
+    "queue lost the instance queue-1",
+    "queue-0 restarted, and answered again by 10:16:30",
+    "store-0 stopped answering scrapes, and answered again by 10:18:00",
+    "store-1 stopped answering scrapes",
+  ]);
+});
+
+/** The clusters `red` and `blue`. The volume of the pod `owner` fills up, and then the broker of `red` goes down. */
+function listClusters(owner, label) {
+  const roles = { broker: "kafka_server_replicamanager_partitioncount", controller: "kafka_controller_kafkacontroller_globaltopiccount" };
+  const members = ["red", "blue"].flatMap((cluster) =>
+    Object.entries(roles).flatMap(([role, name]) => {
+      const pod = `${cluster}-${role}-0`;
+      const labels = `job="pods",pod="${pod}",instance="${pod}:80",${label}="${cluster}"`;
+      return [{ name, labels, value: () => 9 }, { name: "up", labels, value: (now) => Number(pod !== "red-broker-0" || now < 26) }];
+    }),
+  );
+  const labels = `job="kubelet",persistentvolumeclaim="data-${owner}"`;
+  return [
+    ...members,
+    { name: "kubelet_volume_stats_capacity_bytes", labels, value: () => 1e9 },
+    { name: "kubelet_volume_stats_available_bytes", labels, value: (now) => (now < 25 ? 6e8 : 0) },
+  ];
+}
+
+for (const { owner, label, isLinked } of [
+  { owner: "red-controller-0", label: "strimzi_io_cluster", isLinked: true },
+  { owner: "blue-controller-0", label: "strimzi_io_cluster", isLinked: false },
+  { owner: "blue-controller-0", label: "colour", isLinked: false },
+]) {
+  test(`with the label ${label}, the volume of ${owner} is ${isLinked ? "" : "not "}linked to the broker of red`, async (context) => {
+    const { order } = await look(context, listClusters(owner, label), { pod: "red-broker-0" });
+    const { sentences } = order.moved.find(({ service }) => service === `volume data-${owner}`);
+    assert.equal(sentences.some(({ text }) => text === "Linked only by timing"), !isLinked);
+  });
+}
+
+test("a volume that filled up and was then emptied fell from its ceiling", async (context) => {
+  const value = (now) => (now < 20 ? Math.min(100, 82 + now) : 10);
+  const prometheus = await serveSamples(writeSamples([{ name: "space", labels: 'job="kubelet"', value }]));
+  context.after(() => prometheus.stop());
+  const { query } = await connect(context, { metrics: describeSource("prometheus", prometheus.url) });
+  assert.match(JSON.stringify(await query("metrics", "space", { from: minute(0), to: minute(END_MINUTE) })), /fell at 10:20:00 from 100 to 10\b/);
+});
