@@ -48,7 +48,59 @@ test("a starting Kafka broker replays its settings, but what follows is a change
     line(171, update("__consumer_offsets", "compression.type -> producer,cleanup.policy -> compact,segment.bytes -> 104857600")),
     line(200, update("receipts", "min.insync.replicas -> 3")),
   ]);
-  assert.deepEqual(titles, ["Setting min.insync.replicas set to 3", "Setting retention.ms set to 1000"]);
+  assert.deepEqual(titles, ["Topic letters reconfigured", "Topic receipts reconfigured"]);
+});
+
+test("Kafka's administrative changes are listed once with their subject, and unchanged settings never", async (t) => {
+  const brokers = (seconds, message) => repeat(3, (n) => line(seconds + 0.1, `${message} (kafka.server.Logger)`, { host: `broker-${n}` }));
+  const controller = (seconds, message) => line(seconds, `[QuorumController id=9] ${message}`, { host: "controller-9" });
+  const record = (type, name, setting) => `Replayed ConfigRecord for ConfigResource(type=${type}, name='${name}') which set configuration ${setting}`;
+  const overrides = (retention) => `Updating topic letters with new configuration : cleanup.policy -> compact,delete,retention.ms -> ${retention}`;
+  const quota = "Replayed ClientQuotaRecord for ClientQuotaEntity(entries={client-id=null})";
+  const acl = "StandardAcl(resourceType=TOPIC, resourceName=letters, patternType=LITERAL, principal=User:kim, host=*, operation=WRITE, permissionType=ALLOW)";
+  const { titles } = await scan(t, [
+    controller(-200, "Replayed a FeatureLevelRecord setting metadata.version to 4.1-IV1"),
+    controller(-199, record("TOPIC", "receipts", "retention.ms to 1000")),
+    controller(-198, "Replayed RemoveTopicRecord for topic old with ID abc."),
+    controller(10, record("TOPIC", "letters", "retention.ms to 240000")),
+    ...brokers(10, overrides(240000)),
+    ...brokers(100, overrides(240000)),
+    ...brokers(200, overrides(90500)),
+    controller(300, `${quota} setting producer_byte_rate to 1.0E7.`),
+    ...brokers(300, "Changing PRODUCE quota for default client-id to 1.0E7"),
+    controller(320, `${quota} removing producer_byte_rate.`),
+    ...brokers(340, "Changing Fetch quota for user kim to 512.0"),
+    controller(400, record("BROKER", "1", "num.io.threads to 2")),
+    controller(400, record("BROKER", "1", "plugin.password to swordfish")),
+    controller(420, "Replayed RemoveTopicRecord for topic receipts with ID def."),
+    controller(440, `Replayed RemoveAccessControlEntryRecord for ghi, removing ${acl}`),
+    controller(460, "Successfully altered 6 out of 6 partition reassignment(s)."),
+  ]);
+  assert.deepEqual(titles, [
+    "An ACL of topic letters was removed: ALLOW WRITE for User:kim",
+    "Broker 1: num.io.threads set to 2, plugin.password changed",
+    "Quota for default client-id: producer_byte_rate removed",
+    "Quota for default client-id: producer_byte_rate set to 10000000",
+    "Quota for user kim: consumer_byte_rate set to 512",
+    "The replica assignment of 6 partitions was altered",
+    "Topic letters: retention.ms 4 min → 90500",
+    "Topic letters: retention.ms set to 4 min",
+    "Topic receipts was deleted",
+  ]);
+});
+
+test("the order of events has a single error from just before the window, and the more telling of two equally frequent ones", async (t) => {
+  const fail = (seconds, message, trace) => line(seconds, message, { level: "error", stack_trace: trace && `${trace}\n\tat com.shop.Store.read(Store.java:1)` });
+  const unreadable = "com.shop.ReadException: Failed for partition letters-3 at offset 7.\n\tat com.shop.Api.get(Api.java:1)\nCaused by: java.io.EOFException: cut";
+  const { result } = await scan(t, [
+    ...[100, 590].map((seconds) => fail(seconds, "Peer went away", "java.net.SocketException: reset")),
+    fail(598, "Could not append", "java.io.IOException: No space left on device"),
+    ...repeat(60, (n) => [fail(601 + 9 * n, "A decoder has a problem"), fail(601.1 + 9 * n, "Backing off", unreadable)]).flat(),
+  ]);
+  const [[first], [failure]] = [result.order.moved[0].facts, result.order.failing[0].facts];
+  assert.match(first.text, /No space left on device/);
+  assert.equal(first.detail, "1 line");
+  assert.match(failure.text, /letters-3 at offset 7: EOFException: cut/);
 });
 
 test("a flag that is ramped up and rolled back keeps every step, and a setting that a program tunes is counted", async (t) => {

@@ -19,14 +19,14 @@ pub use first_screen::FIRST_ROWS;
 pub use interpretation::{
     CustomEntry, GuessedMetric, Interpretation, InterpretationSummary, NamedService,
 };
-pub use order::{Answer, OrderOfEvents};
+pub use order::{Answer, OrderOfEvents, ResolvedIncident};
 pub use questions::Question;
 pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };
 pub use signal::{Messages, STANDS_OUT, Signal, SignalKind};
 pub use start::{Start, StartKind};
-pub use target::Target;
+pub use target::{MAX_LEAD_IN_SECS, Target};
 
 use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};

@@ -177,6 +177,9 @@ impl Alerts for Engine {
             }
         }
         report.leads = leads.and_then(|leads| leads.bring_up_to_date(state));
+        if let Some(leads) = &mut report.leads {
+            Box::pin(self.explain_changes(session, state, &mut leads.view.order)).await?;
+        }
         Ok(Some(report))
     }
 

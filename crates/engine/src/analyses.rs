@@ -54,7 +54,11 @@ impl Analyses for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
         let context = self.open_context(&ledger, state).in_zone_of(session);
-        require_reads(hold_memory(analysis.analyze(&context, params))).await
+        let mut result = require_reads(hold_memory(analysis.analyze(&context, params))).await?;
+        if name == api::changes::NAME {
+            Box::pin(self.explain_changes_in(session, state, &mut result.details)).await?;
+        }
+        Ok(result)
     }
 
     async fn run_analysis_queries(

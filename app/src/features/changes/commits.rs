@@ -1,7 +1,9 @@
 //! The commits between the two versions of a deploy, and those to a service's configuration.
 
 use super::page::Leads;
-use crate::features::code::links::{CodeLinks, choose_code_stream, find_code_run};
+use crate::features::code::links::{
+    CodeLinks, LOG_QUERY, choose_code_stream, find_code_run, lacks_revision,
+};
 use crate::features::evidence::notices::render_problems;
 use crate::features::evidence::result::{has_result, load_result, render_result};
 use crate::features::query::requested::take_own_run_request;
@@ -15,11 +17,16 @@ use evidence::display::format_count;
 use evidence::query::code::{abbreviate, field};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};
+use ledger::model::state::State;
 use ledger::view::describe_result;
 use leptos::prelude::*;
 
 /// A setting can do no harm for days, until a restart or more load brings it out.
 const CONFIGURATION_DAYS: i64 = 14;
+/// A pipeline commonly builds and ships a commit within this time.
+const BEFORE_DEPLOY_SECS: i64 = 3_600;
+/// Some tools commit the new version only after they have deployed it.
+const AFTER_DEPLOY_SECS: i64 = 60;
 
 /// Lists some commits of a service.
 #[derive(Clone)]
@@ -29,8 +36,10 @@ pub(super) struct CommitQuery {
     service: String,
     /// Such as `from 1.2.0 to 1.3.0`.
     scope: String,
-    /// Set for the commits to the configuration, which belong to no deploy.
+    /// Set if the commits are chosen by their time.
     window: Option<Window>,
+    /// The time around the deploy. The commits to the configuration belong to none.
+    pub around: Option<Window>,
 }
 
 impl CommitQuery {
@@ -48,7 +57,17 @@ impl CommitQuery {
                 format!("from {old} to {new}")
             },
             window: None,
+            around: Some(Window {
+                start: change.at.plus_secs(-change.uncertainty_secs - BEFORE_DEPLOY_SECS),
+                end: change.at.plus_secs(AFTER_DEPLOY_SECS),
+            }),
         })
+    }
+
+    /// The query to use if the repository lacks the deploy's revisions.
+    fn to_fallback(&self) -> Self {
+        let scope = "around the deploy, because its versions were not found in git".to_owned();
+        Self { text: LOG_QUERY.to_owned(), scope, window: self.around, ..self.clone() }
     }
 
     /// The commits to a service's configuration in the days before `end`. `None` for a replayed source,
@@ -64,6 +83,7 @@ impl CommitQuery {
             service: service.to_owned(),
             scope: format!("to configuration files with its name, in {CONFIGURATION_DAYS} days"),
             window: Some(Window { start: end.plus_secs(-CONFIGURATION_DAYS * 86_400), end }),
+            around: None,
         })
     }
 }
@@ -75,6 +95,27 @@ fn choose_stream(leads: Leads, service: &str) -> Option<StreamKey> {
 /// Opening the row runs a deploy's query, if the viewer owns the stream and nobody has run it. Any other
 /// query runs only after a click that asks for it.
 pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let CommitQuery { stream, text, window, around, .. } = query.clone();
+    let needs_fallback = Memo::new(move |_| {
+        let has_failed = |state: &State| {
+            find_code_run(state, &stream, &text, window)
+                .is_some_and(|(id, _)| lacks_revision(state, id))
+        };
+        around.is_some()
+            && is_open.get()
+            && live.with_displayed(|incident| {
+                incident.is_some_and(|incident| has_failed(&incident.state))
+            })
+    });
+    let commits = move || {
+        let chosen = if needs_fallback.get() { query.to_fallback() } else { query.clone() };
+        untrack(|| render_query(leads, chosen, is_open))
+    };
+    commits.into_any()
+}
+
+fn render_query(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
     let links = CodeLinks::new(leads.page, query.stream.clone(), Some(Callback::new(|()| ())))
         .within(query.window);
     let query = StoredValue::new(query);
@@ -85,7 +126,7 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
         let query = query.read_value();
         let find = || {
             live.with_displayed(|incident| {
-                find_code_run(&incident?.state, &query.stream, &query.text)
+                find_code_run(&incident?.state, &query.stream, &query.text, query.window)
             })
         };
         if is_ready.get() { find() } else { None }
@@ -95,9 +136,9 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
             return was_tried == Some(true);
         }
         untrack(|| {
-            let CommitQuery { stream, text, window, .. } = query.get_value();
+            let CommitQuery { stream, text, around, .. } = query.get_value();
             let is_owner = leads.page.header.read().me.owns.contains(&stream);
-            let is_wanted = take_own_run_request(&text) || is_owner && window.is_none();
+            let is_wanted = take_own_run_request(&text) || is_owner && around.is_some();
             if run.get().is_none() && is_wanted && links.may_query() {
                 links.open(&text, None);
             }
@@ -129,7 +170,7 @@ fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
     let result = load_result(id, is_ready.into());
     let problems = move || outcome.read().as_ref().map(render_problems);
     let links = CodeLinks::new(leads.page, query.stream.clone(), None);
-    let shows_all = RwSignal::new(query.window.is_some());
+    let shows_all = RwSignal::new(query.around.is_none());
     let commits = move || {
         let CommitQuery { service, scope, window, .. } = &query;
         let loaded = result.get();

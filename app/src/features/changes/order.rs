@@ -5,7 +5,9 @@ use super::events::{render_chip, render_items};
 use super::page::Leads;
 use super::scene::open_linked_row;
 use crate::features::query::requested::request_linked_run;
-use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};
+use crate::markup::changes::answers::{
+    draw_answer, draw_folded_changes, draw_passing_on, name_question,
+};
 use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
@@ -15,8 +17,11 @@ use leptos::prelude::*;
 
 pub(super) fn render_section(leads: Leads) -> AnyView {
     let is_empty = Memo::new(move |_| leads.order.read().is_empty());
-    let passing_on =
-        Memo::new(move |_| draw_passing_on(&leads.page.slug(), &leads.order.read()).into_string());
+    let folds = Memo::new(move |_| {
+        let (slug, order) = (leads.page.slug(), leads.order.read());
+        let changes = leads.axis.get().map(|axis| draw_folded_changes(&slug, axis, &order));
+        (draw_passing_on(&slug, &order) + changes.unwrap_or_default()).into_string()
+    });
     let section = move || {
         (!is_empty.get()).then(|| {
             let parts = Question::ALL.into_iter().map(|question| render_question(leads, question));
@@ -24,7 +29,7 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
                 <header class="group-header svc-head"><h2>"Order of events"</h2></header>
                 <div class="order">
                     {parts.collect_view()}
-                    <div inner_html=passing_on on:click=move |event| open_link(leads, &event)></div>
+                    <div inner_html=folds on:click=move |event| open_link(leads, &event)></div>
                 </div>
             }
             .into_any()

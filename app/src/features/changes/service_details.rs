@@ -31,7 +31,7 @@ pub(super) fn render_details(
     let mut patterns = leads.view.read().patterns.clone();
     patterns.retain(|lead| service.patterns.contains(&lead.key) && leads.is_listed(&lead.key));
     let mut items = signals.iter().map(|signal| render_signal(leads, signal)).collect_view();
-    items.extend(patterns.iter().map(|lead| render_pattern(leads, lead)));
+    items.extend(patterns.iter().map(|lead| render_pattern(leads, service, lead)));
 
     let commits =
         choose_commits(leads, axis, service).map(|query| render_commits(leads, query, is_open));
@@ -108,15 +108,18 @@ fn render_guess(leads: Leads, signal: &Measured) -> AnyView {
     view! { <a class="guess" href=url>"Guessed from its name"</a> }.into_any()
 }
 
-fn render_pattern(leads: Leads, lead: &PatternLead) -> AnyView {
+fn render_pattern(leads: Leads, service: &Service, lead: &PatternLead) -> AnyView {
     let key = lead.key.clone();
     let [before, after] =
         [lead.pattern.baseline, lead.pattern.current].map(|tally| tally.format_count());
+    // A sentence counts from the onset, so the count within the window would seem to contradict it.
+    let is_counted = service.sentences.iter().any(|sentence| sentence.key == key);
+    let counts = (!is_counted).then(|| format!("{before} → {after} lines in the window"));
     view! {
         <li class:dismissed=move || leads.is_dismissed(&key)>
             <div>
                 {render_pattern_text(leads, lead)} " "
-                <span class="meta">{format!("{before} → {after} lines")}</span>
+                <span class="meta">{counts}</span>
             </div>
             {render_pattern_menu(leads, lead)}
         </li>

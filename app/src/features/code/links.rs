@@ -18,6 +18,9 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::location::Url;
 
+/// Lists the commits of a time range.
+pub(crate) const LOG_QUERY: &str = "log";
+
 /// Prefers a source that is named after the service, and then a stream that the user may query.
 pub(crate) fn choose_code_stream(
     page: PageContext,
@@ -35,16 +38,26 @@ pub(crate) fn find_code_run(
     state: &State,
     stream: &StreamKey,
     text: &str,
+    window: Option<Window>,
 ) -> Option<(EvidenceId, bool)> {
     let own = state.evidence.values().rev().filter(|record| record.stream == *stream);
     let mut runs = own.filter_map(|record| Some((record.id, record.run()?)));
-    let (id, run) = runs.find(|(_, run)| run.query.ask.text() == text)?;
+    let (id, run) = runs.find(|(_, run)| {
+        run.query.ask.text() == text
+            && window.is_none_or(|window| window.start.secs() == run.query.window.start.secs())
+    })?;
     let is_usable = match &run.progress {
         Progress::Pending => true,
         Progress::Answered(answered) => answered.summary.reason.is_none(),
         Progress::Ended { .. } => false,
     };
     Some((id, is_usable && !state.is_retracted(id)))
+}
+
+/// Whether the query failed because the repository lacks a tag or commit that it names.
+pub(crate) fn lacks_revision(state: &State, id: EvidenceId) -> bool {
+    let reason = state.evidence.get(&id).and_then(|record| record.summary()?.reason.as_ref());
+    reason.is_some_and(|reason| reason.code == "unknown_revision")
 }
 
 /// The links of the results on a stream's page, which provides them as context.
@@ -67,6 +80,8 @@ pub(crate) struct CodeLinks {
     on_open: Option<Callback<()>>,
     /// The time range of the queries, if they need one.
     window: Option<Window>,
+    /// The time whose commits are opened instead, if a revision is not found.
+    fallback: StoredValue<Option<Window>>,
 }
 
 impl CodeLinks {
@@ -84,6 +99,7 @@ impl CodeLinks {
             awaited: RwSignal::new(None),
             on_open,
             window: None,
+            fallback: StoredValue::new(None),
         };
         let toasts = Toasts::current();
         effect(move |_| match links.run.value.get() {
@@ -94,11 +110,20 @@ impl CodeLinks {
         });
         effect(move |_| {
             let Some(id) = links.awaited.get().filter(|_| on_open.is_none()) else { return };
-            if links.live.with_displayed(|incident| {
-                incident.is_some_and(|incident| incident.state.has(id.into()))
-            }) {
+            let fallback = links.fallback.get_value();
+            let is_missing = links.live.with_displayed(|incident| {
+                let state = &incident?.state;
+                let is_ready =
+                    state.has(id.into()) && (fallback.is_none() || !state.is_pending(id));
+                let names_revision = state.find_run(id)?.query.ask.text() != LOG_QUERY;
+                is_ready.then(|| names_revision && lacks_revision(state, id))
+            });
+            let Some(is_missing) = is_missing else { return };
+            links.awaited.set(None);
+            if is_missing && fallback.is_some() {
+                untrack(|| links.within(fallback).open(LOG_QUERY, None));
+            } else {
                 let line = links.line.get_value().map(|line| line.to_string()).unwrap_or_default();
-                links.awaited.set(None);
                 links.overlays.open_item(id.into(), &line);
             }
         });
@@ -107,6 +132,11 @@ impl CodeLinks {
 
     pub(crate) fn within(self, window: Option<Window>) -> Self {
         Self { window, ..self }
+    }
+
+    pub(crate) fn with_fallback(self, window: Option<Window>) -> Self {
+        self.fallback.set_value(window);
+        self
     }
 
     /// Without JavaScript, and for a user who cannot query the stream, the link leads to the stream
@@ -158,8 +188,9 @@ impl CodeLinks {
     /// Reuses an earlier result, unless the query is of the default branch, which moves.
     pub(crate) fn open(self, text: &str, line: Option<u32>) -> bool {
         let stream = self.stream.get_value();
-        let earlier =
-            self.live.with_displayed(|incident| find_code_run(&incident?.state, &stream, text));
+        let earlier = self
+            .live
+            .with_displayed(|incident| find_code_run(&incident?.state, &stream, text, self.window));
         self.line.set_value(line);
         if let Some((id, true)) = earlier.filter(|_| !text.contains("HEAD")) {
             self.awaited.set(Some(id));

@@ -10,6 +10,7 @@ use crate::ui::icon::Icon;
 use api::changes::{
     Answer, OrderOfEvents, Question, ScanKind, Sentence, Target, write_configuration_query,
 };
+use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::Slug;
 
@@ -62,6 +63,7 @@ pub(crate) fn draw_answer(
     for sentence in answer.sentences.iter().filter(|sentence| Some(*sentence) != own) {
         text += tag("p").class("answer-fact").wrap(draw_fact(slug, sentence));
     }
+    text.extend(link_resolved(answer).map(|link| tag("p").class("answer-fact").wrap(link)));
     let tone = choose_tone(question);
     let aside =
         draw_timing(order, answer).or_else(|| draw_chart(axis, tone, answer)).unwrap_or_default();
@@ -185,6 +187,32 @@ pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> Html {
         let line = answer.sentences.first().map(|own| draw_lead(slug, answer, own));
         items.extend(line.map(|line| tag("li").wrap(line)));
     }
+    draw_fold(summary, items)
+}
+
+/// The changes of resolved incidents, folded into one line. Empty if there are none.
+pub(crate) fn draw_folded_changes(slug: &Slug, axis: Axis, order: &OrderOfEvents) -> Html {
+    if order.folded.is_empty() {
+        return Html::default();
+    }
+    let draw = |answer: &Answer| {
+        let doubt = answer.change.as_ref().and_then(describe_uncertainty);
+        let time = answer.at.map(|at| draw_time(&axis.format_time(at), at, doubt));
+        let label = link_resolved(answer).unwrap_or_default();
+        tag("li")
+            .wrap(time.unwrap_or_default() + " " + draw_heading(slug, axis, answer) + " · " + label)
+    };
+    let summary =
+        format!("From resolved incidents: {}", format_count(order.folded.len(), "change"));
+    draw_fold(summary, order.folded.iter().map(draw).collect())
+}
+
+fn link_resolved(answer: &Answer) -> Option<Html> {
+    let incident = answer.resolved_incident.as_ref()?;
+    Some(tag("a").set("href", format!("/i/{}", incident.slug)).wrap(&incident.label))
+}
+
+fn draw_fold(summary: String, items: Html) -> Html {
     let summary = tag("summary").wrap(draw_icon(Icon::Right) + summary);
     tag("details").class("passing-on").wrap(summary + tag("ul").wrap(items))
 }

@@ -2,7 +2,9 @@
 //!
 //! Every answer is drawn. The analysis has already folded the changes for which there is no room.
 
-use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};
+use crate::markup::changes::answers::{
+    draw_answer, draw_folded_changes, draw_passing_on, name_question,
+};
 use crate::markup::changes::axis::Axis;
 use crate::markup::html::{Html, html};
 use api::alerts::FirstLeads;
@@ -44,6 +46,7 @@ impl<'a> ShownOrder<'a> {
                 @for question in Question::ALL { (self.draw_part(slug, question)) }
                 @if self.order.has_only_changes() { p class="order-summary" { (self.headline) } }
                 (draw_passing_on(slug, self.order))
+                (draw_folded_changes(slug, self.axis, self.order))
             }
             (draw_skipped(skipped))
         }

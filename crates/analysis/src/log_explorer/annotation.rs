@@ -49,6 +49,9 @@ pub(super) struct Annotation {
     /// Set for a scan's search for Kubernetes events, announced changes or first lines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_topic: Option<Topic>,
+    /// Set for a scan's search for the errors just before its window.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_lead_in: bool,
     /// Set for a result within the incident's scope. Its other parts need the room for their patterns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scope: Option<LogScope>,
@@ -106,6 +109,10 @@ impl Annotation {
     pub fn for_settings(self, page: usize) -> Self {
         let title = "Logs about flags and settings".to_owned();
         Self { title, settings_page: Some(page), ..self }
+    }
+
+    pub fn for_lead_in(self) -> Self {
+        Self { title: "Errors just before the window".to_owned(), is_lead_in: true, ..self }
     }
 
     pub fn for_cluster(self, topic: Topic) -> Self {

@@ -10,6 +10,7 @@
 //!
 //! Each page is an ordinary search in KQL that supports the scan, so its lines can be cited and opened.
 
+pub(crate) mod kafka;
 mod line;
 mod pairs;
 mod secrets;
@@ -65,7 +66,6 @@ const EVENT_NAMES: &str = "flag_changed flag_updated flag.changed flag.updated f
 /// What the search of a scan has found so far.
 #[derive(Default)]
 pub(crate) struct SettingLines {
-    /// Newest first.
     pub lines: Vec<LogLine>,
     pub roles: Roles,
     /// If the last page was full, the lines before this time have not been seen.
@@ -79,6 +79,15 @@ pub(crate) struct SettingLines {
 }
 
 impl SettingLines {
+    /// Adds Kafka's notices among the lines of another search. One from before the searched time is
+    /// left out, because nothing would show that a starting controller only repeated it.
+    pub fn add_notices(&mut self, lines: &[LogLine]) {
+        let Some(reached) = self.unsearched_before.or(self.start) else { return };
+        let searched = lines.iter().filter(|line| line.at >= Some(reached));
+        self.lines
+            .extend(searched.filter(|line| kafka::read_notice(&line.message).is_some()).cloned());
+    }
+
     /// A sentence if the search did not cover the usual time before a window that starts at `onset`.
     pub fn describe_gap(&self, onset: Micros) -> Option<String> {
         if let Some(why) = &self.failure {
@@ -244,7 +253,10 @@ fn list_noise(SettingLines { lines, roles, .. }: SettingLines, window: Window) -
             continue;
         }
         let members = matcher.keep_all(&pattern.filters, (0..sample.lines.len()).collect());
-        if members.iter().filter_map(|index| assignments.get(*index)).all(Vec::is_empty) {
+        if members.iter().filter_map(|index| assignments.get(*index)).all(Vec::is_empty)
+            && kafka::read_notice(&pattern.example).is_none()
+            && find_startup_secs(&pattern.example).is_none()
+        {
             noise.push(Filter::join_as_kql(&pattern.filters));
         }
     }

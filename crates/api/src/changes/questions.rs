@@ -62,8 +62,14 @@ impl OrderOfEvents {
         Some(format!("Also affected: {} and {last}", names.join(", ")))
     }
 
-    fn list_mut(&mut self) -> [&mut Vec<Answer>; 4] {
-        [&mut self.changed, &mut self.moved, &mut self.failing, &mut self.passing_on]
+    fn list_mut(&mut self) -> [&mut Vec<Answer>; 5] {
+        [
+            &mut self.changed,
+            &mut self.moved,
+            &mut self.failing,
+            &mut self.passing_on,
+            &mut self.folded,
+        ]
     }
 }
 

@@ -19,7 +19,7 @@ const MAX_AGE_SECS: i64 = 86_400;
 const AROUND_SECS: i64 = 1_800;
 /// A window starts where the metrics show the onset, which is up to this much later than the logs do.
 /// Lines from longer before it are no part of the impact.
-const MAX_LEAD_IN_SECS: i64 = 60;
+pub const MAX_LEAD_IN_SECS: i64 = 60;
 
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,11 +65,17 @@ impl Target {
         Some(Self::Page(signal.link.clone()))
     }
 
-    /// A pattern that is gone has lines only in the baseline.
+    /// A pattern that is gone has lines only in the baseline. Another may have ended just before the window.
     pub fn of_pattern(view: &ChangesView, lead: &PatternLead) -> Option<Self> {
         let scan = view.find_scan(lead.evidence, ScanKind::Logs)?;
         let Windows { baseline, incident } = scan.windows;
-        let window = if lead.pattern.current.count == 0 { baseline } else { incident };
+        let window = match lead.pattern.current.last {
+            _ if lead.pattern.current.count == 0 => baseline,
+            Some(last) if last < incident.start => {
+                Window { start: lead.find_start(incident), ..incident }
+            }
+            _ => incident,
+        };
         Self::of_query(scan, &Filter::join_as_kql(&lead.pattern.filters), window)
     }
 

@@ -122,6 +122,10 @@ impl Leads {
         }
     }
 
+    pub(super) fn into_order(self) -> OrderOfEvents {
+        self.view.order
+    }
+
     /// `None` without a scan.
     pub(super) fn bring_up_to_date(self, state: &State) -> Option<FirstLeads> {
         let mut current = FirstLeads::default();

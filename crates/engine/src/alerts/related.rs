@@ -3,9 +3,11 @@
 //! This module lists the incidents that may be the same outage. `moving` merges them or moves an alert
 //! out, `routing` sends later notifications after their alerts, `gaps` notes which groups have
 //! unknown alerts, `closing` closes an incident that nobody needed, and `previous` finds an alert's
-//! last incident. All of them start from the cached summaries, so that none loads every incident.
+//! last incident. `explained` labels the changes of a resolved one.
+//! All of them start from the cached summaries, so that none loads every incident.
 
 mod closing;
+mod explained;
 mod gaps;
 mod moving;
 mod previous;
@@ -28,7 +30,7 @@ use ledger::decide::transfers::check_merge;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
 use ledger::model::transfers::Transfers;
 use ledger::view::timeline;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -182,12 +184,16 @@ fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
     own.alerts.first_fired.or(other.alerts.first_fired)?;
     let began = |summary: &Summary| summary.alerts.first_fired.or(summary.row.onset);
     let offset_secs = began(other)?.secs() - began(own)?.secs();
-    let is_elsewhere = own.labels.iter().any(|(name, value)| {
+    let is_near = offset_secs.abs() <= NEARBY_SECS && !is_elsewhere(&own.labels, &other.labels);
+    (other.ended().is_none() && is_near).then_some(offset_secs)
+}
+
+/// Whether the labels of two incidents name different environments.
+fn is_elsewhere(own: &BTreeMap<String, String>, other: &BTreeMap<String, String>) -> bool {
+    own.iter().any(|(name, value)| {
         (name == SENDER_LABEL || is_usual_place_label(name))
-            && other.labels.get(name).is_some_and(|theirs| theirs != value)
-    });
-    (other.ended().is_none() && offset_secs.abs() <= NEARBY_SECS && !is_elsewhere)
-        .then_some(offset_secs)
+            && other.get(name).is_some_and(|theirs| theirs != value)
+    })
 }
 
 fn list_links(transfers: &Transfers, visible: &[Arc<Summary>]) -> Vec<Link> {

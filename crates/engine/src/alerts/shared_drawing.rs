@@ -10,7 +10,9 @@ use crate::requests::actors::signed_in;
 use api::alerts::{AlertDrawing, Alerts, DrawAlert};
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::id::Slug;
+use ledger::id::{LedgerId, Slug};
+use ledger::model::state::State;
+use std::collections::HashMap;
 
 impl Engine {
     pub(super) async fn draw_alert_once(
@@ -35,6 +37,7 @@ impl Engine {
             read_at: present.read_at,
             problem: present.problem.clone(),
             lanes: present.lanes.clone(),
+            resolved: self.identify_resolved(session, &state).await,
         };
         let last = incident.lock().await.alert_drawing.clone();
         if let Some(last) = last.filter(|last| last.inputs == inputs) {
@@ -43,12 +46,24 @@ impl Engine {
 
         let Some(report) = self.report_alert(session, slug, &state).await? else { return Ok(None) };
         let chart = Box::pin(self.summarize_alert_chart(&ledger, &state)).await;
-        let is_complete = chart.is_ok();
+        let is_complete =
+            chart.is_ok() && inputs.resolved == self.identify_resolved(session, &state).await;
         let drawing = draw(slug, &state, report, chart.unwrap_or_default(), present);
         let mut folded = incident.lock().await;
         if is_complete && folded.state.seq == state.seq {
             folded.alert_drawing = Some(SharedDrawing { inputs, drawing: drawing.clone() });
         }
         Ok(Some(drawing))
+    }
+
+    /// Viewers share a drawing only if they may read the same earlier incidents.
+    async fn identify_resolved(&self, session: &Session, state: &State) -> HashMap<LedgerId, u64> {
+        let mut readable = HashMap::new();
+        for summary in self.list_resolved_before(session, state) {
+            if let Ok((ledger, other)) = self.authorize_incident(session, &summary.row.slug).await {
+                readable.insert(ledger, other.seq);
+            }
+        }
+        readable
     }
 }

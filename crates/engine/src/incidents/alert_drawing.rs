@@ -2,8 +2,9 @@
 
 use api::alerts::AlertDrawing;
 use evidence::time::Micros;
-use ledger::id::Slug;
+use ledger::id::{LedgerId, Slug};
 use ledger::rules::episodes::Lanes;
+use std::collections::HashMap;
 
 #[derive(Clone)]
 pub(crate) struct SharedDrawing {
@@ -19,4 +20,6 @@ pub(crate) struct Inputs {
     /// It is set whenever a reading is withheld from the viewer, or is too old.
     pub problem: Option<String>,
     pub lanes: Lanes,
+    /// The last event of each resolved incident that may label a change for this viewer.
+    pub resolved: HashMap<LedgerId, u64>,
 }

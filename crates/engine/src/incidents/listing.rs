@@ -155,10 +155,15 @@ impl Summaries {
 
     /// The incidents that matched when they were last summarized.
     pub fn list_matching(&self, is_match: impl Fn(&Summary) -> bool) -> Vec<LedgerId> {
+        self.select(is_match).iter().map(|summary| summary.ledger.clone()).collect()
+    }
+
+    /// The matching summaries, which may be out of date.
+    pub fn select(&self, is_match: impl Fn(&Summary) -> bool) -> Vec<Arc<Summary>> {
         let summaries = self.lock();
         let matching = (summaries.values())
             .filter(|summary| is_match(summary) && !is_being_imported(&summary.row.slug));
-        matching.map(|summary| summary.ledger.clone()).collect()
+        matching.cloned().collect()
     }
 
     fn insert(&self, summary: Summary) -> Arc<Summary> {

@@ -17,9 +17,8 @@ mod tests;
 use super::announcements;
 use super::events::sort_events;
 use super::titles::find_service;
-use crate::framework::registry::Context;
 use crate::log_explorer::LogScope;
-use crate::log_explorer::kubernetes::{ClusterEvent, ClusterLines, load_cluster_lines};
+use crate::log_explorer::kubernetes::{ClusterEvent, ClusterLines};
 use api::changes::{Event, EventKind, Instance, Scan, ScanStatus};
 use api::explore::LineRef;
 use evidence::display::format_count;
@@ -83,16 +82,15 @@ pub(super) fn describe_left_out(removed: usize, noun: &str) -> Option<String> {
 }
 
 /// Adds the changes of a scan of logs to `known`, and tells a complete scan what was left out.
-pub(in crate::changes) async fn add_changes(
-    context: &dyn Context,
+pub(in crate::changes) fn add_changes(
+    lines: &ClusterLines,
     scan: &mut Scan,
     instances: &[Instance],
     known: &mut Vec<Event>,
 ) {
-    let lines = load_cluster_lines(context.evidence(), scan.evidence).await;
     let window = scan.windows.incident;
-    let mut skipped = join_changes(&lines, instances, window, known);
-    skipped.extend(announcements::join_changes(&lines, instances, window.start, known));
+    let mut skipped = join_changes(lines, instances, window, known);
+    skipped.extend(announcements::join_changes(lines, instances, window.start, known));
     if scan.status == ScanStatus::Complete {
         scan.skipped.extend(skipped);
     }

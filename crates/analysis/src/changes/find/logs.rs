@@ -10,10 +10,14 @@ use super::cluster::keep_admitted;
 use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
+use crate::changes::interpret::clusters::find_logging_member;
 use crate::changes::interpret::directory::address::find_instance;
 use crate::framework::registry::Context;
+use crate::log_explorer::kubernetes::ClusterLines;
 use crate::log_explorer::settings::{load_setting_lines, mask_message};
-use crate::log_explorer::{LogScope, describe_members, find_comparison, load_gap_counts, read};
+use crate::log_explorer::{
+    LeadIn, Members, describe_members, find_comparison, load_gap_counts, load_lead_in, read,
+};
 use crate::logs::http::is_method;
 use api::changes::{
     ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
@@ -44,6 +48,8 @@ const MAX_DECLINING_PATTERNS: usize = 2;
 const MIN_NEW_ERRORS: u64 = 3;
 /// Both comparisons together then take as many rows as the patterns.
 const MAX_FIELDS_PER_COMPARISON: usize = 4;
+/// Two messages of one failure differ in number by at most one line in this many, through sampling.
+const SAME_COUNT_ONE_IN: u64 = 10;
 /// The patterns, and two comparisons of fields.
 const STEPS: usize = 3;
 
@@ -77,6 +83,7 @@ impl Messages {
             }
         }
         self.listed.extend(listed.iter().map(|counted| counted.add_up(&listed)));
+        prefer_exceptions(&mut self.listed, |lead| &lead.pattern);
         view.patterns.extend(listed.into_iter().map(|counted| counted.lead));
     }
 }
@@ -90,7 +97,7 @@ pub(in crate::changes) fn find_windows(query: &Query) -> Option<Windows> {
 pub(in crate::changes) async fn add_leads(
     context: &dyn Context,
     scan: &mut Scan,
-    scope: &LogScope,
+    ClusterLines { scope, announced, .. }: &ClusterLines,
     view: &mut ChangesView,
     messages: &mut Messages,
     instances: &[Instance],
@@ -103,7 +110,8 @@ pub(in crate::changes) async fn add_leads(
     let mut done = 0;
     let mut skipped = notices;
     let within = scope.qualify_lines();
-    let setting_lines = load_setting_lines(context.evidence(), evidence).await;
+    let mut setting_lines = load_setting_lines(context.evidence(), evidence).await;
+    setting_lines.add_notices(announced);
     if !is_running {
         skipped.extend(setting_lines.describe_gap(scan.windows.incident.start));
     }
@@ -132,7 +140,13 @@ pub(in crate::changes) async fn add_leads(
         for row in &mut rows {
             clear_cut_trend(row, scan.windows.incident.start, data_end);
         }
-        let leads = to_leads(context, evidence, rows, scan.windows, instances).await;
+        let members = describe_members(context.evidence(), evidence, &rows).await;
+        let mut leads = to_leads(context, evidence, rows, members, scan.windows, instances).await;
+        if let Some(LeadIn { evidence, rows, members }) =
+            load_lead_in(context.evidence(), evidence).await
+        {
+            leads.extend(to_leads(context, evidence, rows, members, scan.windows, instances).await);
+        }
         let (inside, unplaced): (Vec<_>, Vec<_>) = (leads.into_iter())
             .partition(|counted| scope.admits(&find_service(&counted.lead).unwrap_or_default()));
         messages.add(inside, &chosen, view);
@@ -181,6 +195,32 @@ pub(crate) fn find_service(lead: &PatternLead) -> Option<String> {
     lead.pattern.services.first().map(|name| normalize_service(name))
 }
 
+/// A library and its caller often both log one failure. Of two equally frequent errors of a service,
+/// this puts the one with a root exception first.
+pub(in crate::changes) fn prefer_exceptions<T>(
+    items: &mut [T],
+    to_row: impl Fn(&T) -> &PatternRow,
+) {
+    let mut rest = items;
+    while let Some((first, later)) = rest.split_first_mut() {
+        if let Some(better) = later.iter_mut().find(|other| says_more(to_row(other), to_row(first)))
+        {
+            std::mem::swap(first, better);
+        }
+        rest = later;
+    }
+}
+
+fn says_more(one: &PatternRow, other: &PatternRow) -> bool {
+    [one, other].iter().all(|row| row.severity == Severity::Error)
+        && one.services == other.services
+        && one.change == other.change
+        && !one.exception.is_empty()
+        && other.exception.is_empty()
+        && one.current.count.abs_diff(other.current.count)
+            <= other.current.count / SAME_COUNT_ONE_IN
+}
+
 /// Whether the whole baseline lacks the message. A line of an access log only repeats a metric.
 pub(in crate::changes) fn is_new(pattern: &PatternRow) -> bool {
     let is_request = !matches!(pattern.severity, Severity::Error | Severity::Warn)
@@ -226,12 +266,12 @@ async fn to_leads(
     context: &dyn Context,
     evidence: EvidenceId,
     rows: Vec<PatternRow>,
+    members: Vec<Members>,
     windows: Windows,
     instances: &[Instance],
 ) -> Vec<Counted> {
     let (store, window) = (context.evidence(), windows.incident);
     let gap_counts = load_gap_counts(store, evidence, windows).await.unwrap_or_default();
-    let members = describe_members(store, evidence, &rows).await;
     let mut leads = Vec::new();
     for (mut pattern, members) in rows.into_iter().zip(members) {
         if pattern.services.is_empty() {
@@ -259,6 +299,11 @@ async fn to_leads(
             mask_pattern(&mut pattern);
             let service = pattern.services.first().filter(|_| position > 0);
             let key = to_key(&format!("{} {key}", service.map_or("", String::as_str)));
+            for service in &mut pattern.services {
+                if let Some(member) = find_logging_member(service, &members.hosts, instances) {
+                    service.clone_from(&member.service);
+                }
+            }
             leads.push(Counted::new(
                 PatternLead { key, evidence, pattern },
                 window,

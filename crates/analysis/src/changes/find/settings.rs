@@ -8,15 +8,15 @@
 //! For example, `mail-01` and `mail-02` log `Flag beta updated: 5 -> 50` a second apart, which is one
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
-use crate::changes::interpret::directory::address::{find_instance, name_instance};
+use super::kafka_settings::{self, LoggedNotice};
+use super::line_origin::{Origin, name_hosts};
+use crate::log_explorer::settings::kafka::read_notice;
 use crate::log_explorer::settings::{
     Assignment, SettingLines, find_startup_secs, read_assignments,
 };
-use crate::logs::record;
 use api::changes::{Event, EventKind, Instance};
-use api::explore::{LineRef, Severity};
+use api::explore::Severity;
 use evidence::display::format_count;
-use evidence::telemetry::{FieldRole, normalize_service};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,19 +39,30 @@ const LISTING_SECS: i64 = 10;
 const STARTUP_SECS: i64 = 120;
 /// A reload of a whole file must not crowd out the deploys.
 const MAX_EVENTS: usize = 15;
-const MAX_NAMED_INSTANCES: usize = 3;
 
 /// One assignment in one line.
 struct Logged {
     assignment: Assignment,
     title: String,
-    line: LineRef,
-    at: Micros,
-    /// Either may be empty.
-    service: String,
-    host: String,
-    /// If the line shows that its instance is starting, until when that may print settings.
-    startup_end: Option<Micros>,
+    origin: Origin,
+    /// Whether its line gives several values, of which only some may be new.
+    is_in_list: bool,
+}
+
+/// A line that shows that its instance is starting.
+struct Startup {
+    origin: Origin,
+    /// Until when the instance may print its settings.
+    end: Micros,
+}
+
+/// What the lines say, in the order of time.
+#[derive(Default)]
+struct Statements {
+    assignments: Vec<Logged>,
+    notices: Vec<LoggedNotice>,
+    /// How many of either kind came from a starting instance.
+    replayed: usize,
 }
 
 /// The lines in which the instances of a service logged one change.
@@ -67,7 +78,14 @@ pub(super) fn find_events(
     instances: &[Instance],
     skipped: &mut Vec<String>,
 ) -> Vec<Event> {
-    let mut events = list_events(&read_lines(found, instances), instances, skipped);
+    let Statements { assignments, notices, replayed } = read_lines(found, instances);
+    if replayed > 0 {
+        let count = format_count(replayed, "setting");
+        skipped.push(format!("Left out {count} that a starting instance printed."));
+    }
+    let mut events = list_events(&assignments, instances, skipped);
+    events.extend(kafka_settings::list_events(&notices, instances));
+    events.sort_by_key(|event| std::cmp::Reverse(event.at));
     if events.len() > MAX_EVENTS {
         let count = format_count(events.len() - MAX_EVENTS, "earlier changed setting");
         skipped.push(format!("Left out {count}."));
@@ -76,52 +94,52 @@ pub(super) fn find_events(
     events
 }
 
-/// In the order of time.
 fn read_lines(
     SettingLines { lines, roles, .. }: &SettingLines,
     instances: &[Instance],
-) -> Vec<Logged> {
-    let mut logged = Vec::new();
-    for line in lines.iter().filter(|line| line.severity != Severity::Error) {
-        let Some(at) = line.at else { continue };
-        let host = record::find(line, roles, FieldRole::Origin).map_or("", |(_, host)| host);
-        let service = match find_instance(host, instances) {
-            Some(instance) if line.service.is_empty() => instance.service.clone(),
-            _ => normalize_service(&line.service),
-        };
-        for assignment in read_assignments(&line.message, &line.fields) {
+) -> Statements {
+    let mut lines = Vec::from_iter(lines.iter().filter(|line| line.severity != Severity::Error));
+    lines.sort_by_key(|line| line.at);
+    let startups = Vec::from_iter(lines.iter().filter_map(|line| {
+        let end = line.at?.plus_secs(find_startup_secs(&line.message)?);
+        Some(Startup { origin: Origin::find(line, roles, instances)?, end })
+    }));
+    let mut found = Statements::default();
+    for line in lines {
+        let Some(origin) = Origin::find(line, roles, instances) else { continue };
+        let is_replayed = is_replayed(&origin, &startups);
+        if let Some(notice) = read_notice(&line.message) {
+            found.replayed += usize::from(is_replayed);
+            found.notices.push(LoggedNotice { notice, origin, is_replayed });
+            continue;
+        }
+        let assignments = read_assignments(&line.message, &line.fields);
+        if is_replayed {
+            found.replayed += assignments.len();
+            continue;
+        }
+        let is_in_list = assignments.len() > 1;
+        for assignment in assignments {
+            let mut title = assignment.describe(&line.message);
             // Without the name of a setting, only the service says what the line is about.
-            let origin = if assignment.has_name() || service.is_empty() {
-                String::new()
-            } else {
-                format!(" (logged by {service})")
-            };
-            logged.push(Logged {
-                title: assignment.describe(&line.message) + &origin,
+            if !assignment.has_name() && !origin.service.is_empty() {
+                title += &format!(" (logged by {})", origin.service);
+            }
+            found.assignments.push(Logged {
                 assignment,
-                line: line.id,
-                at,
-                service: service.clone(),
-                host: host.to_owned(),
-                startup_end: find_startup_secs(&line.message).map(|secs| at.plus_secs(secs)),
+                title,
+                origin: origin.clone(),
+                is_in_list,
             });
         }
     }
-    logged.sort_by_key(|one| one.at);
-    logged
+    found
 }
 
-/// Newest first.
 fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<String>) -> Vec<Event> {
     let mut settings: BTreeMap<(&str, &str), Vec<&Logged>> = BTreeMap::new();
-    let (replayed, others): (Vec<&Logged>, Vec<&Logged>) =
-        logged.iter().partition(|line| is_replayed(line, logged));
-    if !replayed.is_empty() {
-        let count = format_count(replayed.len(), "setting");
-        skipped.push(format!("Left out {count} that a starting instance printed."));
-    }
-    for one in others {
-        settings.entry((&one.service, &one.assignment.name)).or_default().push(one);
+    for one in logged {
+        settings.entry((&one.origin.service, &one.assignment.name)).or_default().push(one);
     }
     let mut events = Vec::new();
     let mut frequent = 0;
@@ -140,7 +158,8 @@ fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<Stri
             let previous = occasions.get(position.checked_sub(1).unwrap_or(1));
             let is_repeated = previous
                 .is_some_and(|other| other.first.assignment.has_same_value(&first.assignment));
-            if first.assignment.is_change
+            let is_listed_again = first.is_in_list && is_repeated && position > 0;
+            if first.assignment.is_change && !is_listed_again
                 || !(is_repeated || is_at_startup(first, logged, instances))
             {
                 events.push(occasion.to_event(instances));
@@ -151,7 +170,6 @@ fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<Stri
         let count = format_count(frequent, "setting");
         skipped.push(format!("Left out {count} whose values are logged often or on a schedule."));
     }
-    events.sort_by_key(|event| std::cmp::Reverse(event.at));
     events
 }
 
@@ -159,19 +177,19 @@ fn list_occasions<'a>(lines: &[&'a Logged]) -> Vec<Occasion<'a>> {
     let mut occasions: Vec<Occasion<'a>> = Vec::new();
     for &line in lines {
         let includes = |occasion: &&mut Occasion<'a>| {
-            let end = match occasion.hosts.get(line.host.as_str()) {
-                Some(at) if line.host.is_empty() => at.plus_secs(HOSTLESS_SPREAD_SECS),
+            let end = match occasion.hosts.get(line.origin.host.as_str()) {
+                Some(at) if line.origin.host.is_empty() => at.plus_secs(HOSTLESS_SPREAD_SECS),
                 Some(at) => at.plus_secs(REPEAT_SECS),
-                None => occasion.first.at.plus_secs(SPREAD_SECS),
+                None => occasion.first.origin.at.plus_secs(SPREAD_SECS),
             };
-            occasion.first.assignment == line.assignment && line.at <= end
+            occasion.first.assignment == line.assignment && line.origin.at <= end
         };
         match occasions.iter_mut().rfind(includes) {
             Some(occasion) => {
-                occasion.hosts.entry(&line.host).or_insert(line.at);
+                occasion.hosts.entry(&line.origin.host).or_insert(line.origin.at);
             }
             None => {
-                let hosts = [(line.host.as_str(), line.at)].into();
+                let hosts = [(line.origin.host.as_str(), line.origin.at)].into();
                 occasions.push(Occasion { first: line, hosts });
             }
         }
@@ -187,7 +205,7 @@ fn is_periodic(occasions: &[Occasion<'_>]) -> bool {
         if earlier.first.assignment != later.first.assignment {
             return false;
         }
-        pauses.push(later.first.at.secs() - earlier.first.at.secs());
+        pauses.push(later.first.origin.at.secs() - earlier.first.origin.at.secs());
     }
     pauses.sort_unstable();
     match pauses.as_slice() {
@@ -198,44 +216,33 @@ fn is_periodic(occasions: &[Occasion<'_>]) -> bool {
 
 /// Whether the latest sign of a start on the line's instance covers it. A real change at that time
 /// is still found in the lines of the other instances.
-fn is_replayed(line: &Logged, logged: &[Logged]) -> bool {
-    let mut signs = logged.iter().filter(|other| other.startup_end.is_some());
-    let latest = signs.rfind(|sign| {
-        sign.service == line.service
-            && sign.host == line.host
-            && sign.at <= line.at.plus_secs(LISTING_SECS)
+fn is_replayed(origin: &Origin, startups: &[Startup]) -> bool {
+    let latest = startups.iter().rfind(|sign| {
+        sign.origin.shares_instance(origin) && sign.origin.at <= origin.at.plus_secs(LISTING_SECS)
     });
-    latest.is_some_and(|sign| Some(line.at) <= sign.startup_end)
+    latest.is_some_and(|sign| origin.at <= sign.end)
 }
 
 fn is_at_startup(line: &Logged, logged: &[Logged], instances: &[Instance]) -> bool {
-    let is_within = |at: Micros, secs: i64| (at.secs() - line.at.secs()).abs() <= secs;
+    let is_within = |at: Micros, secs: i64| (at.secs() - line.origin.at.secs()).abs() <= secs;
     let beside = logged.iter().filter(|other| {
-        other.service == line.service
-            && other.host == line.host
-            && is_within(other.at, LISTING_SECS)
+        other.origin.shares_instance(&line.origin) && is_within(other.origin.at, LISTING_SECS)
     });
     let names: BTreeSet<&str> = beside.map(|other| other.assignment.name.as_str()).collect();
-    let own = instances.iter().filter(|instance| instance.service == line.service);
+    let own = instances.iter().filter(|instance| instance.service == line.origin.service);
     names.len() >= MIN_LISTED_SETTINGS
         || own.filter_map(|instance| instance.deployed).any(|at| is_within(at, STARTUP_SECS))
 }
 
 impl Occasion<'_> {
     fn to_event(&self, instances: &[Instance]) -> Event {
-        let Logged { title, line, at, service, .. } = self.first;
-        let hosts = self.hosts.keys().filter(|host| !host.is_empty());
-        let names: Vec<String> = hosts.map(|host| name_instance(host, instances)).collect();
+        let Logged { title, origin: Origin { line, at, service, .. }, .. } = self.first;
         Event {
             kind: EventKind::Setting,
             at: *at,
             subject: service.clone(),
             title: title.clone(),
-            detail: if names.len() > MAX_NAMED_INSTANCES {
-                format!("{} instances", names.len())
-            } else {
-                names.join(", ")
-            },
+            detail: name_hosts(self.hosts.keys().copied(), instances),
             evidence: Some(line.evidence),
             row: usize::try_from(line.index).ok(),
             ..Event::default()

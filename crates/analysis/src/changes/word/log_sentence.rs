@@ -6,6 +6,7 @@
 
 use crate::changes::find::trend::has_ended_early;
 use crate::input::text::shorten_quotation;
+use crate::log_explorer::RECORD_MARK;
 use api::changes::{PatternLead, Sentence};
 use api::explore::{Change, PatternRow, Severity};
 use evidence::logs::stack_trace::describe_briefly;
@@ -42,7 +43,15 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
         format!(", in {}", name_frame(&pattern.frame))
     };
     let mut sentence = Sentence::default();
-    sentence.text = format!("{start} {name}{place}");
+    sentence.text =
+        match pattern.example.lines().nth(1).filter(|line| line.starts_with(RECORD_MARK)) {
+            Some(record) => format!(
+                "{} {}: {name}{place}",
+                start.trim_end_matches(':'),
+                shorten_quotation(record)
+            ),
+            None => format!("{start} {name}{place}"),
+        };
     sentence.emphasis = name;
     sentence.detail = detail;
     sentence.key.clone_from(&lead.key);
@@ -54,7 +63,7 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
 fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
     let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
     if exception.is_empty() {
-        return format!("“{}”", shorten_quotation(template.trim()));
+        return format!("“{}”", shorten_message(template.trim()));
     }
     let title = format!("{exception}: ");
     let own = example.lines().rev().find_map(|line| line.rsplit_once(&title));
@@ -65,6 +74,15 @@ fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) ->
         return format!("“{message}”");
     }
     format!("{}: {message}", describe_briefly(exception, ""))
+}
+
+/// A long message first loses a prefix such as `[Producer clientId=mail]`, which says the least.
+fn shorten_message(message: &str) -> String {
+    let shortened = shorten_quotation(message);
+    match message.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
+        Some((_, rest)) if shortened != message => format!("[…] {}", shorten_quotation(rest)),
+        _ => shortened,
+    }
 }
 
 /// The frame's name without its package. A JVM lambda such as `lambda$load$0` is shown as its

@@ -2,6 +2,7 @@
 
 use super::MAX_FIELDS;
 use crate::log_explorer::schema::{FieldType, Schema};
+use crate::log_explorer::settings::kafka;
 use evidence::telemetry::FieldRole;
 
 /// In lower case. `released` and `deployment` alone are far more often about locks and workloads.
@@ -25,7 +26,11 @@ pub(super) fn write_search(schema: &Schema, includes_deploys: bool) -> Option<St
     let fields = schema.list(FieldRole::Message);
     let of_type =
         |wanted| fields.iter().filter(move |field| schema.find_type(field) == Some(wanted));
-    let phrases = DEPLOY_PHRASES.iter().filter(|_| includes_deploys).chain(&EXIT_PHRASES);
+    let phrases = DEPLOY_PHRASES
+        .iter()
+        .filter(|_| includes_deploys)
+        .chain(&EXIT_PHRASES)
+        .chain(&kafka::PHRASES);
     let any = Vec::from_iter(phrases.map(|phrase| format!("\"{phrase}\""))).join(" or ");
     let split = of_type(FieldType::Text).chain(of_type(FieldType::Mixed)).take(MAX_FIELDS);
     let conditions = Vec::from_iter(split.map(|field| format!("{field}:({any})")));

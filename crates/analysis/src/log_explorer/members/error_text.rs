@@ -2,11 +2,15 @@
 //!
 //! For example, the message `finished call` has the field `rpc.error` with `disk full`.
 
+use crate::input::text::after;
 use crate::logs::record;
 use api::explore::LogLine;
 use evidence::logs::headline::find_detail;
 use evidence::logs::stack_trace::find_root_cause;
 use evidence::telemetry::{FieldRole, Roles};
+
+/// The words with which a Kafka client begins to name a record that it cannot read.
+pub(crate) const RECORD_MARK: &str = "for partition ";
 
 #[derive(Clone, Debug)]
 pub(super) struct ErrorText {
@@ -59,4 +63,15 @@ impl ErrorText {
         phrases.retain(|phrase| !phrase.is_empty());
         phrases
     }
+}
+
+/// Such as `for partition mail-3 at offset 7`. An outer exception has these words, and the root lacks them.
+pub(super) fn find_record(line: &LogLine, roles: &Roles) -> Option<String> {
+    let trace = record::find(line, roles, FieldRole::StackTrace);
+    let rest = after(trace.map_or(&line.message, |(_, trace)| trace), RECORD_MARK)?;
+    let (partition, rest) = rest.split_once(' ')?;
+    let mut numbers =
+        rest.strip_prefix("at offset ")?.split(|letter: char| !letter.is_ascii_digit());
+    let offset: u64 = numbers.next()?.parse().ok()?;
+    Some(format!("{RECORD_MARK}{partition} at offset {offset}"))
 }

@@ -6,7 +6,7 @@
 //! For example, `no route` has 300 lines. The first has the exception `OSError: no such host`, and most
 //! others `OSError: timed out`. The part has that text, about 290 lines, and the time of the first of them.
 
-use super::error_text::ErrorText;
+use super::error_text::{ErrorText, find_record};
 use crate::input::text::before;
 use crate::logs::patterns::strip_code;
 use crate::logs::record;
@@ -40,6 +40,8 @@ pub(super) struct Occurrence {
     first_line: String,
     error: Option<ErrorText>,
     phrases: Vec<String>,
+    /// The Kafka record that the error is about.
+    record: Option<String>,
 }
 
 impl Occurrence {
@@ -57,6 +59,7 @@ impl Occurrence {
             first_line: before(find_subject(&line.message), "\n").to_owned(),
             phrases: error.as_ref().map(ErrorText::list_phrases).unwrap_or_default(),
             error,
+            record: find_record(line, roles),
         }
     }
 }
@@ -224,7 +227,13 @@ fn add_error(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
     }
     let Some(error) = &example.error else { return };
     if error.is_exception {
-        part.example = format!("{}\n{}: {}", example.first_line, part.exception, error.text);
+        let is_one_record = own.iter().all(|line| line.record == example.record);
+        let mut lines = vec![example.first_line.clone()];
+        lines.extend(
+            example.record.clone().filter(|record| is_one_record && !error.text.contains(record)),
+        );
+        lines.push(format!("{}: {}", part.exception, error.text));
+        part.example = lines.join("\n");
     } else if part.exception.is_empty() {
         part.example = format!("{}\n{}", example.first_line, error.text);
         let texts = own.iter().filter_map(|line| Some(line.error.as_ref()?.text.as_str()));
@@ -290,6 +299,7 @@ mod tests {
             first_line: "call failed".to_owned(),
             phrases: error.list_phrases(),
             error: Some(error),
+            record: None,
         }
     }
 

@@ -1,4 +1,4 @@
-//! Recognises a Kafka broker that starts.
+//! Recognises a Kafka broker or controller that starts.
 //!
 //! It logs its stored settings in the same words as a change, such as `Updating topic mail with new
 //! configuration`. Only the lines around them tell the two apart.
@@ -7,6 +7,10 @@
 const RECOVERY_SECS: i64 = 300;
 /// It then prints those of all topics at once.
 const REPLAY_SECS: i64 = 10;
+/// A controller applies its whole metadata log again, which begins with this record.
+const FIRST_RECORD: &str = "Replayed a FeatureLevelRecord setting metadata.version";
+/// Snapshots keep that log short enough to be read in this time.
+const METADATA_SECS: i64 = 60;
 /// What a broker logs as its process starts, and as it opens a listener.
 const EARLY_LINES: [&str; 2] = [
     "Setting -D jdk.tls.rejectClientInitiatedRenegotiation=true",
@@ -20,6 +24,9 @@ const OFFSETS_SETTINGS: [&str; 3] =
 pub(crate) fn find_startup_secs(message: &str) -> Option<i64> {
     if EARLY_LINES.iter().any(|line| message.contains(line)) {
         return Some(RECOVERY_SECS);
+    }
+    if message.contains(FIRST_RECORD) {
+        return Some(METADATA_SECS);
     }
     let (_, settings) = message.split_once("topic __consumer_offsets with new configuration : ")?;
     // The default layout ends with the logger in parentheses.

@@ -181,6 +181,7 @@ impl Job {
         // A recording has no response to these.
         if sources.find(&self.source).is_some_and(|source| source.recorded_until().is_none()) {
             searches.extend(planner.plan_announcements(sources.find_changes_query(&self.source)));
+            searches.extend(planner.plan_lead_in().map(|query| vec![query]));
         }
         let mut queries = Vec::new();
         for alternatives in searches {

@@ -103,7 +103,8 @@ const CAUSES: [(Cause, &str, &str, &str); 18] = [
         Cause::UnknownRevision,
         "unknown_revision",
         "the revision was not found",
-        "Check the name, and that it has been pushed. Paths go after --.",
+        "Check the name, and that it has been pushed. Paths go after --. \
+         If a release has no tag, run log alone over the time of its deploy.",
     ),
     (
         Cause::UnknownPath,

@@ -4,8 +4,11 @@
 //! show a little late, and one exception can be in several patterns, such as one for each route.
 
 use api::changes::PatternLead;
-use api::explore::Tally;
+use api::explore::{Severity, Tally};
 use evidence::time::{Micros, Window};
+
+/// Lines that were this many times rarer before the window belong to something else, such as a restart.
+const STRAY_RATE_RATIO: f64 = 100.0;
 
 /// A lead as its row counts it, and its lines from the onset on.
 pub(super) struct Counted {
@@ -22,6 +25,13 @@ impl Counted {
         if start < window.start {
             since_onset.is_estimate |= since_onset.count != whole;
             since_onset.count += earlier.saturating_mul(since_onset.count) / whole.max(1);
+        } else if lead.pattern.severity != Severity::Error {
+            // A stray line does not date the flood that came long after it.
+            since_onset.first.take_if(|first| {
+                let gap_secs = window.start.secs() - first.secs();
+                let at_same_rate = whole as f64 * gap_secs as f64 / window.secs().max(1) as f64;
+                earlier as f64 * STRAY_RATE_RATIO < at_same_rate
+            });
         }
         Self { lead, since_onset, start }
     }

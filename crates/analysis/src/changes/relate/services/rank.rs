@@ -6,14 +6,14 @@
 //!
 //! Then come the services that the first one depends on and that changed just before, those that moved
 //! less, and those that only changed. If nothing stands out, the three heaviest are offered as within
-//! noise.
+//! noise. A release just before the impact precedes the services in which only details moved.
 //!
 //! A service that only gets more or less work from a listed one is an *echo*. It never stands out, and
 //! comes last. If it measures nothing itself, it is only on the map.
 //!
 //! For example, `web` weighs 9, and its calls to `bank` fail, which weighs 2. `bank` gets 11.
 
-use super::headline::list_changed_dependencies;
+use super::headline::{JUST_BEFORE_SECS, list_changed_dependencies};
 use super::row::{Row, Rows, has_moved};
 use crate::changes::measure::score::DETAIL_WEIGHT;
 use api::changes::{Call, STANDS_OUT, ServiceState, Signal, SignalKind};
@@ -85,14 +85,29 @@ pub(super) fn place_rows<'a>(
     places.sort_by_key(|Place { row, state }| match state {
         ServiceState::StandsOut => 0,
         _ if suspects.iter().any(|suspect| suspect.name == row.name) => 1,
-        ServiceState::Moved if !echoes.contains(&&row.name) => 2,
-        ServiceState::Moved | ServiceState::Changed if row.find_preceding_change().is_some() => 3,
-        ServiceState::Moved => 4,
-        ServiceState::Changed => 5,
-        ServiceState::WithinNoise => 6,
-        _ => 7,
+        ServiceState::Moved if !echoes.contains(&&row.name) && !has_only_details(row) => 2,
+        ServiceState::Moved | ServiceState::Changed if was_just_released(row) => 3,
+        ServiceState::Moved if !echoes.contains(&&row.name) => 4,
+        ServiceState::Moved | ServiceState::Changed if row.find_preceding_change().is_some() => 5,
+        ServiceState::Moved => 6,
+        ServiceState::Changed => 7,
+        ServiceState::WithinNoise => 8,
+        _ => 9,
     });
     places
+}
+
+/// Whether all that moved are percentiles, unfamiliar gauges and the like.
+fn has_only_details(row: &Row<'_>) -> bool {
+    let mut moved = row.own.iter().chain(&row.seen).filter(|signal| signal.weigh() >= CLEAR_CHANGE);
+    row.patterns.is_empty()
+        && row.score() < CLEAR_CHANGE
+        && moved.all(|signal| signal.is_guess || signal.kind != SignalKind::Traffic)
+}
+
+fn was_just_released(row: &Row<'_>) -> bool {
+    let earliest = row.times.start().plus_secs(-JUST_BEFORE_SECS);
+    row.find_preceding_change().is_some_and(|change| change.is_release() && change.at >= earliest)
 }
 
 fn is_amount_of_work(signal: &Signal) -> bool {

@@ -98,6 +98,7 @@ impl<'a> Rows<'a> {
             let instances = findings.instances.iter();
             row.instances = instances.filter(|instance| instance.service == row.name).collect();
             row.patterns.sort_by(|left, right| right.score.total_cmp(&left.score));
+            logs::prefer_exceptions(&mut row.patterns, |pattern| &pattern.lead.pattern);
             row.evidence = row.list_evidence();
         }
         rows

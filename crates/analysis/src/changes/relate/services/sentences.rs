@@ -257,7 +257,9 @@ fn describe_event(event: &Event, row: &Row<'_>) -> Sentence {
         None => event.title.clone(),
     };
     let ends_with_number = title.ends_with(|letter: char| letter.is_ascii_digit());
-    let separator = if title.contains(", ") || ends_with_number { ", " } else { " " };
+    let has_clauses =
+        title.contains(", ") || event.kind == EventKind::Setting && title.contains(": ");
+    let separator = if has_clauses || ends_with_number { ", " } else { " " };
     sentence.emphasis = row.times.describe(event);
     sentence.text = format!("{title}{separator}{}", sentence.emphasis);
     sentence.citation = event.cite();

@@ -37,6 +37,8 @@ struct OrderedEvent {
     /// Its page within the incident.
     page: Option<String>,
     facts: Option<Vec<EventFact>>,
+    /// The resolved incident that the change belongs to.
+    resolved_incident: Option<String>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -52,7 +54,10 @@ struct EventFact {
 impl EventOrder {
     /// `None` if no question has an answer that was not dismissed.
     pub fn new(state: &State, scans: &LatestScans) -> Option<Self> {
-        let order = scans.by_service.select_order(&|key| !state.is_lead_dismissed(key));
+        let mut order = scans.by_service.select_order(&|key| !state.is_lead_dismissed(key));
+        // A client cannot unfold a list, so it gets every change with its label.
+        order.changed.append(&mut order.folded);
+        order.changed.sort_by_key(|answer| answer.at);
         let describe = |answers: &[Answer]| {
             list_unless_empty(answers.iter().map(|answer| OrderedEvent::new(scans, &order, answer)))
         };
@@ -92,14 +97,21 @@ impl OrderedEvent {
             }),
             page: answer.page.clone(),
             facts: list_unless_empty(facts),
+            resolved_incident: answer
+                .resolved_incident
+                .as_ref()
+                .map(|incident| incident.slug.to_string()),
         }
     }
 }
 
 impl EventFact {
     fn new(scans: &LatestScans, sentence: &Sentence) -> Self {
+        // Scripts have only the released words by which to recognize this fact.
+        let text =
+            if sentence.text == Answer::TIMING_ONLY { "May be unrelated" } else { &sentence.text };
         Self {
-            text: sentence.text.clone(),
+            text: text.to_owned(),
             detail: non_empty(&sentence.detail),
             is_guess: sentence.is_guess.then_some(true),
             cite: scans.rows.cite_sentence(&scans.view, sentence),

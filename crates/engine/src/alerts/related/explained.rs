@@ -1,0 +1,235 @@
+//! Labels the changes that belong to a resolved incident, and folds those that touch nothing now.
+//!
+//! A change belongs to an incident if it is its recorded trigger, or if it happened to one of its
+//! services while it lasted. So does a deploy that was rolled back in that time, or a Kafka setting that
+//! was set again.
+//!
+//! For example, `mail` was deployed, failed and was rolled back. When `search` fails an hour later,
+//! both changes are folded.
+//!
+//! This is done for each viewer as the leads are read, so a private incident leaves no trace in another.
+
+use super::is_elsewhere;
+use crate::alerts::leads::Leads;
+use crate::incidents::listing::Summary;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::changes::{Answer, Event, EventKind, OrderOfEvents, ResolvedIncident};
+use api::error::ApiError;
+use evidence::time::{Micros, Window};
+use ledger::id::Slug;
+use ledger::model::event::Attribute;
+use ledger::model::state::State;
+use ledger::rules::steps::trigger::{Trigger, list_triggers};
+use ledger::text::one_line;
+use ledger::view::timeline;
+use serde_json::Value;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// A scan looks this far back for deploys.
+const LOOKBACK_SECS: i64 = 86_400;
+/// Each has to be loaded, and only the latest changes are listed.
+const MAX_INCIDENTS: usize = 5;
+/// People give the time of a trigger to the minute.
+const TRIGGER_SECS: i64 = 60;
+/// The label shares a line with its change.
+const MAX_TITLE_CHARS: usize = 60;
+
+/// An incident that was over when another began.
+struct Earlier {
+    slug: Slug,
+    title: String,
+    lasted: Window,
+    triggers: Vec<Trigger>,
+    /// The names in its labels, its actions and its order of events.
+    names: BTreeSet<String>,
+}
+
+impl Engine {
+    /// The latest incidents that the viewer may see and that ended before this one began, in the
+    /// same environment. It reads only the cached summaries, so it is cheap enough for every poll.
+    pub(in crate::alerts) fn list_resolved_before(
+        &self,
+        session: &Session,
+        state: &State,
+    ) -> Vec<Arc<Summary>> {
+        let Some((incident, began)) = state.incident.as_ref().zip(find_start(state)) else {
+            return Vec::new();
+        };
+        let mut earlier = self.0.summaries.select(|other| {
+            other.ended().is_some_and(|ended| ended >= began.plus_secs(-LOOKBACK_SECS))
+                && other.row.onset.or(other.alerts.first_fired).is_some_and(|start| start < began)
+                && !other.alerts.is_closed_by_inquest
+                && other.alerts.transfers.find_merge().is_none()
+                && !is_elsewhere(&incident.labels, &other.labels)
+        });
+        earlier.retain(|other| self.is_visible(session, &other.row.slug, &other.audience));
+        earlier.sort_by_key(|other| Reverse((other.row.opened, other.ledger.0.clone())));
+        earlier.truncate(MAX_INCIDENTS);
+        earlier
+    }
+
+    /// Returns whether any change got a label.
+    pub(in crate::alerts) async fn explain_changes(
+        &self,
+        session: &Session,
+        state: &State,
+        order: &mut OrderOfEvents,
+    ) -> Result<bool, ApiError> {
+        if order.changed.is_empty() {
+            return Ok(false);
+        }
+        // Listing brings the summaries up to date.
+        self.list_summaries(session).await?;
+        let mut incidents = Vec::new();
+        for summary in self.list_resolved_before(session, state) {
+            // It may have been deleted or hidden since it was listed.
+            if let Ok((_, other)) = self.authorize_incident(session, &summary.row.slug).await {
+                incidents.extend(Earlier::new(&summary, &other));
+            }
+        }
+        incidents.retain(|earlier| Some(earlier.lasted.end) <= find_start(state));
+        let changes =
+            Vec::from_iter(order.changed.iter().filter_map(|answer| answer.change.clone()));
+        for answer in &mut order.changed {
+            answer.resolved_incident = incidents
+                .iter()
+                .find_map(|earlier| earlier.explain(answer.change.as_ref()?, &changes));
+        }
+        let has_label = order.changed.iter().any(|answer| answer.resolved_incident.is_some());
+        fold_untouched(order, state);
+        Ok(has_label)
+    }
+
+    /// Like [`explain_changes`](Self::explain_changes), for the JSON of "What changed".
+    pub(crate) async fn explain_changes_in(
+        &self,
+        session: &Session,
+        state: &State,
+        details: &mut String,
+    ) -> Result<(), ApiError> {
+        #[derive(serde::Deserialize)]
+        struct Ordered {
+            order: OrderOfEvents,
+        }
+        // The review of a scan has no order of events.
+        let Ok(Ordered { mut order }) = serde_json::from_str(details) else { return Ok(()) };
+        if self.explain_changes(session, state, &mut order).await? {
+            let mut fields: serde_json::Map<String, Value> =
+                serde_json::from_str(details).map_err(failed)?;
+            fields.insert("order".to_owned(), serde_json::to_value(order).map_err(failed)?);
+            *details = Value::Object(fields).to_string();
+        }
+        Ok(())
+    }
+}
+
+impl Earlier {
+    fn new(summary: &Summary, state: &State) -> Option<Self> {
+        // People often resolve an incident long after its alerts have cleared.
+        let end = summary.ended().into_iter().chain(state.find_all_resolved()).min()?;
+        let leads = state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse);
+        let order = leads.map(Leads::into_order).unwrap_or_default();
+        let mut names = list_affected(&order, state);
+        names.extend(order.changed.into_iter().map(|answer| answer.service));
+        let done = state.actions.values().filter(|action| action.done.is_some());
+        names.extend(done.flat_map(|action| split_names(&action.text)));
+        Some(Self {
+            slug: summary.row.slug.clone(),
+            title: one_line(&summary.row.title, MAX_TITLE_CHARS),
+            lasted: Window { start: find_start(state)?, end },
+            triggers: list_triggers(state),
+            names,
+        })
+    }
+
+    fn explain(&self, change: &Event, changes: &[Event]) -> Option<ResolvedIncident> {
+        let replaces = |other: &Event| {
+            self.includes(other) && (other.is_rollback([change]) || sets_again(other, change))
+        };
+        let relation = if self.triggers.iter().any(|trigger| is_trigger(change, trigger)) {
+            "Trigger of"
+        } else if self.includes(change) {
+            "During"
+        } else if changes.iter().any(replaces) {
+            "Replaced in"
+        } else {
+            return None;
+        };
+        let label = format!("{relation} the resolved incident “{}”", self.title);
+        Some(ResolvedIncident::new(self.slug.clone(), label))
+    }
+
+    fn includes(&self, change: &Event) -> bool {
+        (self.lasted.start..=self.lasted.end).contains(&change.at) && touches(change, &self.names)
+    }
+}
+
+fn find_start(state: &State) -> Option<Micros> {
+    timeline::onset(state).or_else(|| state.find_first_firing())
+}
+
+fn sets_again(later: &Event, earlier: &Event) -> bool {
+    later.subject == earlier.subject
+        && later.at > earlier.at
+        && name_setting(earlier).is_some_and(|name| name_setting(later) == Some(name))
+}
+
+/// Such as `Topic mail: retention.ms`. `None` unless the change is of one setting of one object.
+fn name_setting(change: &Event) -> Option<&str> {
+    let (_, clause) =
+        change.title.split_once(": ").filter(|_| change.kind == EventKind::Setting)?;
+    let (_, values) = clause.split_once(' ').filter(|_| !clause.contains(", "))?;
+    change.title.strip_suffix(values).map(str::trim_end)
+}
+
+fn is_trigger(change: &Event, trigger: &Trigger) -> bool {
+    (change.at.secs() - trigger.at.secs()).abs() <= TRIGGER_SECS + change.uncertainty_secs
+        && touches(change, &split_names(&trigger.label).collect())
+}
+
+/// Nothing is folded while it is unknown what fails.
+fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
+    if order.has_only_changes() {
+        return;
+    }
+    let affected = list_affected(order, state);
+    let is_settled = |answer: &mut Answer| {
+        answer.resolved_incident.is_some()
+            && answer.sentences.is_empty()
+            && !answer.precedes_origin()
+            && answer.change.as_ref().is_some_and(|change| !touches(change, &affected))
+    };
+    order.folded = order.changed.extract_if(.., is_settled).collect();
+}
+
+/// The names of what moved or fails, and the values of the incident's labels.
+fn list_affected(order: &OrderOfEvents, state: &State) -> BTreeSet<String> {
+    let answers = order.list_answers().filter(|answer| answer.change.is_none());
+    let texts = answers.flat_map(|answer| [&answer.service, &answer.title]);
+    let mut names = BTreeSet::from_iter(texts.flat_map(|text| split_names(text)));
+    names.extend(state.incident.iter().flat_map(|incident| incident.labels.values().cloned()));
+    let alert_labels = state.alert().and_then(|alert| alert.labels).unwrap_or_default();
+    names.extend(alert_labels.into_iter().map(|(_, value)| value));
+    names
+}
+
+/// Whether one of the names is the change's service or topic, or a numbered member of that, such as
+/// the pod or partition `mail-2`.
+fn touches(change: &Event, names: &BTreeSet<String>) -> bool {
+    // A title such as `Topic mail: retention.ms set to 7 d` names its object before the colon.
+    let object = change.title.split_once(": ").and_then(|(head, _)| head.rsplit(' ').next());
+    let is_named = |own: &str| {
+        let mut endings = names.iter().filter_map(|name| name.strip_prefix(own));
+        own.contains(char::is_alphabetic)
+            && endings.any(|ending| !ending.contains(char::is_alphabetic))
+    };
+    is_named(&change.subject) || object.is_some_and(is_named)
+}
+
+fn split_names(text: &str) -> impl Iterator<Item = String> {
+    text.split_whitespace()
+        .map(|word| word.trim_matches(|letter: char| !letter.is_alphanumeric()).to_owned())
+}
