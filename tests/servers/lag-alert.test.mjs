@@ -41,5 +41,5 @@ test("the page opens with the groups, and names only the one that has stopped", 
 
   const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${server.slug}`)).json();
   assert.match(view.snapshot?.summary ?? "empty", /Most lag: billing \(480\)/);
-  assert.match(view.snapshot.summary, /Offsets have stopped while messages wait: billing on 1 partition since 1 Oct 2026 10:52:\d\d UTC, from E-\d+\./);
+  assert.match(view.snapshot.summary, /Offsets have stopped while messages wait: billing on orders-0 since 1 Oct 2026 10:52:\d\d UTC, from E-\d+\./);
 });

@@ -104,7 +104,8 @@ test("leadership on the Kafka recording", async (context) => {
     await take({ what: "overview", ...WHOLE });
     const at = (clock) => show({ at: time(clock) });
     assert.match((await at("23:39:00")).said, /even share\. No stall shows/);
-    for (const clock of ["23:41:30", "23:41:55"]) assert.equal((await at(clock)).stateOf("broker-23"), "starting");
+    // Its BrokerState already says that it runs, but its signals are still those of a cold start.
+    for (const clock of ["23:41:30", "23:41:55"]) assert.equal((await at(clock)).stateOf("broker-23"), "no baseline");
     const convoy = await at("23:45:25");
     assert.match(convoy.said, /broker-24\S* leads 119 of 204 .* slower than its baseline/);
     assert.match(convoy.sheets[1].said, /^broker-24\S* was elevated 24 Dec 23:44 to 23:46/);
@@ -114,7 +115,7 @@ test("leadership on the Kafka recording", async (context) => {
   });
 
   await context.test("an instant reading carries its own baseline, uptime and trend", async () => {
-    for (const [clock, broker, state] of [["23:41:55", "23", "starting"], ["23:45:25", "24", "elevated"], ["23:47:00", "24", "recovering"]]) {
+    for (const [clock, broker, state] of [["23:41:55", "23", "no baseline"], ["23:45:25", "24", "elevated"], ["23:47:00", "24", "recovering"]]) {
       const { take } = await openIncident(server);
       await take({ to: time(clock) });
       assert.equal((await take({ what: "follower", to: time(clock) })).stateOf(`broker-${broker}`), state);
@@ -136,13 +137,13 @@ test("leadership on the Kafka recording", async (context) => {
     const { slug, show } = await openIncident(server);
     const text = await readFile(`${RECORDING}/cli/topics-describe-1-broker23-stopped.txt`, "utf8");
     await server.ada.send("add-paste-dated", { slug, stream: "prometheus", title: "Describe", text, taken_at: "2024-03-01 10:00" });
-    assert.match((await show()).said, /^1 Mar 2024 10:00:00 UTC: Not in any ISR: broker 23\. broker 24 leads 130 of 204/);
+    assert.match((await show()).said, /^1 Mar 2024 10:00:00 UTC: Not in any ISR: broker 23\. broker 23 is missing.* broker 24 leads 130 of 204/);
 
     const lines = Array.from({ length: 130_000 }, (_, n) => `\tTopic: parcel-events\tPartition: ${n}\tLeader: ${n % 2}\tReplicas: 0,1\tIsr: 0,1\n`);
     const body = `Topic: parcel-events\tPartitionCount: 130000\n${lines.join("")}`;
     assert.ok(body.length > 8 << 20);
     const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "text/plain" };
     await fetch(`${server.address}/i/${slug}/s/prometheus/upload?name=describe.txt&taken_at=2024-03-01T11:00:00Z`, { method: "PUT", headers, body });
-    assert.match((await show()).said, /^1 Mar 2024 11:00:00 UTC: broker 0 leads 65000 of 130000/);
+    assert.match((await show()).said, /^1 Mar 2024 11:00:00 UTC: Leadership is even: each broker leads 65000 of 130000/);
   });
 });

@@ -1,5 +1,6 @@
 //! How many partitions each broker leads, for the overview and the wall.
 
+use evidence::display::format_duration;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +22,38 @@ pub struct Leaders {
     pub summary: String,
     /// Other results, the coverage and advice.
     pub caveats: Vec<String>,
+    /// `None` if the spans are as exact as the samples.
+    #[serde(default)]
+    pub coarse_history: Option<CoarseHistory>,
+}
+
+impl Leaders {
+    /// Whether every broker is there, and has led the same number since shortly before `onset`.
+    pub fn is_steady_since(&self, onset: Micros) -> bool {
+        /// A move of leaders can take this long to show in the metric that dates the onset.
+        const LEAD_IN_SECS: i64 = 120;
+        let start = onset.plus_secs(-LEAD_IN_SECS);
+        let is_steady = |broker: &BrokerLeaders| {
+            let mut spans = broker.spans.iter().filter(|span| span.end > start);
+            broker.led.is_some_and(|led| spans.all(|span| span.led == led))
+        };
+        self.balance != Balance::BrokerMissing && self.brokers.iter().all(is_steady)
+    }
+}
+
+/// The part of a history that was read in long steps. It shows a shorter change, but neither its exact
+/// time nor its length.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CoarseHistory {
+    pub until: Micros,
+    pub step_secs: u32,
+}
+
+impl CoarseHistory {
+    /// Such as `in steps of 35 min`.
+    pub fn describe(self) -> String {
+        format!("in steps of {}", format_duration(Micros::from_secs(self.step_secs.into()).0))
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -51,6 +84,9 @@ pub enum Balance {
     Skewed,
     BrokerMissing,
     Leaderless,
+    NoController,
+    DirectoryOffline,
+    BrokerFenced,
 }
 
 impl Balance {
@@ -61,6 +97,9 @@ impl Balance {
             Self::Skewed => "Skewed",
             Self::BrokerMissing => "Broker missing",
             Self::Leaderless => "Partitions offline",
+            Self::NoController => "No controller seen",
+            Self::DirectoryOffline => "Log directory offline",
+            Self::BrokerFenced => "Broker fenced",
         }
     }
 }
@@ -76,6 +115,7 @@ pub enum BrokerState {
     Elevated,
     NotReporting,
     Blocked,
+    DirectoryOffline,
 }
 
 impl BrokerState {
@@ -87,6 +127,7 @@ impl BrokerState {
             Self::Elevated => Some("Slow fetches"),
             Self::NotReporting => Some("Not reporting"),
             Self::Blocked => Some("Blocked"),
+            Self::DirectoryOffline => Some("Log directory offline"),
         }
     }
 }

@@ -19,6 +19,8 @@ mod coverage;
 #[cfg(feature = "readers")]
 mod distribution;
 #[cfg(feature = "readers")]
+mod faults;
+#[cfg(feature = "readers")]
 mod groups;
 #[cfg(feature = "readers")]
 mod leadership;
@@ -68,6 +70,8 @@ pub use coverage::{Coverage, Samples, Shortfall};
 #[cfg(feature = "readers")]
 pub use distribution::{Difference, Distribution, Remedy, ReplicaHealth, Totals};
 #[cfg(feature = "readers")]
+pub use faults::ClusterFaults;
+#[cfg(feature = "readers")]
 pub use groups::{Subscriptions, subscriptions_in};
 #[cfg(feature = "readers")]
 pub use leadership::{Broker, Leadership, Move, Step, Unavailability, leadership, moved, steps};
@@ -81,13 +85,14 @@ pub use per_broker::reduce_to_measurement;
 pub use queries::present::{CountChange, PresentCounts, PresentQueries};
 #[cfg(feature = "readers")]
 pub use queries::{
-    LeadershipMetric, QueryFilter, build_queries, is_moves_query, query_for, select_under_min_isr,
+    LeadershipMetric, QueryFilter, add_earlier_brokers, build_queries, is_moves_query, query_for,
+    select_under_min_isr,
 };
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
-    MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow,
-    SampleShortfall, ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell, StageChange,
-    State, Tag, queue_map,
+    MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, QuotaDelay, REQUESTS, RequestMetrics,
+    RequestRow, SampleShortfall, ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell,
+    StageChange, State, Tag, queue_map,
 };
 #[cfg(feature = "readers")]
 pub use queue_map::{EpisodeSearch, RequestQueryKind, RequestSelection, StressPeriod};

@@ -59,7 +59,9 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
 
 pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> AnyView {
     let tone = match map.conclusion {
-        Conclusion::Confirmed(_) | Conclusion::SlowFollower(_) => Tone::Danger,
+        Conclusion::Confirmed(_) | Conclusion::SlowFollower(_) | Conclusion::Throttled(_) => {
+            Tone::Danger
+        }
         _ if !has_result(map) || map.first.is_some() => Tone::Warning,
         _ => Tone::Info,
     };

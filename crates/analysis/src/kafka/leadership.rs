@@ -171,12 +171,18 @@ fn read_params(params: &Params) -> LeadershipParams {
 /// used.
 async fn page(
     store: &dyn EvidenceStore,
-    params: LeadershipParams,
+    mut params: LeadershipParams,
     now: Micros,
 ) -> Result<(LeadershipPage, Option<View>), ApiError> {
     let (loader, state) = (Loader::new(store), store.state());
     let readings = loader.list_readings().await;
     let submitted = params.clone();
+    if params.of.is_empty()
+        && params.at.is_empty()
+        && let Some(end) = readings.first().and_then(|id| worst_time::find_resolved_end(state, *id))
+    {
+        params.at = end.rfc3339();
+    }
     let ((view, mut sentences), input_error) = match loader.view(params, &readings, now).await {
         Err(refused @ ApiError::Refused { .. }) => {
             (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused))

@@ -62,11 +62,11 @@ impl AlertFollower {
         };
         let measure_rest = |job: &Job| self.schedule.measure_rest(ledger, *job);
         // The alerts of an imported incident fired elsewhere, and nobody here has asked about them.
-        if jobs.contains(&Job::Rules)
-            && measure_rest(&Job::Rules).is_zero()
+        let is_unasked = |job: &Job| matches!(job, Job::Rules | Job::Leadership { .. });
+        if jobs.iter().any(|job| is_unasked(job) && measure_rest(job).is_zero())
             && self.host.is_untouched_import(ledger).await?
         {
-            jobs.retain(|job| *job != Job::Rules);
+            jobs.retain(|job| !is_unasked(job));
         }
         if jobs.is_empty() {
             return Ok(None);
@@ -85,6 +85,7 @@ impl AlertFollower {
                     }
                     Job::Consequences => self.record_consequences(ledger).await,
                     Job::Chart { .. } => self.update_alert_chart(ledger).await,
+                    Job::Leadership { .. } => self.store_final_leadership(ledger).await,
                     Job::Measurement { action, .. } => {
                         self.continue_measuring(ledger, action).await
                     }
@@ -112,6 +113,9 @@ impl AlertFollower {
             })
         };
         let chart = self.find_chart_work(state).map(|work| Job::Chart { seq: work.seq });
+        let leadership = self
+            .find_leadership_work(state)
+            .map(|work| Job::Leadership { seq: work.resolution.seq });
         let has_consequences =
             self.reads_rules(state) && !episodes::list_consequences(state).is_empty();
         let of_rules = [
@@ -119,6 +123,6 @@ impl AlertFollower {
             has_consequences.then_some(Job::Consequences),
         ];
         let measurements = self.list_open_measurements(state).into_iter().filter_map(to_job);
-        of_rules.into_iter().flatten().chain(measurements).chain(chart).collect()
+        of_rules.into_iter().flatten().chain(measurements).chain(chart).chain(leadership).collect()
     }
 }

@@ -1,12 +1,15 @@
 //! What an [`AlertFollower`] needs from the engine, and how the engine builds one.
 
 use super::AlertFollower;
+use crate::commands::execute::system_actor;
 use crate::queries::peek::{PeekedSeries, Reader};
 use crate::queries::redacted::SafeNames;
 use crate::queries::runs::RunRequest;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
+use analysis::kafka::leadership;
 use api::error::ApiError;
-use api::records::{RunStarted, SourceDescription};
+use api::records::{LeadershipQueryForm, RunStarted, SourceDescription};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Series;
@@ -74,6 +77,14 @@ pub(super) trait Host: Send + Sync {
         command_id: &CommandId,
         request: RunRequest,
     ) -> Result<RunStarted, ApiError>;
+
+    /// Records and queues the queries of the Leadership page in Inquest's own name.
+    async fn query_leadership(
+        &self,
+        incident: (&LedgerId, &State),
+        command_id: &CommandId,
+        form: &LeadershipQueryForm,
+    ) -> Result<(), ApiError>;
 
     /// The state once the run has ended, or as it is after `limit`.
     async fn wait_for_run(
@@ -186,6 +197,22 @@ impl Host for Engine {
         request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
         Engine::enqueue(self, actor, incident, command_id, request).await
+    }
+
+    async fn query_leadership(
+        &self,
+        incident: (&LedgerId, &State),
+        command_id: &CommandId,
+        form: &LeadershipQueryForm,
+    ) -> Result<(), ApiError> {
+        let actor = system_actor();
+        let source = self.open_source(&actor, incident, command_id, &form.stream).await?;
+        match leadership::run_queries(&source.for_analysis(leadership::NAME), form).await? {
+            RunStarted::InLine { .. } => Ok(()),
+            RunStarted::NotSent { reason, .. } => {
+                Err(refuse("could not store leadership", reason.what, &reason.todo))
+            }
+        }
     }
 
     async fn wait_for_run(

@@ -4,8 +4,10 @@
 //! them, and therefore needs access to the source, but no stream.
 
 mod reading;
+mod resolution;
 
 pub(crate) use reading::{Cluster, Content, Topic};
+pub(crate) use resolution::{find_final_leadership, find_resolution};
 
 use super::AlertFollower;
 use super::is_ongoing;
@@ -47,17 +49,22 @@ impl Topic {
 }
 
 impl AlertFollower {
-    /// Prefers the source on which the analysis last ran, and then the alert's. `None` if the incident is
-    /// not followed.
+    /// `None` if the incident is not followed.
     pub(crate) fn find_followed_stream(
         &self,
         state: &State,
         analysis: &str,
     ) -> Option<MetricStream> {
+        is_ongoing(state).then(|| self.choose_stream(state, analysis))?
+    }
+
+    /// Prefers the source on which the analysis last ran, and then the alert's. `None` if the incident
+    /// would not be followed even while it is open.
+    fn choose_stream(&self, state: &State, analysis: &str) -> Option<MetricStream> {
         let opened = state.incident.as_ref()?.opened.at;
         let is_write_up =
             state.alert().is_none() && find_onset(state).plus_secs(MAX_LEADERS_SECS) < opened;
-        if is_write_up || !is_ongoing(state) || !shows_kafka_views(state) {
+        if is_write_up || state.is_about_past_alert() || !shows_kafka_views(state) {
             return None;
         }
         let is_own = |id: &&EvidenceId| {

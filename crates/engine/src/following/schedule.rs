@@ -1,8 +1,10 @@
 //! Remembers when each incident is next checked, and how long its failed jobs must wait.
 
+use super::kafka::find_resolution;
 use crate::tasks::{Tasks, Ticket};
 use ledger::id::{ActionId, LedgerId};
 use ledger::model::state::State;
+use ledger::rules::shows_kafka_views;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -47,6 +49,10 @@ pub(super) enum Job {
     Chart {
         seq: u64,
     },
+    /// Storing Kafka's leadership after the resolution.
+    Leadership {
+        seq: u64,
+    },
     Measurement {
         action: ActionId,
         seq: u64,
@@ -67,6 +73,7 @@ impl Schedule {
     pub(crate) fn note(&self, ledger: &LedgerId, state: &State) {
         if state.first_look_status().is_none()
             && state.actions.values().all(|action| action.done.is_none())
+            && !(find_resolution(state).is_some() && shows_kafka_views(state))
         {
             return;
         }

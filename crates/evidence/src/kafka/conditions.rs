@@ -30,7 +30,7 @@ pub enum Condition {
     AtBaseline,
     /// Beyond the fixed limit, with too few samples to tell whether that is usual.
     NoBaseline,
-    /// Not running yet, or beyond the fixed limit just after a restart.
+    /// Not running yet. Without `BrokerState`, beyond the fixed limit just after a restart.
     Starting,
     /// High but steadily decreasing. Kafka's percentiles decay for minutes after the load has
     /// ended.
@@ -169,6 +169,10 @@ impl Timeline<'_> {
             ) {
                 _ if self.context_value(Role::Starting, at).is_some() => Condition::Starting,
                 (Judgement::Clean, _) => Condition::Clean,
+                // The samples from before a restart do not tell what is usual for a cold broker.
+                _ if is_starting(at) && self.context_value(Role::Running, at).is_some() => {
+                    Condition::NoBaseline
+                }
                 _ if is_starting(at) => Condition::Starting,
                 (Judgement::Blocked, _) => Condition::Blocked,
                 (_, None) => Condition::NoBaseline,

@@ -47,6 +47,8 @@ pub enum Shortfall {
     PartialResponse,
     /// Tool output that is filtered or cut off.
     PartialListing,
+    /// Partitions are offline, and the brokers' counts imply another number than the controller's.
+    OfflinePartitions,
 }
 
 impl fmt::Display for Shortfall {
@@ -57,6 +59,7 @@ impl fmt::Display for Shortfall {
             Self::ControllerMismatch => "the counts do not add up to the controller's partition count",
             Self::LeadershipMoving => "leadership changed between the brokers' samples",
             Self::ConflictingSeries => "the series conflict and may be from several clusters; choose one under \"Only series with\"",
+            Self::OfflinePartitions => "the brokers and the controller differ on how many partitions are offline",
             Self::PartialResponse => "the source returned a partial response",
             Self::PartialListing => "the listing is partial, so the counts cover a subset of the partitions",
         })

@@ -4,7 +4,8 @@
 use super::brokers::is_same_broker;
 use super::ranking::rank;
 use super::{
-    Broker, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal, Unavailability,
+    Broker, ClusterFaults, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal,
+    Unavailability,
 };
 use crate::values::number::Number;
 use std::cmp::Reverse;
@@ -20,6 +21,7 @@ pub struct Distribution {
     pub(super) replicas: ReplicaHealth,
     /// Ids of brokers that have left the cluster's metadata.
     pub(super) departed: Vec<String>,
+    pub(super) faults: ClusterFaults,
 }
 
 /// The state of the replicas. A field is `None` if the evidence does not tell.
@@ -67,7 +69,7 @@ impl Distribution {
             }
         }
         let coverage = Coverage { expected: counts.brokers.len(), ..coverage };
-        Self { counts, coverage, replicas, departed: Vec::new() }
+        Self { counts, coverage, replicas, departed: Vec::new(), faults: ClusterFaults::default() }
     }
 
     /// Wraps counts that list every broker. The total is known if each has a count or is known to
@@ -191,6 +193,16 @@ impl<'a> Totals<'a> {
             None => (most.saturating_sub(self.0.replicas.non_preferred?), Remedy::PossiblyElection),
         };
         Some(if self.is_skewed(after_election) { Remedy::Reassignment } else { remedy })
+    }
+
+    /// Whether there are several brokers, and none leads clearly more or less than its share.
+    pub fn is_even(self) -> bool {
+        let brokers = self.by_load();
+        let [(_, most), .., (_, fewest)] = brokers.as_slice() else { return false };
+        let is_close = most - fewest <= 1
+            || !self.is_skewed(*most) && *fewest as f64 * SKEWED_RATIO > self.even_share();
+        // A metric that lists only leaders would hide a broker that leads nothing.
+        is_close && *most > 0 && !self.0.counts.only_leaders
     }
 
     /// Like [`Self::is_skewed`], among the brokers that are left to lead the partitions.

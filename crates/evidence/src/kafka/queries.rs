@@ -3,6 +3,7 @@
 pub(super) mod present;
 
 use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
+use super::has_context;
 use super::roles::Role;
 use crate::logs::entries::CHANGE_LABEL;
 use crate::query::promql::quote;
@@ -95,6 +96,9 @@ const MAX_PLAIN_STEP_SECS: u32 = 5;
 
 /// The `BrokerState` of a running broker. The lower ones are not running, starting and recovering.
 const RUNNING: u8 = 3;
+
+/// A query expects the brokers of the last day. In a younger incident, that reaches back far enough.
+const LONG_INCIDENT_SECS: i64 = 12 * 3_600;
 
 /// A source's metric names and the filters to apply.
 struct Source<'a> {
@@ -201,6 +205,24 @@ impl Source<'_> {
         })
     }
 
+    /// The series of [`ClusterFaults`](super::ClusterFaults). A healthy cluster returns none.
+    fn fault_context(&self) -> impl Iterator<Item = String> {
+        let directories = self.select_bean("logmanager", "OfflineLogDirectoryCount");
+        let fenced = self.select_bean("kafkacontroller", "FencedBrokerCount");
+        // A minute outlasts both a failover and a failed scrape.
+        let vacancy = self.select_bean("kafkacontroller", "ActiveControllerCount").map(|active| {
+            format!(
+                "max(max_over_time({active}[1d])) > 0 unless max(max_over_time({active}[1m]) or {active}) > 0"
+            )
+        });
+        let parts = [
+            directories.map(|count| Role::OfflineDirectories.tag(&format!("{count} > 0"))),
+            fenced.map(|count| Role::Fenced.tag(&format!("max({count}) > 0"))),
+            vacancy.map(|vacancy| Role::NoController.tag(&vacancy)),
+        ];
+        parts.into_iter().flatten()
+    }
+
     /// How many partitions each broker leads by its own count.
     fn select_leader_count(&self) -> Option<String> {
         self.select_bean("replicamanager", "LeaderCount")
@@ -227,7 +249,7 @@ impl Source<'_> {
         parts.extend(gauge("UnderReplicatedPartitions").map(|count| {
             Role::UnderReplicated.tag(&format!("{count} or last_over_time({count}[1m])"))
         }));
-        parts.extend(self.controller_context());
+        parts.extend(self.controller_context().chain(self.fault_context()));
         Some(parts.join(" or "))
     }
 
@@ -278,9 +300,10 @@ impl Source<'_> {
         let secs = WARM_UP_SECS.saturating_add(step_secs.unwrap_or(0));
         let lowest = format!("min_over_time({state}[{secs}s])");
         let starting = Role::Starting.tag(&format!("{state} < {RUNNING}"));
+        let running = Role::Running.tag(&format!("{state} == {RUNNING}"));
         let warming_up = Role::WarmingUp.tag(&format!("{lowest} < {RUNNING}"));
         format!(
-            "{measured} and on (job, instance, pod) ({lowest} or {state}) or {starting} or {warming_up}"
+            "{measured} and on (job, instance, pod) ({lowest} or {state}) or {starting} or {warming_up} or {running}"
         )
     }
 
@@ -306,6 +329,25 @@ pub fn select_under_min_isr(names: &[String], matchers: &str) -> Option<String> 
     let source = Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
     let per_broker = || source.select_bean("replicamanager", "UnderMinIsrPartitionCount");
     source.select_bean("cluster_partition", "UnderMinIsr").or_else(per_broker)
+}
+
+/// Makes a query of the brokers' own counts also expect the brokers from before the onset, so that one
+/// which died then stays missing. Any other query is left as it is.
+pub fn add_earlier_brokers(
+    query: &mut String,
+    names: &[String],
+    matchers: &str,
+    secs_since_onset: i64,
+) {
+    let source = Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
+    if secs_since_onset >= LONG_INCIDENT_SECS
+        && let Some(led) = source.select_leader_count().filter(|led| query.contains(led))
+        && has_context(query)
+    {
+        let gone = format!("count_over_time({led}[1d] offset {secs_since_onset}s) unless {led}");
+        query.push_str(" or ");
+        query.push_str(&Role::Expected.tag(&gone));
+    }
 }
 
 /// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the

@@ -12,12 +12,14 @@ mod coverage;
 #[cfg(feature = "readers")]
 mod episodes;
 mod export;
+mod late_rise;
 mod load;
 mod metric;
 mod neighbours;
 #[cfg(feature = "readers")]
 mod query;
 mod questions;
+mod quota;
 mod readings;
 mod replication;
 mod samples;
@@ -36,6 +38,7 @@ pub use neighbours::{Agreement, Neighbour};
 #[cfg(feature = "readers")]
 pub use query::{RequestQueryKind, RequestSelection};
 pub use questions::{CandidateCauses, Check};
+pub use quota::QuotaDelay;
 pub use readings::RequestMetrics;
 pub use replication::SlowFollower;
 pub use spread::Spread;
@@ -285,10 +288,12 @@ pub struct QueueMap {
 }
 
 impl QueueMap {
-    /// The conclusion, prefixed with the broker unless it is withheld or names another broker.
+    /// The conclusion, prefixed with the broker unless it is withheld or names brokers itself.
     pub fn headline(&self) -> String {
         match self.conclusion {
-            Conclusion::NotEnoughData { .. } | Conclusion::SlowFollower(_) => self.said.clone(),
+            Conclusion::NotEnoughData { .. }
+            | Conclusion::SlowFollower(_)
+            | Conclusion::Throttled(_) => self.said.clone(),
             _ => format!("{}: {}", self.broker, self.said),
         }
     }
@@ -361,10 +366,7 @@ pub fn queue_map(
 fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
     let Comparison { broker, cluster, .. } = shown.comparison;
     let conclusion = shown.conclude_with_suggestion();
-    let other = find_worst(
-        brokers.iter().filter(|other| other.comparison.broker != broker && other.is_affected()),
-    );
-    let summary = text::summarize(shown, &conclusion, other);
+    let summary = text::summarize(shown, &conclusion, brokers);
     let open_question = match (shown.first_stage(), cluster.client) {
         (Some(first), _) => Some(OpenQuestion::Stage(first)),
         _ if summary.is_some() => None,

@@ -10,6 +10,7 @@ impl Distribution {
     /// The caption of a chart or table: coverage first, then the totals if they are known.
     pub fn describe(&self) -> String {
         let mut sentences = self.describe_coverage();
+        sentences.extend(self.describe_faults());
         sentences.extend(self.totals().into_iter().flat_map(Totals::describe));
         sentences.extend(self.describe_replicas());
         sentences.join(" ")
@@ -61,11 +62,12 @@ impl Distribution {
             ("Not on the preferred leader", self.replicas.non_preferred),
         ];
         let is_degraded = self.replicas.under_replicated.is_some_and(|count| count > 0);
-        // Neither an election nor a reassignment brings a broker back.
-        let totals = self.totals().filter(|_| self.list_missing().is_empty());
+        // Neither an election nor a reassignment brings a broker, a disk or a controller back.
+        let totals = self.totals().filter(|_| !self.needs_repair());
         let remedy = totals.and_then(Totals::remedy).map(|remedy| match remedy {
             Remedy::Election if is_degraded => "A preferred leader election would fix the skew once the preferred replicas are in sync.",
             Remedy::Election => "A preferred leader election would fix the skew.",
+            Remedy::PossiblyElection if is_degraded => "A preferred leader election may fix the skew once the preferred replicas are in sync.",
             Remedy::PossiblyElection => "A preferred leader election may fix the skew; kafka-topics --describe output would tell.",
             Remedy::Reassignment => "The skew needs a reassignment; an election would not fix it.",
         });

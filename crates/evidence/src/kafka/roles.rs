@@ -38,9 +38,21 @@ pub(super) enum Role {
     Starting,
     /// Present for a short time after that too.
     WarmingUp,
+    /// Present while `BrokerState` says that the broker is running.
+    Running,
+    /// Present while a broker has an offline log directory.
+    OfflineDirectories,
+    /// Present while no controller reports that it is active, although one did within the last day.
+    NoController,
+    /// The controller's count of fenced brokers, unless it is zero.
+    Fenced,
+    /// A count within a step that is above the counts at both of its ends.
+    Peak,
+    /// A count within a step that is below the counts at both of its ends.
+    Trough,
 }
 
-const NAMES: [(Role, &str); 16] = [
+const NAMES: [(Role, &str); 22] = [
     (Role::Expected, "expected"),
     (Role::LastValue, "last_value"),
     (Role::SampledAt, "sampled_at"),
@@ -57,6 +69,12 @@ const NAMES: [(Role, &str); 16] = [
     (Role::Uptime, "uptime"),
     (Role::Starting, "starting"),
     (Role::WarmingUp, "warming_up"),
+    (Role::Running, "running"),
+    (Role::OfflineDirectories, "offline_directories"),
+    (Role::NoController, "no_controller"),
+    (Role::Fenced, "fenced"),
+    (Role::Peak, "peak"),
+    (Role::Trough, "trough"),
 ];
 
 impl Role {

@@ -20,7 +20,9 @@ use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
 use api::records::QueueMapPage;
 use evidence::display::{format_tick, format_value};
-use evidence::kafka::{Agreement, QueueMap, RequestRow, Spread, Stage, StageCell, StageChange};
+use evidence::kafka::{
+    Agreement, Conclusion, QueueMap, RequestRow, Spread, Stage, StageCell, StageChange,
+};
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -114,6 +116,11 @@ pub(super) fn describe_default(map: &QueueMap) -> Option<String> {
 /// The deciding percentile, or else about p99. Prefers a request type that shows both the first slow
 /// stage and the bottleneck.
 fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection {
+    if let Conclusion::Throttled(delay) = &map.conclusion
+        && let Some(row) = map.rows.iter().position(|row| row.request == delay.request)
+    {
+        return Selection { row, permille: delay.permille };
+    }
     let slow = find_deciding_stage(map);
     let row = slow.and_then(|slow| {
         let has_risen = |row: &RequestRow, stage: Stage| {

@@ -2,7 +2,8 @@
 
 use super::exporter::{Exported, find_peak_in, read_series};
 use super::present::{
-    MAX_BARS, describe_lag, group_table, list_bars, list_problems, partition_table,
+    MAX_BARS, describe_lag, describe_worst_partition, group_table, list_bars, list_problems,
+    partition_table,
 };
 use super::queries::{Queries, write_queries};
 use super::stalls;
@@ -60,6 +61,7 @@ impl LiveQueries {
         reading.at = at;
         reading.headline = describe_lag(&groups, LagTotals::NONE);
         reading.has_warning = !stalls.is_empty() || furthest_behind.total_lag().is_none();
+        reading.caveats.extend(describe_worst_partition(furthest_behind));
         reading.caveats.extend(stalls::describe_uncited(&stalls).map(|text| text + "."));
         if let Some((group, peak_at, lag)) = find_peak_in(&lags, Window::new(onset, at)) {
             let is_past = lag > furthest_behind.total_lag().unwrap_or(0) as f64;

@@ -36,6 +36,7 @@ impl Reading {
 
     fn summarize(&self) -> String {
         let mut sentences = vec![describe_lag(&self.groups, &self.totals)];
+        sentences.extend(self.groups.first().and_then(describe_worst_partition));
         sentences.extend(list_problems(&self.groups, self.shows_commits, self.member_caveat));
         format!("{} UTC, from {}. {}", self.at.day_time(), self.origin, sentences.join(" "))
     }
@@ -101,6 +102,19 @@ pub(super) fn describe_lag(groups: &[Group], totals: &LagTotals) -> String {
         Some((name, lag)) => format!("Most lag: {name} ({}).", format_value(lag as f64, "")),
         None => "Lag is not shown.".to_owned(),
     }
+}
+
+/// Follows [`describe_lag`], and tells a group's lag from a partition's. `None` without lag, or
+/// with a single partition.
+pub(super) fn describe_worst_partition(group: &Group) -> Option<String> {
+    let worst = group.partitions.iter().max_by_key(|partition| partition.lag)?;
+    let lag = worst.lag.filter(|lag| *lag > 0 && group.partitions.len() > 1)?;
+    Some(format!(
+        "That is the group's total; the partition {}-{} has {} of it.",
+        worst.topic,
+        worst.partition,
+        format_value(lag as f64, "")
+    ))
 }
 
 pub(super) fn list_problems(

@@ -32,8 +32,18 @@ const PARTITION: &str = "(consumergroup, topic, partition)";
 pub(super) struct Stall {
     pub group: String,
     pub partitions: usize,
+    /// The name of the first of them, such as `orders-3`.
+    first_name: Option<String>,
     /// When the last of them stopped, so that the time holds for all.
     pub since: Micros,
+}
+
+impl Stall {
+    /// The name of a single partition, or else their number.
+    pub fn name_partitions(&self) -> String {
+        let only = self.first_name.clone().filter(|_| self.partitions == 1);
+        only.unwrap_or_else(|| format_count(self.partitions, "partition"))
+    }
 }
 
 /// Takes the selectors of the offset and the lag. The maximum merges redundant exporters.
@@ -67,7 +77,12 @@ pub(super) fn find_in(series: &[Series], step_secs: i64, at: Micros) -> Option<V
     for partition in series {
         let group = partition.label("consumergroup")?;
         if let Some(since) = find_start(partition, at, step_secs) {
-            let first = || Stall { group: group.to_owned(), partitions: 0, since };
+            let first = || Stall {
+                group: group.to_owned(),
+                partitions: 0,
+                first_name: name_partition(partition),
+                since,
+            };
             let stall = by_group.entry(group).or_insert_with(first);
             stall.partitions += 1;
             stall.since = stall.since.max(since);
@@ -76,6 +91,10 @@ pub(super) fn find_in(series: &[Series], step_secs: i64, at: Micros) -> Option<V
     let mut stalls: Vec<Stall> = by_group.into_values().collect();
     stalls.sort_by_key(|stall| Reverse(stall.partitions));
     Some(stalls)
+}
+
+fn name_partition(series: &Series) -> Option<String> {
+    Some(format!("{}-{}", series.label("topic")?, series.label("partition")?))
 }
 
 /// Since when the offset has stood still, if it has for long enough at `at`.
@@ -107,11 +126,12 @@ pub(super) fn describe_uncited(stalls: &[Stall]) -> Option<String> {
     if stalls.is_empty() {
         return None;
     }
-    let describe_one = |Stall { group, partitions, since }: &Stall| {
+    let describe_one = |stall: &Stall| {
         format!(
-            "{group} on {} since {} UTC",
-            format_count(partitions, "partition"),
-            since.day_time()
+            "{} on {} since {} UTC",
+            stall.group,
+            stall.name_partitions(),
+            stall.since.day_time()
         )
     };
     let mut parts: Vec<String> = stalls.iter().take(MAX_NAMED_GROUPS).map(describe_one).collect();

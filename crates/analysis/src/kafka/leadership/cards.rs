@@ -1,6 +1,7 @@
 //! The bar charts of the Leadership page, and its cards on the overview.
 
 use super::analysis::ClusterAnalysis;
+use super::headline::describe_range;
 use super::{Loader, is_close};
 use crate::framework::registry::EvidenceStore;
 use api::charts::{ChartCard, ChartLinks};
@@ -15,6 +16,8 @@ use url::form_urlencoded;
 pub(super) const MAX_BARS: usize = 20;
 /// The overview does not search larger files for tool output.
 pub(super) const MAX_SEARCHED_BYTES: u64 = 4 << 20;
+pub(super) const DIRECTORY_OFFLINE: Status =
+    Status { tone: Tone::Danger, label: "Log directory offline" };
 
 /// The card of a pin, or of the default reading. Also returns why a reading could not be shown.
 pub(super) async fn build_card(
@@ -57,10 +60,11 @@ impl ClusterAnalysis {
         std::iter::once(leaders).chain(self.signal_card()).collect()
     }
 
-    /// Whether brokers are missing or stalled, or sources disagree.
+    /// Whether something has failed, brokers are stalled, or sources disagree.
     pub(super) fn has_warning(&self) -> bool {
         let distribution = &self.snapshot.distribution;
         distribution.totals().is_none()
+            || distribution.needs_repair()
             || distribution.counts().brokers.iter().any(|broker| broker.out.is_some())
             || self.find_warning().is_some()
             || self.ranking.as_ref().is_some_and(|ranked| ranked.worst_stall().is_some())
@@ -137,20 +141,29 @@ impl ClusterAnalysis {
         Some(format!("{reporting} of {} reporting", coverage.expected))
     }
 
-    /// The broker that leads most and its share, unless a missing broker explains that. `None` if the total is unknown.
+    /// The broker that leads most and its share, unless a fault explains that or leadership is even. `None` if the total is unknown.
     fn describe_skew(&self) -> Option<(String, String)> {
         let distribution = &self.snapshot.distribution;
         let totals = distribution.totals()?;
         let (broker, led) = *totals.by_load().first()?;
+        let all = &distribution.counts().brokers;
+        if distribution.faults().lacks_controller {
+            return Some(("No controller".to_owned(), "reports that it is active".to_owned()));
+        }
+        if let Some(damaged) = all.iter().find(|one| distribution.has_offline_directory(one)) {
+            return Some((label_broker(damaged, all), "has an offline log directory".to_owned()));
+        }
         if let Some(missing) = distribution.list_missing().first()
             && !totals.is_skewed_among_remaining(led)
         {
-            let name = label_broker(missing, &distribution.counts().brokers);
-            return Some((name, "is missing".to_owned()));
+            return Some((label_broker(missing, all), "is missing".to_owned()));
+        }
+        if totals.is_even() && !distribution.needs_repair() {
+            return Some(("Even".to_owned(), describe_range(totals)));
         }
         let bound = if distribution.counts().only_leaders { "at least " } else { "" };
         let detail = format!("leads {bound}{:.2}× an even share", totals.ratio(led)?);
-        Some((label_broker(broker, &distribution.counts().brokers), detail))
+        Some((label_broker(broker, all), detail))
     }
 
     fn leader_bars(&self) -> BarChart {
@@ -181,6 +194,9 @@ impl ClusterAnalysis {
         broker: &Broker,
         condition: Option<Condition>,
     ) -> Option<Status> {
+        if self.snapshot.distribution.has_offline_directory(broker) {
+            return Some(DIRECTORY_OFFLINE);
+        }
         let label = match (condition, broker.out) {
             (Some(condition), out) if out.is_none() || condition.stall().is_some() => {
                 return Some(to_status(condition));

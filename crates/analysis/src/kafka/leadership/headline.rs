@@ -5,6 +5,7 @@ use super::cards::label_broker;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use api::records::NOTHING;
+use evidence::display::format_count;
 use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
 use ledger::id::AnyId;
@@ -91,8 +92,8 @@ fn describe_brokers(analysis: &ClusterAnalysis) -> Vec<String> {
     describe_counts(&analysis.snapshot.distribution, rows, analysis.snapshot.at)
 }
 
-/// The stalled brokers, the one that leads most and those that lead nothing. The counts come first
-/// unless a broker is blocked.
+/// What has failed, the stalled brokers, the one that leads most and those that lead nothing. The
+/// counts come before the stalls unless a broker is blocked.
 pub(super) fn describe_counts(
     distribution: &Distribution,
     rows: &[RankedRow],
@@ -107,21 +108,17 @@ pub(super) fn describe_counts(
     let mut sentences: Vec<String> =
         stalled.iter().map(|row| describe_stall(at, distribution, row)).collect();
     sentences.extend((omitted > 0).then(|| format!("Other stalled brokers: {omitted}.")));
-    let Some(totals) = totals else { return sentences };
-    let missing = distribution.list_missing();
-    let mut counts = Vec::new();
-    if let Some(&(broker, led)) = totals.by_load().first() {
+    let mut counts = describe_losses(distribution);
+    if let Some(totals) = totals
+        && let Some(&(broker, led)) = totals.by_load().first()
+    {
         let is_named = stalled.iter().any(|row| row.broker.id == broker.id);
-        let is_only_news = stalled.is_empty() && missing.is_empty();
-        if is_only_news || totals.is_skewed_among_remaining(led) && !is_named {
+        let is_only_news = stalled.is_empty() && !distribution.needs_repair();
+        if is_only_news && totals.is_even() {
+            counts.push(format!("Leadership is even: {}.", describe_range(totals)));
+        } else if is_only_news || totals.is_skewed_among_remaining(led) && !is_named {
             counts.push(format!("{}.", totals.describe_share(broker)));
         }
-    }
-    if !missing.is_empty() {
-        let verb = if missing.len() == 1 { "is" } else { "are" };
-        let (names, led) = (name_brokers(&missing), totals.led());
-        counts
-            .push(format!("{names} {verb} missing, and the other brokers lead {led} partitions."));
     }
     let idle = list_idle(distribution);
     if !idle.is_empty() {
@@ -129,7 +126,38 @@ pub(super) fn describe_counts(
         counts.push(format!("{} {verb} no partitions.", name_brokers(&idle)));
     }
     let is_blocked = stalled.iter().any(|row| row.condition == Some(Condition::Blocked));
-    if is_blocked { [sentences, counts].concat() } else { [counts, sentences].concat() }
+    let faults = distribution.describe_faults();
+    if is_blocked {
+        [faults, sentences, counts].concat()
+    } else {
+        [faults, counts, sentences].concat()
+    }
+}
+
+/// The missing brokers, and the partitions that have no leader.
+fn describe_losses(distribution: &Distribution) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let missing = distribution.list_missing();
+    if let Some(totals) = distribution.totals().filter(|_| !missing.is_empty()) {
+        let verb = if missing.len() == 1 { "is" } else { "are" };
+        let (names, led) = (name_brokers(&missing), totals.led());
+        sentences
+            .push(format!("{names} {verb} missing, and the other brokers lead {led} partitions."));
+    }
+    if let Some(count) = distribution.counts().no_leader.filter(|count| *count > 0) {
+        let verb = if count == 1 { "is" } else { "are" };
+        sentences.push(format!("{} {verb} offline.", format_count(count, "partition")));
+    }
+    sentences
+}
+
+/// Such as `each broker leads 8 to 10 of 27 partitions`.
+pub(super) fn describe_range(totals: Totals<'_>) -> String {
+    let brokers = totals.by_load();
+    let [most, fewest] =
+        [brokers.first(), brokers.last()].map(|end| end.map_or(0, |(_, led)| *led));
+    let range = if fewest == most { most.to_string() } else { format!("{fewest} to {most}") };
+    format!("each broker leads {range} of {} partitions", totals.led())
 }
 
 /// The brokers that are up and lead nothing, although there is a partition for each.

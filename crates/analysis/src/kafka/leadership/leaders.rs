@@ -23,14 +23,16 @@ pub fn start_leaders(counts: &PresentCounts, history: &[Series], at: Micros) -> 
 
 /// A reading that follows `previous` without a gap.
 pub fn continue_leaders(counts: &PresentCounts, previous: &Leaders, at: Micros) -> Leaders {
-    describe_present(counts, at, |_, name| {
+    let mut leaders = describe_present(counts, at, |_, name| {
         let own = previous.brokers.iter().find(|broker| broker.name == name);
         let mut spans = own.map(|broker| broker.spans.clone()).unwrap_or_default();
         if let Some(last) = spans.last_mut().filter(|last| last.end == previous.at) {
             last.end = at;
         }
         spans
-    })
+    });
+    leaders.coarse_history = previous.coarse_history;
+    leaders
 }
 
 /// `list_past` gives the spans of a broker, of which one ends at `at` if it was reporting until then.
@@ -136,6 +138,7 @@ fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Lea
         shown.name = label_broker(broker, all);
         shown.led = broker.led;
         shown.state = match row.and_then(|row| row.condition) {
+            _ if distribution.has_offline_directory(broker) => BrokerState::DirectoryOffline,
             Some(Condition::Blocked) => BrokerState::Blocked,
             Some(Condition::Elevated) => BrokerState::Elevated,
             Some(Condition::Starting) => BrokerState::Starting,
@@ -165,6 +168,12 @@ fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Lea
 fn judge_balance(distribution: &Distribution) -> Balance {
     if distribution.counts().no_leader > Some(0) {
         return Balance::Leaderless;
+    }
+    match distribution.faults() {
+        faults if faults.lacks_controller => return Balance::NoController,
+        faults if !faults.offline_directories.is_empty() => return Balance::DirectoryOffline,
+        faults if faults.fenced > 0 => return Balance::BrokerFenced,
+        _ => {}
     }
     let Some(totals) = distribution.totals() else { return Balance::Unknown };
     if !distribution.list_missing().is_empty() {

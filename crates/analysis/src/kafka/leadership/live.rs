@@ -1,10 +1,10 @@
 //! Draws a reading of the present for the Leadership page, and finds its worst moment.
 
-use super::cards::{MAX_BARS, to_status};
+use super::cards::{DIRECTORY_OFFLINE, MAX_BARS, to_status};
 use super::lanes::PAGE_LANES;
 use super::marks::to_marker;
 use api::kafka_readings::{DrawnChart, PageReading};
-use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders};
+use api::leaders::{Balance, BrokerLeaders, BrokerState, CoarseHistory, Leaders};
 use charts::Marker;
 use charts::inline::{Bar, BarChart, Lane, LaneChart, Status, Tone};
 use evidence::display::format_value;
@@ -26,7 +26,7 @@ struct Period {
 }
 
 pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
-    let periods = list_periods(leaders);
+    let mut periods = list_periods(leaders);
     let mut reading = PageReading::default();
     reading.at = leaders.at;
     reading.headline.clone_from(&leaders.summary);
@@ -35,6 +35,12 @@ pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
         || leaders.brokers.iter().any(|broker| broker.state != BrokerState::Normal);
     reading.charts.push(draw_bars(leaders));
     reading.charts.extend(draw_lanes(state, leaders, &periods));
+    if let Some(CoarseHistory { until, step_secs }) = leaders.coarse_history {
+        // A reading at the estimated time of a short change would probably miss it.
+        periods.retain(|Period { window, .. }| {
+            window.end > until || window.secs() >= i64::from(step_secs)
+        });
+    }
     reading.worst_at = find_worst_time(&periods, timeline::onset(state));
     reading
 }
@@ -141,10 +147,9 @@ fn draw_lanes(state: &State, leaders: &Leaders, periods: &[Period]) -> Option<Dr
         markers: &mark_actions(state, window),
         cursor: Some(leaders.at),
     };
-    Some(DrawnChart {
-        title: "Leaders per broker over time".to_owned(),
-        html: chart.to_html(PAGE_LANES),
-    })
+    let mut title = "Leaders per broker over time".to_owned();
+    title.extend(leaders.coarse_history.map(|coarse| format!(", {}", coarse.describe())));
+    Some(DrawnChart { title, html: chart.to_html(PAGE_LANES) })
 }
 
 fn mark_actions(state: &State, window: Window) -> Vec<Marker> {
@@ -159,6 +164,7 @@ fn mark_actions(state: &State, window: Window) -> Vec<Marker> {
 
 fn find_status(state: BrokerState) -> Option<Status> {
     Some(match state {
+        BrokerState::DirectoryOffline => DIRECTORY_OFFLINE,
         BrokerState::Blocked => to_status(Condition::Blocked),
         BrokerState::Elevated => to_status(Condition::Elevated),
         BrokerState::Starting => to_status(Condition::Starting),

@@ -7,10 +7,13 @@ use crate::kafka::list_metric_names;
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};
-use evidence::kafka::{LeadershipMetric, QueryFilter, build_queries, has_leader_counts};
+use evidence::kafka::{
+    LeadershipMetric, QueryFilter, add_earlier_brokers, build_queries, has_leader_counts,
+};
 use evidence::query::promql;
 use evidence::time::Window;
 use ledger::model::state::State;
+use ledger::view::timeline;
 
 /// Queues the queries for a reading and returns the preferred one.
 pub async fn run_queries(
@@ -27,6 +30,12 @@ pub async fn run_queries(
     let lookup = Lookup { matchers: only.series, window };
     let names = list_metric_names(source, lookup).await?;
     let mut queries = build_queries(wanted, &names, only, step_secs);
+    // A recording answers only the queries that it has.
+    if let Some(onset) = timeline::onset(source.state()).filter(|_| !source.is_replayed()) {
+        for query in &mut queries {
+            add_earlier_brokers(query, &names, only.series, window.start.secs() - onset.secs());
+        }
+    }
     if form.what == "overview" && !queries.is_empty() {
         // The page ranks by the earlier signal, and only idle time can be its second one.
         let signals = [LeadershipMetric::FollowerLocalTime, LeadershipMetric::ProcessorIdle]

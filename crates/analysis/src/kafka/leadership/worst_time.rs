@@ -6,6 +6,9 @@ use crate::framework::selection::{find_impact, keep_within};
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, Stall};
 use evidence::time::{Micros, Window};
+use ledger::id::EvidenceId;
+use ledger::model::event::IncidentState;
+use ledger::model::state::{LifecycleChange, State};
 use std::collections::BTreeMap;
 
 /// A time and the sentence that says why it was chosen.
@@ -49,6 +52,17 @@ impl Loader<'_> {
         let severity = stall.measure_severity(&found.signal, &series);
         Some((stall, severity))
     }
+}
+
+/// The end of a reading that reaches exactly to the resolution. Its page opens there instead, because
+/// that page has shown the present until then, and must not go back to the outage.
+pub(super) fn find_resolved_end(state: &State, reading: EvidenceId) -> Option<Micros> {
+    let end = state.find_run(reading)?.query.window.end;
+    let resolution = state
+        .lifecycle
+        .iter()
+        .rfind(|entry| matches!(entry.change, LifecycleChange::Status(IncidentState::Resolved)))?;
+    (state.is_over() && resolution.stamp.at.secs() == end.secs()).then_some(end)
 }
 
 fn select(times: &[Micros], window: Window) -> impl Iterator<Item = Micros> {

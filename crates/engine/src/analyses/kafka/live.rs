@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::following::QUERY_TIMEOUT;
-use crate::following::kafka::{Cluster, Content, Topic, find_onset};
+use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
 use crate::parsing::compute;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
@@ -52,7 +52,8 @@ impl Engine {
         let resolved = (state.incident.as_ref())
             .filter(|incident| incident.state == IncidentState::Resolved)
             .map(|incident| incident.state_since);
-        Ok(stored.filter(|leaders| Some(leaders.at) >= resolved))
+        let is_final = find_final_leadership(state).is_some_and(|id| !state.is_pending(id));
+        Ok(stored.filter(|leaders| is_final || Some(leaders.at) >= resolved))
     }
 
     pub(super) async fn follow_kafka_page(

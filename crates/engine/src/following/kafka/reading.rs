@@ -12,9 +12,9 @@ use analysis::kafka::leadership::{continue_leaders, start_leaders};
 use analysis::kafka::{METRIC_PATTERN, NAME_LOOK_BACK_SECS};
 use api::error::ApiError;
 use api::kafka_readings::PageReading;
-use api::leaders::Leaders;
+use api::leaders::{CoarseHistory, Leaders};
 use async_trait::async_trait;
-use evidence::kafka::PresentQueries;
+use evidence::kafka::{PresentQueries, add_earlier_brokers};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -193,7 +193,15 @@ impl Attempt<'_> {
         let queries =
             PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
         let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
-        let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
+        let mut text = queries.write_snapshot();
+        let secs_since_onset = self.at.secs() - self.cluster.onset.secs();
+        add_earlier_brokers(
+            &mut text,
+            &self.reading.names,
+            &self.cluster.matchers,
+            secs_since_onset,
+        );
+        let snapshot = self.send_snapshot(text).await?;
         self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
         let counts =
             queries.read_snapshot(snapshot).ok_or("No broker reports its leader count.")?;
@@ -212,7 +220,11 @@ impl Attempt<'_> {
         let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
         let spec =
             QuerySpec::promql_range(queries.write_history(&counts, window.start, secs), secs);
-        Ok(start_leaders(&counts, &self.send(Query { ask: spec, window }).await?, self.at))
+        let history = self.send(Query { ask: spec, window }).await?;
+        let mut leaders = start_leaders(&counts, &history, self.at);
+        leaders.coarse_history = (secs > PresentQueries::MAX_EXACT_STEP_SECS)
+            .then_some(CoarseHistory { until: window.end, step_secs: secs });
+        Ok(leaders)
     }
 
     async fn read_groups(&mut self) -> Result<PageReading, String> {
@@ -280,7 +292,10 @@ impl Attempt<'_> {
         let start = self.cluster.topic.find_start(self.cluster.onset, self.at);
         let length = allowed.min(self.at.secs() - start.secs());
         let step = INTERVAL_SECS * (length / (INTERVAL_SECS * i64::from(max_points - 1)) + 1);
-        let end = Micros::from_secs(self.at.secs() / step * step);
+        // After a long step, whatever happened since would be left out.
+        let is_long = step > i64::from(PresentQueries::MAX_EXACT_STEP_SECS);
+        let grid = if is_long { INTERVAL_SECS } else { step };
+        let end = Micros::from_secs(self.at.secs() / grid * grid);
         let window = Window { start: end.plus_secs(-(length / step * step)), end };
         Ok(Steps { window, secs: u32::try_from(step).unwrap_or(u32::MAX) })
     }

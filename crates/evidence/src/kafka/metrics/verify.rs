@@ -5,8 +5,8 @@ use crate::kafka::brokers::compare_names;
 use crate::kafka::context::CLUSTER;
 use crate::kafka::roles::Role;
 use crate::kafka::{
-    Broker, Coverage, Distribution, KnownBrokers, Leadership, ReplicaHealth, Samples, Shortfall,
-    Unavailability,
+    Broker, ClusterFaults, Coverage, Distribution, KnownBrokers, Leadership, ReplicaHealth,
+    Samples, Shortfall, Unavailability,
 };
 use crate::time::Micros;
 use std::collections::BTreeSet;
@@ -56,7 +56,7 @@ impl Check<'_> {
             matches_controller: matches == Some(true),
             shortfall: self
                 .find_defect()
-                .or((matches == Some(false)).then_some(Shortfall::ControllerMismatch)),
+                .or((matches == Some(false)).then(|| self.explain_mismatch())),
             ..Coverage::default()
         };
         let replicas = self.replica_health(self.cluster_count(Role::UnderReplicated));
@@ -91,11 +91,24 @@ impl Check<'_> {
         let counted = brokers.iter().filter(|broker| broker.led.is_some());
         let under_replicated: Option<u64> =
             counted.map(|broker| self.count(Role::UnderReplicated, &broker.id)).sum();
-        Distribution::new(
-            counts,
-            coverage,
-            self.replica_health(under_replicated.filter(|_| shortfall.is_none())),
-        )
+        let faults = self.find_faults(brokers, under_replicated);
+        let replicas = self.replica_health(under_replicated.filter(|_| shortfall.is_none()));
+        Distribution { faults, ..Distribution::new(counts, coverage, replicas) }
+    }
+
+    fn find_faults(&self, brokers: &[Broker], under_replicated: Option<u64>) -> ClusterFaults {
+        // A broker that is silent or filtered out may be the active controller, or the fenced one.
+        let do_all_report =
+            self.response.lists_all_brokers && brokers.iter().all(|broker| broker.out.is_none());
+        let ids = brokers.iter().map(|broker| &broker.id);
+        let damaged = ids.filter(|id| self.count(Role::OfflineDirectories, id).is_some());
+        // A retired broker stays fenced until it is unregistered, but no partition misses it.
+        let fenced = self.count(Role::Fenced, CLUSTER).filter(|_| under_replicated > Some(0));
+        ClusterFaults {
+            lacks_controller: do_all_report && self.count(Role::NoController, CLUSTER).is_some(),
+            offline_directories: damaged.cloned().collect(),
+            fenced: fenced.filter(|_| do_all_report).unwrap_or(0),
+        }
     }
 
     /// Bridges a failed scrape with the broker's last value, and drops samples from before the
@@ -135,9 +148,19 @@ impl Check<'_> {
         }
         Some(if brokers.iter().any(|broker| broker.led.is_none()) {
             Shortfall::MissingBrokers
+        } else if self.straddles_change(brokers) {
+            Shortfall::LeadershipMoving
+        } else {
+            self.explain_mismatch()
+        })
+    }
+
+    fn explain_mismatch(&self) -> Shortfall {
+        if self.cluster_count(Role::Offline) > Some(0) {
+            Shortfall::OfflinePartitions
         } else {
             Shortfall::ControllerMismatch
-        })
+        }
     }
 
     fn check_without_controller(&self, brokers: &[Broker]) -> Option<Shortfall> {
@@ -253,6 +276,10 @@ fn use_broker_ids(mut distribution: Distribution, known: &KnownBrokers) -> Distr
         if let Some(id) = id.filter(|id| !samples.contains_key(*id)) {
             let own = samples.remove(&broker.id).unwrap_or_default();
             samples.insert(id.to_owned(), own);
+            let mut damaged = distribution.faults.offline_directories.iter_mut();
+            if let Some(name) = damaged.find(|name| **name == broker.id) {
+                id.clone_into(name);
+            }
             id.clone_into(&mut broker.id);
         }
     }

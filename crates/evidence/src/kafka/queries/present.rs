@@ -18,9 +18,12 @@ use crate::kafka::{
 use crate::reading::{Point, Series};
 use crate::telemetry::LabelRole;
 use crate::time::Micros;
+use std::collections::BTreeMap;
 
 /// Marks the series of a stall signal with its position among the signals.
 const SIGNAL_LABEL: &str = "inquest_signal";
+/// Gives a peak or a trough the length of the step in which it lies, in seconds.
+const STEP_LABEL: &str = "inquest_step";
 
 pub struct PresentQueries {
     /// The selector of the leader counts.
@@ -46,6 +49,9 @@ pub struct CountChange {
 }
 
 impl PresentQueries {
+    /// A longer step than the longest usual scrape interval can skip a change.
+    pub const MAX_EXACT_STEP_SECS: u32 = 60;
+
     /// `None` if the brokers' own counts are not among these metric names.
     pub fn new(names: &[String], matchers: &str) -> Option<Self> {
         Self::with_places(names, matchers, &[])
@@ -91,14 +97,29 @@ impl PresentQueries {
     }
 
     /// A range query that has each count at `start` and wherever it changes, and -1 where it ends.
+    /// With a long step, it also has the peaks and troughs between those points.
     pub fn write_history(&self, counts: &PresentCounts, start: Micros, step_secs: u32) -> String {
         let (label, led, start) = (counts.label, &self.led, start.secs());
         let current = format!("max by ({label}) ({led})");
         let previous = format!("max by ({label}) ({led} offset {step_secs}s)");
-        format!(
+        let mut parts = vec![format!(
             "({current} unless {current} == {previous}) or (({previous} unless {current}) * 0 - 1) \
              or ({current} and on () (vector(time()) <= {start}))"
-        )
+        )];
+        let write_extreme = |role: Role, function: &str, within: &str| {
+            let extreme =
+                format!("{function} by ({label}) ({function}_over_time({led}[{step_secs}s]))");
+            let beyond = format!(
+                "{extreme} unless {extreme} {within} {current} unless {extreme} {within} {previous} \
+                 and on () (vector(time()) > {start})"
+            );
+            add_label(&role.tag(&beyond), STEP_LABEL, &step_secs.to_string())
+        };
+        if step_secs > Self::MAX_EXACT_STEP_SECS {
+            parts.push(write_extreme(Role::Peak, "max", "<="));
+            parts.push(write_extreme(Role::Trough, "min", ">="));
+        }
+        parts.join(" or ")
     }
 }
 
@@ -112,11 +133,27 @@ impl PresentCounts {
     }
 
     /// Reads one broker from the response to [`PresentQueries::write_history`].
+    ///
+    /// The time of a peak or a trough is unknown, so it gets the second half of its step. If a step has
+    /// both, they share that half.
     pub fn list_changes(&self, broker: &Broker, history: &[Series]) -> Vec<CountChange> {
         let own = history.iter().filter(|series| series.label(self.label) == Some(&broker.id));
-        let read =
-            |point: &Point| CountChange { at: point.at, led: point.value.text().parse().ok() };
-        own.flat_map(|series| &series.points).map(read).collect()
+        let (extremes, sampled): (Vec<_>, Vec<_>) = own.partition(|series| is_context(series));
+        let read = |point: &Point| point.value.text().parse::<u64>().ok();
+        let points = sampled.iter().flat_map(|series| &series.points);
+        let mut changes = BTreeMap::from_iter(points.map(|point| (point.at, read(point))));
+        for series in extremes {
+            let step_secs = series.label(STEP_LABEL).and_then(|secs| secs.parse::<i64>().ok());
+            let Some(step_secs) = step_secs else { continue };
+            for point in &series.points {
+                let afterwards = changes.range(..=point.at).next_back().and_then(|(_, led)| *led);
+                let middle = point.at.plus_secs(-step_secs / 2);
+                let delay_secs = if changes.contains_key(&middle) { step_secs / 4 } else { 0 };
+                changes.insert(middle.plus_secs(delay_secs), read(point));
+                changes.insert(point.at, afterwards);
+            }
+        }
+        changes.into_iter().map(|(at, led)| CountChange { at, led }).collect()
     }
 }
 
@@ -137,7 +174,7 @@ fn write_counts(source: &Source<'_>, led: &str, places: &[String]) -> String {
     ];
     let under_replicated = source.select_bean("replicamanager", "UnderReplicatedPartitions");
     parts.extend(under_replicated.map(|count| tag(Role::UnderReplicated, count)));
-    parts.extend(source.controller_context());
+    parts.extend(source.controller_context().chain(source.fault_context()));
     parts.join(" or ")
 }
 

@@ -3,12 +3,16 @@
 use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall, ScrapeTimes, find_shortfall};
 use super::load::WARM_UP_SECS;
 use super::neighbours::{Neighbour, are_confirming};
+use super::quota::QuotaDelay;
 use super::replication::SlowFollower;
 use super::stages::{SlowStage, find_first};
 use super::states::States;
 use super::{Comparison, Qualifier, RequestRow, Stage, StageChange};
 use crate::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
+
+/// A quota that delays requests for this long matters more than a peer with too few samples.
+const SEVERE_QUOTA_MS: f64 = 1_000.0;
 
 /// What the measurements support. Only a broker with enough samples can have a slow stage.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -42,6 +46,8 @@ pub enum Conclusion {
     NoSlowStage,
     /// This broker waits for replication, as do all others but one.
     SlowFollower(SlowFollower),
+    /// A quota delays requests for longer than any slow stage does.
+    Throttled(QuotaDelay),
 }
 
 impl Conclusion {
@@ -62,7 +68,7 @@ pub(super) struct Assessment<'a> {
     pub(super) rows: Vec<RequestRow>,
     pub(super) states: States,
     pub(super) neighbours: Vec<Neighbour>,
-    /// The longest slow stage, or the total time if only that rose.
+    /// The longest slow stage or quota delay, or the total time if only that rose.
     pub(super) delay_ms: f64,
     /// Its handlers or network threads were busy for most of the window.
     pub(super) is_saturated: bool,
@@ -96,6 +102,9 @@ impl<'a> Assessment<'a> {
             assessment.conclusion = assessment.conclude(first);
             assessment.withdraw_unsupported_verdicts();
         }
+        if let Conclusion::Throttled(delay) = &assessment.conclusion {
+            assessment.delay_ms = delay.peak_ms;
+        }
         assessment
     }
 
@@ -118,6 +127,11 @@ impl<'a> Assessment<'a> {
                 .filter(|at| at.plus_secs(WARM_UP_SECS) > window.start.plus_secs(window.secs() / 4))
             {
                 return Conclusion::Restarted { at };
+            }
+            if let Some(delay) = comparison.find_quota_delay(&self.rows)
+                && delay.outweighs(self.delay_ms)
+            {
+                return Conclusion::Throttled(delay);
             }
             let brief = comparison.find_busy_handlers().filter(|episode| !episode.is_sustained);
             if let Some(episode) =
@@ -184,6 +198,7 @@ impl<'a> Assessment<'a> {
     pub(super) fn is_affected(&self) -> bool {
         let has_other_symptom = self.delay_ms > 0.0 || self.comparison.has_stopped_producing();
         self.first_stage().is_some()
+            || matches!(self.conclusion, Conclusion::Throttled(_))
             || self.conclusion == Conclusion::NoSlowStage && has_other_symptom
     }
 
@@ -239,6 +254,7 @@ impl<'a> Assessment<'a> {
                 Priority::Silent
             }
             Conclusion::NotEnoughData { .. } => Priority::Unknown,
+            Conclusion::Throttled(_) if self.delay_ms >= SEVERE_QUOTA_MS => Priority::Throttled,
             Conclusion::Confirmed(_) => Priority::Confirmed,
             Conclusion::LeftOver(_) => Priority::Elevated,
             Conclusion::Restarted { .. } => Priority::Restarted,
@@ -257,6 +273,7 @@ enum Priority {
     Elevated,
     Confirmed,
     Unknown,
+    Throttled,
     Silent,
     UnknownAndBusy,
     Overloaded,

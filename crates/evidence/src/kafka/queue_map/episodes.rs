@@ -101,7 +101,9 @@ impl<'a> EpisodeSearch<'a> {
         let misses_impact =
             !episodes.iter().any(|one| one.broker == whole.broker && is_in_impact(one));
         let focused = main
-            .filter(|_| !names_follower(&whole))
+            .filter(|_| {
+                !names_follower(&whole) && !matches!(whole.conclusion, Conclusion::Throttled(_))
+            })
             .filter(|main| whole.first.is_none() || is_in_impact(main) && misses_impact)
             .and_then(|main| {
                 // Without busy threads, the usual rules decide whether a broker can be singled out.
@@ -120,6 +122,16 @@ impl<'a> EpisodeSearch<'a> {
             }
             None => whole,
         };
+        let is_selected = |one: &&StressPeriod| broker.is_none_or(|name| one.broker == name);
+        if map.said == text::NO_CHANGE
+            && let Some(episode) = ranked.iter().copied().find(is_selected)
+        {
+            map.said = format!(
+                "No stage is slower throughout, but {} was busy or slow during {}.",
+                episode.broker,
+                episode.window.text()
+            );
+        }
         if names_follower(&map) {
             // The follower accounts for the waits of the other brokers.
             ranked.retain(|one| {
@@ -171,7 +183,7 @@ impl<'a> EpisodeSearch<'a> {
             let assessment = Assessment::new(compare(&cluster, broker)?);
             let summary = match &assessment.conclusion {
                 slow if slow.slow_stage().is_some() => {
-                    text::summarize(&assessment, slow, None)?.headline
+                    text::summarize(&assessment, slow, std::slice::from_ref(&assessment))?.headline
                 }
                 Conclusion::NotEnoughData { .. } | Conclusion::NoTimers if has_busy_threads => {
                     "Threads were busy, but the samples do not show which stage was slow."

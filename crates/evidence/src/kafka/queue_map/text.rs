@@ -1,15 +1,16 @@
 //! Renders a conclusion as text. The text reports measurements and never suggests a cause.
 
-use super::assessment::{Assessment, Conclusion};
+use super::assessment::{Assessment, Conclusion, find_worst};
 use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall};
+use super::late_rise::LateRise;
 use super::load::never_rises;
 use super::stages::{SlowStage, has_slower_total};
-use super::{Agreement, ClientLatency, RequestRow, Stage, StageChange};
+use super::{Agreement, ClientLatency, QuotaDelay, RequestRow, Stage, StageChange};
 use crate::display::format_latency;
 
 /// Request rates that differ by more than this factor are pointed out.
 const SIMILAR_LOAD: f64 = 2.0;
-const NO_CHANGE: &str = "No stage is clearly slower than in the healthy window.";
+pub(super) const NO_CHANGE: &str = "No stage is clearly slower than in the healthy window.";
 
 pub(super) struct Summary {
     pub(super) headline: String,
@@ -48,12 +49,17 @@ impl BrokerSamples {
     }
 }
 
-/// Summarizes the shown broker. `other` is the worst affected among the rest. `None` if there is nothing to report about any broker.
+/// Summarizes the shown broker. `None` if there is nothing to report about any broker.
 pub(super) fn summarize(
     shown: &Assessment<'_>,
     conclusion: &Conclusion,
-    other: Option<&Assessment<'_>>,
+    brokers: &[Assessment<'_>],
 ) -> Option<Summary> {
+    let name = shown.comparison.broker;
+    let other = find_worst(
+        brokers.iter().filter(|other| other.comparison.broker != name && other.is_affected()),
+    );
+    let late_rise = || Some(LateRise::find(brokers)?.summarize(name));
     Some(match conclusion {
         Conclusion::NoBaseline => Summary::new(
             "There is no healthy window to compare with.",
@@ -78,22 +84,55 @@ pub(super) fn summarize(
             format!("Restarted at about {} UTC.", at.day_time()),
             "A broker that is starting up is not compared with its healthy window.",
         ),
-        Conclusion::LeftOver(slow) => Summary::new(
-            "Percentiles are still high, but show no new slow requests in this window.",
-            format!(
-                "{} Kafka's percentiles stay high for minutes after load ends. Read an earlier window.",
-                describe_stage(slow)
-            ),
-        ),
+        Conclusion::LeftOver(slow) => late_rise().unwrap_or_else(|| summarize_left_over(slow)),
+        Conclusion::Throttled(delay) => summarize_quota(name, delay, brokers),
         Conclusion::Confirmed(slow) => {
             Summary::new(describe_bottleneck(slow.stage, &shown.rows), list_measurements(shown))
         }
         Conclusion::Unconfirmed(slow) => summarize_unconfirmed(shown, slow.stage),
         Conclusion::SlowFollower(follower) => follower.summarize(shown),
         Conclusion::NoSlowStage => {
-            return summarize_uncompared(&shown.rows).or_else(|| other.map(summarize_other));
+            return summarize_uncompared(&shown.rows)
+                .or_else(|| other.map(summarize_other))
+                .or_else(late_rise);
         }
     })
+}
+
+/// Speaks only of the one percentile that was found not to rise.
+fn summarize_left_over(slow: &SlowStage) -> Summary {
+    let (stage, percentile) = (name_stage(slow.stage), format_percentile(slow.permille));
+    Summary::new(
+        format!(
+            "The {percentile} of {} {stage} is still high, but did not rise in this window.",
+            slow.request
+        ),
+        format!(
+            "{} Kafka's percentiles stay high for minutes after load ends. Read an earlier window.",
+            describe_stage(slow)
+        ),
+    )
+}
+
+fn summarize_quota(shown: &str, delay: &QuotaDelay, brokers: &[Assessment<'_>]) -> Summary {
+    let request = &delay.request;
+    let delays =
+        brokers.iter().filter_map(|broker| broker.comparison.find_quota_delay(&broker.rows));
+    let peaks =
+        Vec::from_iter(delays.filter(|other| other.request == *request).map(|other| other.peak_ms));
+    let place = match peaks.len() {
+        ..=1 => shown.to_owned(),
+        count => format!("{count} of {} brokers", brokers.len()),
+    };
+    let longest = peaks.into_iter().fold(delay.peak_ms, f64::max);
+    let [longest, before, peak] = [longest, delay.healthy_ms, delay.peak_ms].map(format_latency);
+    Summary::new(
+        format!("A quota delays {request} requests by up to {longest} on {place}."),
+        format!(
+            "On {shown}, the {} of that delay reached {peak}, from {before}. It is not part of the total time.",
+            format_percentile(delay.permille)
+        ),
+    )
 }
 
 pub(super) fn describe_shortfall(samples: &BrokerSamples, shortfall: SampleShortfall) -> String {
@@ -252,13 +291,20 @@ pub(super) fn summarize_unchanged(
     let totals =
         if totals.is_empty() { "not in both windows".to_owned() } else { totals.join(", ") };
     let measurements = format!("TotalTimeMs: {totals}. {}", list_measurements(shown));
-    let Some(client) = client else { return Summary::new(NO_CHANGE, measurements) };
+    let own = if shown.delay_ms > 0.0 {
+        "Requests take longer in total, but no single stage explains it."
+    } else if shown.states.list().iter().any(|(_, state)| state.moved()) {
+        "Threads are busier or queues are longer, but no stage is clearly slower."
+    } else {
+        NO_CHANGE
+    };
+    let Some(client) = client else { return Summary::new(own, measurements) };
     let headline = match (client.moved(), has_slower_total(&shown.rows)) {
         (Some(true), Some(false)) if client.few_moved() => {
             "A few clients wait longer, outside the broker's timers."
         }
         (Some(true), Some(false)) => "Clients wait longer, outside the broker's timers.",
-        _ => NO_CHANGE,
+        _ => own,
     };
     Summary::new(headline, format!("Client latency: {}. {measurements}", client.figures()))
 }
@@ -298,7 +344,8 @@ pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -
                 row.request
             ));
         }
-        if row.throttle.verdict.moved() {
+        let is_headline = matches!(&shown.conclusion, Conclusion::Throttled(delay) if delay.request == row.request);
+        if row.throttle.verdict.moved() && !is_headline {
             remarks.push(format!(
                 "A quota delays {}: {}.",
                 row.request,
@@ -327,6 +374,10 @@ fn describe_caveat(other: &Assessment<'_>) -> Option<String> {
         Conclusion::Confirmed(slow) => {
             Some(format!("{broker} has a slow stage. {}", describe_stage(slow)))
         }
+        Conclusion::Throttled(QuotaDelay { request, peak_ms, .. }) => Some(format!(
+            "{broker} throttles {request} requests by up to {}.",
+            format_latency(*peak_ms)
+        )),
         _ => None,
     }
 }

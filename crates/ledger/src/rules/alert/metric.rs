@@ -4,6 +4,7 @@ use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
 use crate::model::event::{Attribute, Direction, Effect, IncidentState};
 use crate::model::record::has_redaction_mark;
 use crate::model::state::{Action, Evidence, LifecycleChange, State};
+use crate::rules::shows_kafka_views;
 use crate::rules::{incident_start, requested_windows};
 use evidence::query::QuerySpec;
 use evidence::query::zero_fill::strip_zero_fill;
@@ -210,16 +211,23 @@ impl State {
         action.expects.as_ref().is_some_and(|(chosen, _)| Some(&chosen.by) == inquest)
     }
 
-    /// Whether Inquest may query the stream after its first look, for the alert's chart or an action.
+    /// Whether Inquest may query the stream after its first look, for the alert's chart, an action, or
+    /// the leadership of a resolved Kafka incident.
     pub(crate) fn permits_following(&self, stream: &StreamKey) -> bool {
         let is_measured = |action: &Action| {
             action.expects.as_ref().is_some_and(|(_, effect)| effect.stream == *stream)
                 && self.find_measuring_sponsor(action).is_some()
         };
+        let is_resolved = self
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.state == IncidentState::Resolved);
         !self.is_first_look_running()
-            && (self.find_alert_metric().is_some_and(|effect| {
-                effect.stream == *stream && !self.is_metric_redacted(&effect)
-            }) || self.actions.values().any(|action| is_measured(action)))
+            && (is_resolved && shows_kafka_views(self)
+                || self.find_alert_metric().is_some_and(|effect| {
+                    effect.stream == *stream && !self.is_metric_redacted(&effect)
+                })
+                || self.actions.values().any(|action| is_measured(action)))
     }
 }
 
