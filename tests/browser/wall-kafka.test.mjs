@@ -66,7 +66,7 @@ test("the wall follows a broker's crash without a reload", async (context) => {
     await assertFits(page);
   });
 
-  await context.test("a resolved incident does not fall back to the counts of its outage", async () => {
+  await context.test("a resolved incident shows no counts of its outage if the last ones cannot be stored", async () => {
     await incident.call("/status", { status: "resolved", reason: "The broker is back." });
     await page.getByRole("region", { name: "Partitions led", exact: true }).waitFor({ state: "detached" });
   });

@@ -9,6 +9,7 @@ use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
+use ledger::rules::incident_start;
 
 /// As many names as fit beside the hypotheses.
 const MAX_BROKERS: usize = 5;
@@ -28,7 +29,7 @@ pub(crate) async fn draw_leaders_card(
         && let Ok(Some(leaders)) = backend.read_leaders(session, slug, state, None).await
         && (leaders.is_live || leaders.problem.is_some())
     {
-        card.html = draw(&leaders);
+        card.html = draw(&leaders, leaders.is_steady_since(incident_start(state)));
         card.live_at = leaders.is_live.then_some(leaders.at);
         card.replaces_stored = state.overview_pins.is_empty();
     }
@@ -36,7 +37,8 @@ pub(crate) async fn draw_leaders_card(
 }
 
 /// A live card also has its time, which the style sheet shows instead once the page is late.
-fn draw(leaders: &Leaders) -> Html {
+/// The style sheet also reduces steady leadership to one row.
+fn draw(leaders: &Leaders, is_steady: bool) -> Html {
     let live = if leaders.is_live {
         draw_status("success is-live", "dot", "Live")
     } else {
@@ -58,7 +60,9 @@ fn draw(leaders: &Leaders) -> Html {
     let style = leaders.even_share.map(|share| format!("--even:{:.3}", share / top));
     html! {
         header { h2 { "Partitions led" } " " (live) " " (dated) }
-        ul style=[style] { @for broker in brokers { (draw_bar(broker, top)) } }
+        ul style=[style] data-steady[is_steady] {
+            @for broker in brokers { (draw_bar(broker, top)) }
+        }
         p class="meta" { (notes.join(" · ")) }
     }
 }
@@ -68,7 +72,8 @@ fn choose_brokers(leaders: &Leaders) -> Vec<&BrokerLeaders> {
     let mut brokers: Vec<&BrokerLeaders> = leaders.brokers.iter().collect();
     if brokers.len() > MAX_BROKERS {
         let share = leaders.even_share.unwrap_or(0.0);
-        let distance = |broker: &BrokerLeaders| (broker.led.unwrap_or(0) as f64 - share).abs();
+        let distance =
+            |broker: &BrokerLeaders| broker.led.map_or(0.0, |led| (led as f64 - share).abs());
         brokers.sort_by(|one, other| {
             other.state.cmp(&one.state).then(distance(other).total_cmp(&distance(one)))
         });
@@ -80,7 +85,9 @@ fn choose_brokers(leaders: &Leaders) -> Vec<&BrokerLeaders> {
 /// `top` is the count of a bar of full height.
 fn draw_bar(broker: &BrokerLeaders, top: f64) -> Html {
     let (tone, icon) = match broker.state {
-        BrokerState::Blocked | BrokerState::NotReporting => ("danger", "stop"),
+        BrokerState::Blocked | BrokerState::NotReporting | BrokerState::DirectoryOffline => {
+            ("danger", "stop")
+        }
         BrokerState::Elevated => ("warning", "warn"),
         BrokerState::Starting => ("info", "clock"),
         _ => ("neutral", "ring"),

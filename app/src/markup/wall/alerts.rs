@@ -1,7 +1,7 @@
 //! One lane for each alert rule, in the overview's order.
 
 use super::axis::{TimeAxis, measure_text};
-use super::parts::{Priority, draw_counter, draw_row, format_time};
+use super::parts::{Priority, date_figure, draw_counter, draw_row, format_time};
 use crate::markup::changes::facts::{draw_icon, draw_meta};
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::{
@@ -47,7 +47,7 @@ pub(super) fn draw_alerts(
 /// Says once for all lanes which of them no current reading confirms.
 fn describe_basis(shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
     let oldest = rules.iter().filter_map(|lane| lane.as_of).min().filter(|_| !shown.is_current);
-    let mut parts = Vec::from_iter(oldest.map(|at| format!("As of {}", format_time(at, now))));
+    let mut parts = Vec::from_iter(oldest.map(|at| date_figure(at, now)));
     match rules.iter().filter(|lane| lane.as_of.is_none()).count() {
         0 => {}
         count if count == rules.len() => parts.push("As last reported".to_owned()),

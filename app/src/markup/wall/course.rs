@@ -1,14 +1,15 @@
 //! Chooses the charts of the wall, and puts those that can share a time axis on one.
 //!
-//! Beneath the alerts comes leadership, or else the alert's metric, or else the overview's first
-//! chart. A pinned chart replaces the last two. It is stored evidence, so it keeps its own axis.
+//! Beneath the alerts comes leadership if it has moved, or else the alert's metric, or else the
+//! overview's first chart. A pinned chart replaces the last two. It is stored evidence, so it keeps
+//! its own axis. Leadership that has given up its lanes keeps a row of counts.
 
 use super::Screen;
 use super::alerts::draw_alerts;
 use super::axis::TimeAxis;
 use super::leaders::{draw_leaders, find_extent};
 use super::metric::{MAX_TITLE_CHARS, Metric};
-use super::parts::{draw_counter, draw_warning, format_time, shorten};
+use super::parts::{date_figure, draw_counter, draw_warning, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
@@ -28,28 +29,35 @@ pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
     let (leaders, now) = (screen.leaders.as_ref(), screen.now);
     let rules = lanes.list_in_order(screen.state);
     let pinned = list_pinned(screen);
-    let is_place_free = leaders.is_none() && pinned.is_empty();
+    let extent = leaders.and_then(find_extent);
+    let is_steady =
+        leaders.is_some_and(|leaders| leaders.is_steady_since(incident_start(screen.state)));
+    let is_place_free = (extent.is_none() || is_steady) && pinned.is_empty();
     let metric = screen.alert.as_ref().filter(|_| is_place_free).and_then(Metric::of);
     // Between alerts and a pinned chart, there is room only for the brokers' counts.
-    let history = leaders.filter(|_| rules.is_empty() || pinned.is_empty()).and_then(find_extent);
+    let has_room = pinned.is_empty() || rules.is_empty() && !is_steady;
+    let history = extent.filter(|_| has_room && metric.is_none());
+    let is_live =
+        history.and(leaders).map_or(screen.find_present().is_some(), |leaders| leaders.is_live);
+    let data = history.or(metric.and_then(Metric::find_extent));
 
     let mut html = draw_background(screen, lanes, metric.is_some());
-    if let Some(axis) = choose_axis(screen, lanes, history.or(metric.and_then(Metric::find_extent)))
-    {
+    if let Some(axis) = choose_axis(screen, lanes, data, is_live) {
         let mut sections = draw_alerts(lanes, &rules, axis, now);
-        sections.extend(history.and(leaders).map(|leaders| draw_leaders(leaders, Some(axis), now)));
-        sections.extend(metric.map(|metric| metric.draw(axis)));
+        sections
+            .extend(history.and(leaders).map(|leaders| draw_leaders(screen, leaders, Some(axis))));
+        sections.extend(metric.map(|metric| metric.draw(axis, now)));
         let (markers, ticks) = (axis.draw_markers(screen.state), axis.draw_ticks());
         html += html! { div class="wall-lanes" { (markers) (sections) (ticks) } };
     }
     html.extend(
-        leaders.filter(|_| history.is_none()).map(|leaders| draw_leaders(leaders, None, now)),
+        leaders.filter(|_| history.is_none()).map(|leaders| draw_leaders(screen, leaders, None)),
     );
     if let Some((newest, others)) = pinned.split_last() {
-        html += draw_card(newest, others.len(), now);
+        html += draw_card(screen, newest, others.len());
     } else if history.is_none() && metric.is_none() {
         match screen.charts.cards.split_first() {
-            Some((first, others)) => html += draw_card(first, others.len(), now),
+            Some((first, others)) => html += draw_card(screen, first, others.len()),
             None if screen.charts.notice.is_empty() => {}
             None => html += draw_warning(&screen.charts.notice),
         }
@@ -87,12 +95,13 @@ fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) ->
 
 /// From shortly before the incident to the present, or else to the last time of which something is
 /// known. `data` is the time that the curves cover. `None` if there is nothing to put on it.
-fn choose_axis(screen: &Screen<'_>, lanes: &ShownLanes, data: Option<Window>) -> Option<TimeAxis> {
+fn choose_axis(
+    screen: &Screen<'_>,
+    lanes: &ShownLanes,
+    data: Option<Window>,
+    is_live: bool,
+) -> Option<TimeAxis> {
     let rules = lanes.list_in_order(screen.state);
-    let is_live = match &screen.leaders {
-        Some(leaders) if data.is_some() => leaders.is_live,
-        _ => screen.find_present().is_some(),
-    };
     if rules.is_empty() && !is_live {
         return Some(TimeAxis { window: data?, is_live });
     }
@@ -112,10 +121,11 @@ fn choose_axis(screen: &Screen<'_>, lanes: &ShownLanes, data: Option<Window>) ->
     Some(TimeAxis { window: Window { start, end }, is_live })
 }
 
-fn draw_card(card: &ChartCard, others: usize, now: Micros) -> Html {
-    let date = card.as_of.map(|at| format!("As of {}", format_time(at, now)));
+fn draw_card(screen: &Screen<'_>, card: &ChartCard, others: usize) -> Html {
+    let date = card.as_of.map(|at| date_figure(at, screen.now));
+    let is_overtaken = card.as_of.is_some_and(|at| screen.is_overtaken(at));
     html! {
-        section class="wall-chart" aria-label="Key chart" {
+        section class="wall-chart" data-overtaken[is_overtaken] aria-label="Key chart" {
             header {
                 h2 { (shorten(&card.title, MAX_TITLE_CHARS)) } " "
                 (draw_meta(&date.unwrap_or_default())) " " (draw_counter(others))

@@ -1,8 +1,9 @@
 //! How many partitions each broker leads, in lanes on one scale.
 
+use super::Screen;
 use super::axis::{TimeAxis, measure_text};
 use super::curve::{Plot, Run};
-use super::parts::{draw_warning, format_time};
+use super::parts::{date_figure, draw_warning};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
@@ -26,7 +27,7 @@ pub(super) fn find_extent(leaders: &Leaders) -> Option<Window> {
 }
 
 /// Without an axis, only the counts are drawn, in one row.
-pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micros) -> Html {
+pub(super) fn draw_leaders(screen: &Screen<'_>, leaders: &Leaders, axis: Option<TimeAxis>) -> Html {
     let plot = axis.map(|axis| {
         let spans = leaders.brokers.iter().flat_map(|broker| list_spans(broker, Some(axis)));
         Plot::new(axis, spans.map(|span| span.led as f64))
@@ -35,7 +36,11 @@ pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micro
     ranked.sort_by_cached_key(|broker| Reverse(Concern::of(broker, leaders, axis)));
     let others =
         if ranked.len() > MAX_LANES { ranked.split_off(MAX_LANES - 1) } else { Vec::new() };
-    let notable = ranked.first().filter(|first| Concern::of(first, leaders, axis).is_notable());
+    let notable = ranked.first().filter(|first| {
+        let concern = Concern::of(first, leaders, axis);
+        // Without a lane, nothing would explain why a broker that once moved stands out.
+        concern.is_unhealthy || axis.is_some() && concern.moved > 0
+    });
     let mut rows = Html::default();
     for broker in leaders.brokers.iter().filter(|broker| ranked.contains(broker)) {
         let history =
@@ -52,10 +57,11 @@ pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micro
             }
         };
     }
+    let is_overtaken = !leaders.is_live && screen.is_overtaken(leaders.at);
     let class = if axis.is_some() { "wall-curves" } else { "wall-counts" };
     html! {
-        section class=(class) aria-label="Partitions led" {
-            (draw_header(leaders, now))
+        section class=(class) data-overtaken[is_overtaken] aria-label="Partitions led" {
+            (draw_header(leaders, axis.is_some(), screen.now))
             ul { (rows) @if !others.is_empty() { (draw_shared_lane(&others, plot)) } }
         }
     }
@@ -67,7 +73,7 @@ struct Concern {
     /// A blocked broker keeps its partitions, so its count does not give it away.
     is_blocked: bool,
     is_unhealthy: bool,
-    /// The range of its counts. An unknown count ranks like zero.
+    /// The range of its known counts.
     moved: u64,
     /// How far it is from the brokers' mean, which is all that a single snapshot shows.
     deviation: u64,
@@ -75,26 +81,19 @@ struct Concern {
 
 impl Concern {
     fn of(broker: &BrokerLeaders, leaders: &Leaders, axis: Option<TimeAxis>) -> Self {
-        let led = broker.led.unwrap_or_default();
-        let spans = list_spans(broker, axis);
-        let counts = || spans.iter().map(|span| span.led);
-        let has_gap = spans.chunk_by(are_adjacent).nth(1).is_some();
-        let least = if has_gap { 0 } else { counts().fold(led, u64::min) };
-        let total: u64 = leaders.brokers.iter().filter_map(|broker| broker.led).sum();
+        let counts = || list_spans(broker, axis).iter().map(|span| span.led).chain(broker.led);
+        let current = || leaders.brokers.iter().filter_map(|broker| broker.led);
+        let mean = current().sum::<u64>() / current().count().max(1) as u64;
         Self {
             is_blocked: broker.state == BrokerState::Blocked,
             is_unhealthy: name_trouble(broker).is_some(),
-            moved: counts().fold(led, u64::max) - least,
-            deviation: led.abs_diff(total / leaders.brokers.len().max(1) as u64),
+            moved: counts().max().unwrap_or(0) - counts().min().unwrap_or(0),
+            deviation: broker.led.map_or(0, |led| led.abs_diff(mean)),
         }
-    }
-
-    fn is_notable(&self) -> bool {
-        self.is_unhealthy || self.moved > 0
     }
 }
 
-fn draw_header(leaders: &Leaders, now: Micros) -> Html {
+fn draw_header(leaders: &Leaders, has_lanes: bool, now: Micros) -> Html {
     let (tone, symbol) = match leaders.balance {
         // Only a current reading shows that it is still even.
         Balance::Even if leaders.is_live => (Tone::Success, Icon::Ok),
@@ -103,12 +102,18 @@ fn draw_header(leaders: &Leaders, now: Micros) -> Html {
         Balance::Skewed => (Tone::Warning, Icon::Warn),
         _ => (Tone::Danger, Icon::Warn),
     };
-    let share = leaders.even_share.map(|share| format!("Even share {}", format_value(share, "")));
-    let date = (!leaders.is_live).then(|| format!("As of {}", format_time(leaders.at, now)));
+    let mut notes = Vec::new();
+    if has_lanes {
+        notes.extend(leaders.coarse_history.map(|coarse| format!("History {}", coarse.describe())));
+        notes.extend(
+            leaders.even_share.map(|share| format!("Even share {}", format_value(share, ""))),
+        );
+    }
+    notes.extend((!leaders.is_live).then(|| date_figure(leaders.at, now)));
     html! {
         header {
             h2 { "Partitions led" } " "
-            (draw_meta(&Vec::from_iter(share.into_iter().chain(date)).join(" · "))) " "
+            (draw_meta(&notes.join(" · "))) " "
             (draw_label("status", tone, symbol, leaders.balance.label()))
         }
         @if let Some(problem) = &leaders.problem { (draw_warning(problem)) }

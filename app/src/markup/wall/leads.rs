@@ -1,6 +1,6 @@
-//! What the first look found, which fills the rail until somebody writes.
+//! What the first look found, which fills the rail until there is a hypothesis.
 
-use super::parts::{List, Priority, draw_row, draw_warning, format_time};
+use super::parts::{List, Priority, describe_age, draw_row, draw_warning, format_time};
 use crate::markup::changes::facts::{draw_meta, draw_sentence};
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
@@ -16,7 +16,7 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
         if !order.is_empty() {
             list.title = "Order of events";
             list.rows = draw_answers(order, now);
-            omitted = order.other_changes + order.passing_on.len();
+            omitted = order.other_changes + order.folded.len() + order.passing_on.len();
         }
         if order.is_empty() || order.has_only_changes() {
             list.rows.extend(draw_services(leads));
@@ -24,7 +24,10 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
         list.preface = html! {
             div {
                 (draw_meta("Leads to check, not causes")) " "
-                @if let Some(windows) = leads.windows { (scene.draw_date(windows.incident.end)) }
+                @if let Some(windows) = leads.windows {
+                    (scene.draw_date(windows.incident.end)) " "
+                    (draw_meta(&describe_age(windows.incident.end, now).unwrap_or_default()))
+                }
                 (scene.draw_doubt(leads).unwrap_or_default())
             }
         };
@@ -49,7 +52,11 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<Html> {
             let time = answer.at.map(|at| format_time(at, now));
             let place =
                 order.describe_timing(answer).unwrap_or_else(|| question.title().to_owned());
-            let caption = draw_meta(&Vec::from_iter(time.into_iter().chain([place])).join(" · "));
+            let label =
+                answer.resolved_incident.as_ref().map(|_| "From a resolved incident".to_owned());
+            let caption = draw_meta(
+                &Vec::from_iter(time.into_iter().chain([place]).chain(label)).join(" · "),
+            );
             rows.push(draw_row(
                 priority,
                 "",

@@ -2,14 +2,14 @@
 
 use super::axis::TimeAxis;
 use super::curve::{Plot, Point, Run};
-use super::parts::{draw_counter, draw_warning, shorten};
+use super::parts::{describe_age, draw_counter, draw_warning, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::{AlertChart, Present};
 use evidence::display::format_value;
 use evidence::display::geometry::find_usual_step;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 
 /// Two lines beside a lane.
 const MAX_NAME_CHARS: usize = 44;
@@ -60,7 +60,7 @@ impl<'a> Metric<'a> {
         lanes.collect()
     }
 
-    pub fn draw(self, axis: TimeAxis) -> Html {
+    pub fn draw(self, axis: TimeAxis, now: Micros) -> Html {
         let lanes = self.list_lanes();
         let points = lanes.iter().flat_map(|lane| lane.points).filter(|(at, _)| axis.shows(*at));
         let plot = Plot::new(axis, points.map(|(_, value)| *value).chain(self.chart.threshold));
@@ -73,7 +73,7 @@ impl<'a> Metric<'a> {
                     (draw_meta(&self.describe_threshold().unwrap_or_default())) " "
                     (draw_counter(series_count.saturating_sub(lanes.len())))
                 }
-                (self.draw_reading())
+                (self.draw_reading(now))
                 @if let Some(why) = withheld { (draw_warning(why)) }
                 ul { @for lane in &lanes { (self.draw_lane(lane, plot)) } }
             }
@@ -86,11 +86,16 @@ impl<'a> Metric<'a> {
         Some(format!("{meaning} {side} {}", format_value(self.chart.threshold?, &self.chart.unit)))
     }
 
-    fn draw_reading(self) -> Html {
+    fn draw_reading(self, now: Micros) -> Html {
         let text = match self.present {
             Some(present) if present.problem.is_some() => return draw_warning(&present.describe()),
             Some(present) => present.describe(),
-            None => format!("{} {}", self.chart.figure, self.chart.qualify_figure()),
+            None => {
+                let mut text = format!("{} {}", self.chart.figure, self.chart.qualify_figure());
+                let age = self.find_extent().and_then(|extent| describe_age(extent.end, now));
+                text.extend(age.map(|age| format!(", {age}")));
+                text
+            }
         };
         html! { p class="wall-reading" { (text) } }
     }

@@ -70,16 +70,30 @@ pub(super) fn draw_time(at: Micros, now: Micros) -> Html {
     html! { time datetime=(at.rfc3339()) { (format_time(at, now)) } }
 }
 
-/// Such as `07:09, 2 min ago`. It counts no seconds, which would jump with every drawing.
-pub(super) fn draw_age(at: Micros, now: Micros) -> Html {
-    if is_long_ago(at, now) {
-        return html! { span class="meta" { (draw_time(at, now)) } };
-    }
-    let elapsed = match (now.secs() - at.secs()) / 60 {
+/// Such as `2 min ago`. It counts no seconds, which would jump with every drawing. `None` if the date
+/// says more.
+pub(super) fn describe_age(at: Micros, now: Micros) -> Option<String> {
+    (!is_long_ago(at, now)).then(|| match (now.secs() - at.secs()) / 60 {
         ..=0 => "just now".to_owned(),
         minutes => format!("{} ago", age(at, at.plus_secs(minutes * 60))),
-    };
-    html! { span class="meta" { (draw_time(at, now)) ", " span { (elapsed) } } }
+    })
+}
+
+/// Such as `07:09, 2 min ago`.
+pub(super) fn draw_age(at: Micros, now: Micros) -> Html {
+    html! {
+        span class="meta" {
+            (draw_time(at, now))
+            @if let Some(elapsed) = describe_age(at, now) { ", " span { (elapsed) } }
+        }
+    }
+}
+
+/// Dates a figure that is not current, as in `As of 07:09, 2 min ago`.
+pub(super) fn date_figure(at: Micros, now: Micros) -> String {
+    let mut text = format!("As of {}", format_time(at, now));
+    text.extend(describe_age(at, now).map(|elapsed| format!(", {elapsed}")));
+    text
 }
 
 pub(super) fn draw_warning(text: &str) -> Html {

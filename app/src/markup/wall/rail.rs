@@ -16,7 +16,7 @@ use ledger::model::state::State;
 use ledger::text::one_line;
 use ledger::timeline::{Axis, Category, Lanes};
 use ledger::view::cautions::Cautions;
-use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
 use ledger::view::note::{Author, NoteEntry, list_latest_entries};
 use ledger::view::timeline::TimelineParams;
 use ledger::view::timeline_list::{listed_items, timeline_view};
@@ -35,15 +35,20 @@ pub(super) fn draw_rail(
     cautions: &Cautions,
     conflicts: &[String],
 ) -> Html {
-    let mut html = draw_hypotheses(screen.state, cautions, conflicts) + draw_note(screen, cautions);
-    if html.is_empty() {
+    let hypotheses = hypothesis_summaries(screen.state);
+    let mut html = draw_hypotheses(screen.state, &hypotheses, cautions, conflicts);
+    if hypotheses.iter().all(|hypothesis| hypothesis.status.is_eliminated()) {
         html.extend(screen.alert.as_ref().map(|scene| draw_leads(scene, screen.now)));
     }
-    html + draw_timeline(screen, lanes)
+    html + draw_note(screen, cautions) + draw_timeline(screen, lanes)
 }
 
-fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> Html {
-    let hypotheses = hypothesis_summaries(state);
+fn draw_hypotheses(
+    state: &State,
+    hypotheses: &[HypothesisSummary],
+    cautions: &Cautions,
+    conflicts: &[String],
+) -> Html {
     let last_retracted = state.retractions.values().next_back().map(|retraction| retraction.claim);
     let mut rows = Vec::new();
     for (position, hypothesis) in hypotheses.iter().enumerate() {

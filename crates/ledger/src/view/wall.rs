@@ -155,11 +155,17 @@ fn trim_citations(text: &str) -> &str {
 }
 
 fn quote_description(state: &State) -> Option<Statement> {
-    let text = one_line(&state.incident.as_ref()?.description, MAX_STATEMENT_CHARS);
+    let incident = state.incident.as_ref()?;
+    let text = one_line(&incident.description, MAX_STATEMENT_CHARS);
     if text.is_empty() {
         return None;
     }
-    Some(Statement { heading: "Description".to_owned(), text, at: None, stale: None })
+    Some(Statement {
+        heading: "Description".to_owned(),
+        text,
+        at: Some(incident.opened.at),
+        stale: None,
+    })
 }
 
 /// Like the overview, this prefers the explanation that has written steps.
