@@ -187,7 +187,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   const exporter = `E-${brokers.slice(2) - 1}`;
   await ada.answered(slug, exporter);
   const html = await (await ada.get(`/i/${slug}/leadership`)).text();
-  assert.match(html, new RegExp(`${brokers} and ${exporter} disagree about 10 brokers[^<]* leads 984 of 9784 partitions`));
+  assert.match(html, new RegExp(`${brokers} and ${exporter} disagree about 10 brokers[^<]* is even: each broker leads \\d+ to 984 of 9784 partitions`));
   assert.deepEqual(complaints, []);
 });
 
