@@ -22,6 +22,7 @@ const METERS = {
 const EXPORTERS = {
   "kafka-exporter": { lag: "kafka_consumergroup_lag", offset: "kafka_consumergroup_current_offset", labels: ["consumergroup", "topic", "partition"] },
   kminion: { lag: "kminion_kafka_consumer_group_topic_partition_lag", labels: ["group_id", "topic_name", "partition_id"] },
+  "msk-lag": { lag: "kafka_consumer_group_ConsumerLagMetrics_Value", bean: { name: "OffsetLag" }, labels: ["groupId", "topic", "partition"] },
   collector: { lag: "kafka_consumer_group_lag_ratio", offset: "kafka_consumer_group_offset_ratio", labels: ["group", "topic", "partition"] },
 };
 
@@ -48,6 +49,7 @@ function addBroker(number) {
     addMeter(cluster, spell("Errors"), { error: "NONE" }, counter(200, 100));
     addMeter(cluster, spell("Errors"), { error: "NOT_ENOUGH_REPLICAS" }, counter(0, 100));
   }
+  addMeter("bitnami", ["kafka_network_requestmetrics_errorspersec_count"], { request: "Produce, error=NONE" }, counter(200, 1000));
   add(`${CONTROLLER}_fencedbrokercount`, broker("fenced"), level(0, 1));
   add("kafka_controller_KafkaController_Value", { ...broker("offline"), name: "OfflinePartitionsCount" }, level(0, 12));
   add("kafka_controller_KafkaController_Value", { ...broker("offline"), name: "ActiveControllerCount" }, () => Number(number === 1));
@@ -65,12 +67,13 @@ function addBroker(number) {
 }
 
 function addGroups() {
-  for (const [job, { lag, offset, labels }] of Object.entries(EXPORTERS)) {
+  for (const [job, { lag, offset, labels, bean }] of Object.entries(EXPORTERS)) {
     const [group, topic, partition] = labels;
     for (const [name, consumed] of Object.entries({ billing: 0, search: 5 })) {
       for (const number of [0, 1]) {
         const own = { cluster: job, job, instance: `${job}:9308`, [group]: name, [topic]: "orders", [partition]: number };
-        add(lag, own, counter(0, 5 - consumed));
+        add(lag, { ...own, ...bean }, counter(0, 5 - consumed));
+        if (bean) add(lag, { ...own, name: "EstimatedTimeLag" }, counter(0, 100));
         if (offset) add(offset, own, counter(5, consumed));
       }
     }
@@ -112,6 +115,8 @@ for (const scheme of Object.keys(METERS)) {
   });
 }
 
+test("successes are no errors under the rules of Bitnami", () => scan("bitnami", /^$/));
+
 test("what every controller reports is counted once", async () => {
   await scan("fenced", /Fenced brokers rose to 1, from 0\.$/);
   await scan("offline", /Partitions without a leader rose to 12, from 0\.$/);
@@ -127,7 +132,7 @@ test("a new active controller, its offsets and a growing log are no leads", asyn
 test("a lost broker is named, and offsets that go unreported have not stopped", async () => {
   const { page } = await scan("lost", /^kafka-2 stands out among the 3 instances of kafka\. kafka-2 stopped answering scrapes.*$/);
   const { order, services } = page.services;
-  assert.match([...order.moved, ...order.failing].map(({ title }) => title).join("\n"), /^kafka-2: Failing scrapes.* 0 → 1\nkafka: Responses with an error 0 → 10\/s$/);
+  assert.match([...order.moved, ...order.failing].map(({ title }) => title).join("\n"), /^kafka-2: Failing scrapes.* 0 → 1\nPartitions fell below min ISR\nkafka: Responses with an error 0 → 10\/s$/);
   assert.deepEqual(services.flatMap(({ signals }) => signals).filter(({ kind }) => kind === "stopped"), []);
 });
 

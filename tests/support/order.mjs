@@ -17,7 +17,7 @@ const BROKERS = ["kafka-1", "kafka-2", "kafka-3"];
 /** The truth gives the start of a step, such as a drain, that a cluster reports piece by piece. */
 const MAX_TRIGGER_DELAY_MS = 30_000;
 
-export const GOALS = { incidents: 16, unconnected: 1 };
+export const GOALS = { incidents: 20, unconnected: 1 };
 
 /**
  * What each TRUTH.md says only in prose: the `mechanism`, the services that the incident goes `through` besides the faulty one and its
@@ -57,6 +57,12 @@ export const CHAINS = {
     { trigger: /kafka-2.*(kill|down|unavailable|lost|dropped out)|status=9\/KILL/i, mechanism: /min.{0,6}ISR|in-sync|NOT_ENOUGH_REPLICAS|refuse/i, through: [...BROKERS, "systemd", "audit-events"] },
     { trigger: /fraud-scorer.*1\.5\.0/i, mechanism: /poll|rebalanc|failed commits|commit.*fail/i, through: ["kafka"] },
     { trigger: /kafka-3.*(stall|suspect|follower)|wait.* for kafka-3/i, mechanism: /wait.*replica|remote ?time|purgatory/i, through: BROKERS },
+  ],
+  "kafka-strimzi": [
+    { trigger: /vehicle-telemetry/, mechanism: /events-broker-1 .*log directory/, through: ["events-broker-1", "volume data-1-events-broker-1", "driver-pings-4"] },
+    { trigger: /shipment-api.*4\.12\.0/, mechanism: /shipments-3.*(deserializ|NumberFormat)/i, through: [] },
+    { trigger: /quota.*8,?192|8,?192.*quota/i, mechanism: /throttl/, through: ["events-broker-0, events-broker-1 and events-broker-2"] },
+    { trigger: /events-controller-3/, mechanism: /active controller/, through: ["events-controller-3"] },
   ],
   "missed-completion": [
     { trigger: /invoice-archiver.*(config|stop|off\b)|(config|stop).*invoice-archiver/i, mechanism: /purgatory|missed completion/i, through: [...BROKERS, "invoice-archiver"] },

@@ -51,11 +51,13 @@ pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};
 
+pub(crate) use fetch::departure::{Concern, Departure};
 #[cfg(test)]
 pub(crate) use fetch::labels::parse_labels;
 pub(crate) use find::key::to_key;
 pub(crate) use find::logs::find_service;
 pub(crate) use scope::{Marker, Reporter, Surveyor};
+pub(crate) use view::health::HealthLead;
 pub(crate) use word::log_sentence::describe as describe_pattern;
 
 use crate::framework::registry::{Analysis, Context, Source, with_details};

@@ -77,10 +77,11 @@ fn list_built_in_views() -> Vec<Entry> {
 async fn add_specialist_answers(
     context: &dyn framework::registry::Context,
     view: &mut ServicesView,
+    health: &[changes::HealthLead],
     patterns: &[PatternLead],
     scanned: Window,
 ) {
-    let lines = Box::pin(kafka::answers::list_lines(context, scanned)).await;
+    let lines = Box::pin(kafka::answers::list_lines(context, health, scanned)).await;
     kafka::answers::add_lines(view, &lines, patterns, scanned);
 }
 

@@ -23,7 +23,7 @@ fn main() -> ExitCode {
     let Some(options) = parse_options(&arguments) else {
         eprintln!(
             "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic | kafka-live | \
-             missed-completion] [--no-traces]"
+             kafka-strimzi | missed-completion] [--no-traces]"
         );
         return ExitCode::from(2);
     };

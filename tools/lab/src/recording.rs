@@ -26,7 +26,7 @@ pub struct Recording {
 impl Recording {
     pub const SHOP: Self = Self { name: "shop", has_traces: false };
     pub const TICKETS: Self = Self { name: "tickets", has_traces: true };
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 9] = [
         Self::SHOP,
         Self { name: "shop-2", has_traces: false },
         Self::TICKETS,
@@ -34,6 +34,7 @@ impl Recording {
         Self { name: "rides", has_traces: true },
         Self { name: "clinic", has_traces: false },
         Self { name: "kafka-live", has_traces: false },
+        Self { name: "kafka-strimzi", has_traces: false },
         Self { name: "missed-completion", has_traces: false },
     ];
 

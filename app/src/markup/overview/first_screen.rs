@@ -326,10 +326,22 @@ impl Scene<'_> {
         let onset = timeline::onset(self.state).filter(|onset| *onset <= scanned);
         let present = self.present.as_ref().filter(|present| present.outages.contains(&outage));
         onset.zip(present).is_some_and(|(onset, present)| {
-            let mut recoveries = present.outages.iter().filter_map(|earlier| earlier.ended);
+            let pairs = present.outages.iter().zip(present.outages.iter().skip(1));
+            let mut recoveries = pairs.filter_map(|(earlier, next)| {
+                earlier.ended.filter(|_| !self.is_dip(*earlier, *next))
+            });
             !present.lanes.rules.is_empty()
                 && !recoveries.any(|at| (onset..=outage.began).contains(&at))
         })
+    }
+
+    /// Whether the fault only paused between two outages, briefly and without anybody's action.
+    fn is_dip(&self, earlier: Outage, next: Outage) -> bool {
+        /// A metric near its threshold can stay on the good side for one usual range of a rate.
+        const MAX_DIP_SECS: i64 = 300;
+        let mut done = self.state.actions.values().filter_map(|action| action.done.as_ref());
+        earlier.ended.is_some_and(|ended| next.began <= ended.plus_secs(MAX_DIP_SECS))
+            && !done.any(|done| (earlier.began..=next.began).contains(&done.at))
     }
 
     fn draw_lead(&self, service: &Service, rank: u32) -> Html {

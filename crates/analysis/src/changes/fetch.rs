@@ -6,6 +6,7 @@
 //! fill it.
 
 pub(super) mod client;
+pub(super) mod departure;
 pub(super) mod labels;
 pub(super) mod promql;
 pub(super) mod report;

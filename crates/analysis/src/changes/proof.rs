@@ -25,6 +25,8 @@ pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -
         report.list_leads().map(Shift::of_metric).map(Row::Shift).collect();
     rows.extend(events.iter().map(Row::Event));
     rows.extend(signals.iter().map(Shift::of_signal).map(Row::Shift));
+    let abnormal = report.departures.iter().map(|departure| &departure.shift);
+    rows.extend(abnormal.map(Shift::of_metric).map(Row::Shift));
     let is_whole = cited.lines.is_empty();
     if is_whole {
         // The page drafts findings about these too, although they have no number to cite.

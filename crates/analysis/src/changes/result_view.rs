@@ -43,7 +43,7 @@ impl ResultView for Report {
 
     /// The rows of the table, in words. A scan of 0.2.0 has only its table.
     fn list_rows(&self) -> Vec<Line> {
-        if self.events.is_empty() && self.signals.is_empty() {
+        if self.events.is_empty() && self.signals.is_empty() && self.departures.is_empty() {
             return Vec::new();
         }
         let describe = |shift: &MetricShift| {
@@ -60,7 +60,11 @@ impl ResultView for Report {
             (Some(event.at), text.trim_end().to_owned(), event.query.clone())
         });
         let signals = self.signals.iter().map(|signal| describe(&signal.shift));
-        let rows = self.list_leads().map(describe).chain(events).chain(signals);
+        let departures = self.departures.iter().map(|departure| {
+            let shift = &departure.shift;
+            (shift.began, format!("{} ({})", departure.quote(), shift.scope), shift.query.clone())
+        });
+        let rows = self.list_leads().map(describe).chain(events).chain(signals).chain(departures);
         let number = |(index, (at, message, query)): (u32, (Option<Micros>, String, String))| {
             Line { at, fields: vec![("query".to_owned(), query)], ..to_line(index, message) }
         };

@@ -6,6 +6,7 @@ use super::fetch::report::Report;
 use super::fetch::request::ScanRequest;
 use super::fetch::samples::{Grid, SCRAPES_PER_RATE, Samples};
 use super::fetch::series::Series;
+use super::find::departures::HealthSearch;
 use super::find::events::{Changes, find_changes};
 use super::find::search::Search;
 use super::interpret::catalog::{CustomEntries, Meaning};
@@ -402,6 +403,10 @@ impl Scan<'_> {
 
         client.transport.publish(&report);
         let was_running = client.stopped.is_none();
+        if self.has_baseline() {
+            let health = HealthSearch { listing, matchers, grid, samples: &self.samples };
+            report.departures = health.run(client, metrics);
+        }
         let changes = &find_changes(client, search);
         client.record_unused();
         if was_running && client.has_given_up() {

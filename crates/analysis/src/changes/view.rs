@@ -1,6 +1,7 @@
 //! Combines the latest scan of each source with the timeline.
 
 mod drafts;
+pub(super) mod health;
 mod origin;
 mod timeline;
 
@@ -14,7 +15,7 @@ use super::relate::{self, Origin, Viewpoint};
 use crate::add_specialist_answers;
 use crate::framework::registry::Context;
 use crate::framework::scan_scope::choose_default;
-use crate::log_explorer::LogScope;
+use crate::log_explorer::kubernetes::load_cluster_lines;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
     ServicesView, Signal, Target, Windows,
@@ -25,7 +26,7 @@ use evidence::query::promql::metric_names;
 use evidence::secrets::mask_in_place;
 use ledger::model::state::{Evidence, Progress, State};
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The JSON of this struct can be deserialized as either of its two views.
 #[derive(Serialize)]
@@ -59,22 +60,23 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     };
     let mut scans = list_latest_scans(state);
     let mut found = Collected::default();
+    let mut abnormal = Vec::new();
     // The metrics come first, since they say which service a host belongs to.
     for scan in scans.iter_mut().filter(|scan| scan.kind == ScanKind::Metrics) {
-        add_metric_leads(context, scan, &mut view, &mut found).await?;
+        add_metric_leads(context, scan, &mut view, &mut found, &mut abnormal).await?;
     }
     view.metrics.sort_by(|left, right| right.shift.score.total_cmp(&left.shift.score));
     let mut messages = logs::Messages::default();
     let hosts = Hosts::new(&found.instances, &found.signals);
     for scan in scans.iter_mut().filter(|scan| scan.kind == ScanKind::Logs) {
-        let scope = LogScope::of_result(state, scan.evidence);
+        let lines = load_cluster_lines(context.evidence(), scan.evidence).await;
         let settings =
-            logs::add_leads(context, scan, &scope, &mut view, &mut messages, &found.instances)
+            logs::add_leads(context, scan, &lines, &mut view, &mut messages, &found.instances)
                 .await?;
         found.events.extend(settings);
-        cluster::add_changes(context, scan, &found.instances, &mut found.events).await;
+        cluster::add_changes(&lines, scan, &found.instances, &mut found.events);
         if !matches!(scan.status, ScanStatus::Stopped(_)) {
-            found.gaps.extend(scope.describe_gap().map(|gap| (scan.source.clone(), gap)));
+            found.gaps.extend(lines.scope.describe_gap().map(|gap| (scan.source.clone(), gap)));
         }
     }
     let traces = crate::traces::list_scans(context).await?;
@@ -93,10 +95,11 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
             let mut services = build_rows(state, windows, found, &messages, &mut view);
-            add_specialist_answers(context, &mut services, &messages.listed, windows.incident)
-                .await;
-            let moved = services.order.moved.iter();
-            view.patterns.extend(moved.filter_map(|answer| messages.find_unlisted(&answer.key)));
+            let patterns = [messages.listed.clone(), messages.list_unlisted()].concat();
+            add_specialist_answers(context, &mut services, &abnormal, &patterns, windows.incident).await;
+            let sentences = services.order.list_answers().flat_map(|answer| &answer.sentences);
+            let quoted = BTreeSet::from_iter(sentences.map(|sentence| &sentence.key));
+            view.patterns.extend(quoted.into_iter().filter_map(|key| messages.find_unlisted(key)));
             for answer in &mut services.order.changed {
                 let quoted = answer.change.as_ref().filter(|change| change.is_quoted());
                 answer.target = quoted.and_then(|change| {
@@ -195,6 +198,7 @@ async fn add_metric_leads(
     scan: &mut Scan,
     view: &mut ChangesView,
     found: &mut Collected,
+    abnormal: &mut Vec<health::HealthLead>,
 ) -> Result<(), ApiError> {
     let store = context.evidence();
     let evidence = scan.evidence;
@@ -223,12 +227,14 @@ async fn add_metric_leads(
             }
         }
     };
+    abnormal.extend(health::list_leads(scan, &report));
     let (events, signals) = report.number_rows();
     found
         .events
         .extend(events.into_iter().map(|event| Event { evidence: Some(evidence), ..event }));
     for mut signal in signals {
         signal.evidence = Some(evidence);
+        health::name_peers(&mut signal, &report.departures);
         found.signals.push(signal);
     }
     found.instances.extend(report.instances);

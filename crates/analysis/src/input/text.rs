@@ -56,3 +56,14 @@ pub(crate) fn starts_with_any(text: &str, starts: &[&str]) -> bool {
 pub(crate) fn contains_any(text: &str, parts: &[&str]) -> bool {
     parts.iter().any(|part| text.contains(part))
 }
+
+/// Such as `a and b`, or `a, b and 3 more`.
+pub(crate) fn join_names(names: &[String]) -> String {
+    match names {
+        [first, second, third] => format!("{first}, {second} and {third}"),
+        [first, second, rest @ ..] if !rest.is_empty() => {
+            format!("{first}, {second} and {} more", rest.len())
+        }
+        _ => names.join(" and "),
+    }
+}

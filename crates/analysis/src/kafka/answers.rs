@@ -1,19 +1,23 @@
-//! The clear results of the Kafka analyses that a first look has run, each as one line.
+//! Kafka's abnormal health signals, and the clear results of a first look's analyses, each as one line.
 //!
 //! An analysis that shows nothing new, or is still running, gives no line. `order` puts the lines into
 //! the order of events.
 
 mod alert;
+mod health;
 mod order;
 mod playbooks;
 pub mod refused_writes;
 
+pub(super) use crate::input::text::join_names;
 pub use alert::AlertScope;
 pub(crate) use order::add_lines;
 
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};
+use crate::changes::{Concern, HealthLead};
 use crate::framework::registry::{Context, EvidenceStore};
+use api::changes::{Sentence, Target};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -25,6 +29,8 @@ const MAX_STEP_SECS: i64 = 60;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fault {
+    /// A health signal has left its normal value.
+    Health(Concern),
     LostBroker,
     BlockedBroker,
     Skew,
@@ -42,7 +48,10 @@ pub(crate) enum Fault {
 impl Fault {
     /// Whether it can account for the trouble of any client.
     pub fn is_of_broker(self) -> bool {
-        matches!(self, Self::LostBroker | Self::BlockedBroker | Self::SlowFollower)
+        match self {
+            Self::Health(concern) => health::is_primary(concern),
+            _ => matches!(self, Self::LostBroker | Self::BlockedBroker | Self::SlowFollower),
+        }
     }
 }
 
@@ -51,11 +60,9 @@ pub(crate) struct Line {
     /// The brokers, topics, group or playbook, as the title names them.
     pub subject: String,
     pub title: String,
-    /// A sentence without a full stop.
-    pub fact: String,
+    pub sentences: Vec<Sentence>,
     /// The first sample that shows it.
     pub began: Option<Micros>,
-    pub evidence: EvidenceId,
     /// A path within the incident.
     pub page: String,
 }
@@ -99,17 +106,24 @@ impl Look<'_> {
     }
 }
 
-/// Empty unless the incident's alert is about Kafka, and its first look has covered `window`.
-pub(crate) async fn list_lines(context: &dyn Context, window: Window) -> Vec<Line> {
+/// The analyses give lines only if the alert is about Kafka, and its first look has covered `window`.
+pub(crate) async fn list_lines(
+    context: &dyn Context,
+    abnormal: &[HealthLead],
+    window: Window,
+) -> Vec<Line> {
     let store = context.evidence();
     let alert = AlertScope::read(store.state());
-    if !alert.is_about_kafka {
-        return Vec::new();
-    }
     let look = Look { store, window, alert: &alert };
-    let mut lines = leadership::answer::list_lines(look).await.unwrap_or_default();
+    let mut lines = Vec::new();
+    if !alert.is_about_kafka {
+        health::add_lines(&mut lines, abnormal, look);
+        return lines;
+    }
+    lines.extend(leadership::answer::list_lines(look).await.unwrap_or_default());
     lines.extend(refused_writes::find_line(look).await);
     lines.extend(find_slow_requests(look).await);
+    health::add_lines(&mut lines, abnormal, look);
     if alert.is_about_lag || !lines.iter().any(|line| line.fault.is_of_broker()) {
         lines.extend(consumer_groups::answer::find_line(look).await);
     }
@@ -130,20 +144,17 @@ async fn find_slow_requests(look: Look<'_>) -> Option<Line> {
         },
         subject: answer.broker,
         title: answer.title,
-        fact: answer.figures,
+        sentences: vec![cite(answer.figures, evidence, &answer.path)],
         began: answer.began,
-        evidence,
         page: answer.path,
     })
 }
 
-/// Such as `a and b`, or `a, b and 3 more`.
-pub(super) fn join_names(names: &[String]) -> String {
-    match names {
-        [first, second, third] => format!("{first}, {second} and {third}"),
-        [first, second, rest @ ..] if !rest.is_empty() => {
-            format!("{first}, {second} and {} more", rest.len())
-        }
-        _ => names.join(" and "),
-    }
+/// A sentence without a full stop, which opens a page within the incident.
+pub(super) fn cite(text: String, evidence: EvidenceId, page: &str) -> Sentence {
+    let mut sentence = Sentence::default();
+    sentence.text = text;
+    sentence.citation = Some(evidence.to_string());
+    sentence.target = Some(Target::Page(page.to_owned()));
+    sentence
 }

@@ -2,6 +2,7 @@
 
 use super::{Event, Sentence, Signal, Start, Target};
 use evidence::time::Micros;
+use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 
 /// More would not fit on one line.
@@ -9,6 +10,8 @@ const MAX_HEADLINE_TITLES: usize = 2;
 
 /// The answers to three questions about an incident. Each list is in order of time, and is empty if
 /// the scans do not answer its question. Answers are leads to check, and never causes.
+///
+/// Kafka's abnormal health signals come first in their lists, whatever their times.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -24,6 +27,24 @@ pub struct OrderOfEvents {
     pub passing_on: Vec<Answer>,
     /// How many changes that the scans found are not among the answers.
     pub other_changes: usize,
+    /// The changes that belong to a resolved incident, and touch nothing that moved or fails now.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub folded: Vec<Answer>,
+}
+
+/// The resolved incident that a change belongs to. It depends on the viewer, and so is never stored.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ResolvedIncident {
+    pub slug: Slug,
+    /// Such as `During the resolved incident “Mail is late”`.
+    pub label: String,
+}
+
+impl ResolvedIncident {
+    pub fn new(slug: Slug, label: String) -> Self {
+        Self { slug, label }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -58,9 +79,14 @@ pub struct Answer {
     /// What a quoted change opens: the diff of its revision, or else its log line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target: Option<Target>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resolved_incident: Option<ResolvedIncident>,
 }
 
 impl Answer {
+    /// The sentence of an answer that has no measured link to the failure.
+    pub const TIMING_ONLY: &str = "Linked only by timing";
+
     /// The sentence about the signal or log pattern that the answer stands for.
     pub fn find_own_sentence(&self) -> Option<&Sentence> {
         self.sentences.iter().find(|sentence| self.change.is_none() && sentence.key == self.key)

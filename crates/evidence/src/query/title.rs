@@ -74,13 +74,27 @@ pub fn title_line_with(
         !LabelRole::AlertPlace.includes(label) && labels.iter().all(|(own, _)| own != label)
     };
     let mut title = abridge(text, is_telling);
-    let metric = abridge(text, |_| false);
+    let mut metric = abridge(text, |_| false);
+    if let Some((own, bare)) = strip_default(&title).zip(strip_default(&metric))
+        && find_title(bare).is_some()
+    {
+        (title, metric) = (own.to_owned(), bare.to_owned());
+    }
     if let Some(known) = find_title(&metric) {
         title = title.replacen(&metric, &known, 1).replacen('{', " {", 1);
     }
     title = shorten(&title, MAX_TITLE_CHARS);
     title.extend(name_subject(&labels).map(|subject| format!(" ({subject})")));
     title
+}
+
+/// The start of an abridged query such as `leaders or 0 * count(up)`, whose rest only fills gaps with zero.
+fn strip_default(abridged: &str) -> Option<&str> {
+    let enclosed = abridged.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+    let (measurement, default) = enclosed.unwrap_or(abridged).split_once(" or ")?;
+    let is_one_term = |term: &str| !term.replace(", ", ",").contains(' ');
+    (default == "vector(0)" || default.strip_prefix("0 * ").is_some_and(is_one_term))
+        .then_some(measurement)
 }
 
 fn covers_request_path(query: &str) -> bool {

@@ -26,6 +26,8 @@ pub struct GroupExporter {
     pub name: &'static str,
     /// The lag of one partition.
     pub lag: &'static str,
+    /// The value of the label `name` that selects the lag, if other measurements share its metric.
+    pub lag_name: Option<&'static str>,
     /// The committed offset of one partition.
     pub offset: Option<&'static str>,
     pub members: &'static str,
@@ -42,6 +44,7 @@ impl GroupExporter {
     pub const STANDARD: Self = Self {
         name: "kafka_exporter",
         lag: "kafka_consumergroup_lag",
+        lag_name: None,
         offset: Some("kafka_consumergroup_current_offset"),
         members: "kafka_consumergroup_members",
         topic_lag: "kafka_consumergroup_lag_sum",
@@ -54,6 +57,7 @@ impl GroupExporter {
     const KMINION: Self = Self {
         name: "KMinion",
         lag: "kminion_kafka_consumer_group_topic_partition_lag",
+        lag_name: None,
         offset: None,
         members: "kminion_kafka_consumer_group_members",
         topic_lag: "kminion_kafka_consumer_group_topic_lag",
@@ -67,6 +71,7 @@ impl GroupExporter {
     const OPENTELEMETRY: Self = Self {
         name: "OpenTelemetry",
         lag: "kafka_consumer_group_lag",
+        lag_name: None,
         offset: Some("kafka_consumer_group_offset"),
         members: "kafka_consumer_group_members",
         topic_lag: "kafka_consumer_group_lag_sum",
@@ -85,9 +90,23 @@ impl GroupExporter {
         end_offset: "kafka_partition_current_offset_ratio",
         ..Self::OPENTELEMETRY
     };
+    /// Its open monitoring has only the lag, so the standard names of the rest select nothing.
+    const MSK: Self = Self {
+        name: "Amazon MSK",
+        lag: "kafka_consumer_group_ConsumerLagMetrics_Value",
+        lag_name: Some("OffsetLag"),
+        offset: None,
+        group_label: "groupId",
+        ..Self::STANDARD
+    };
     /// In order of preference. A name precedes those that it contains.
-    pub const ALL: &[Self] =
-        &[Self::STANDARD, Self::KMINION, Self::OPENTELEMETRY_WITH_UNITS, Self::OPENTELEMETRY];
+    pub const ALL: &[Self] = &[
+        Self::STANDARD,
+        Self::KMINION,
+        Self::OPENTELEMETRY_WITH_UNITS,
+        Self::OPENTELEMETRY,
+        Self::MSK,
+    ];
 
     /// The labels that it names differently from [`Self::STANDARD`].
     pub fn list_renamed_labels(&self) -> Vec<RenamedLabel> {
@@ -99,11 +118,18 @@ impl GroupExporter {
         labels.filter(|label| label.standard != label.own).collect()
     }
 
+    /// The PromQL matcher that a selector of one of its metrics needs, if any.
+    pub fn write_matcher(&self, metric: &str) -> Option<String> {
+        self.lag_name.filter(|_| metric == self.lag).map(|name| format!("name=\"{name}\""))
+    }
+
     /// Its own form of a metric of [`Self::STANDARD`].
     fn spell(&self, standard: &str) -> Option<Spelling> {
         let mut pairs = Self::STANDARD.list_metrics().into_iter().zip(self.list_metrics());
         let (_, own) = pairs.find(|(metric, _)| *metric == Some(standard))?;
-        Some(Spelling { labels: self.list_renamed_labels(), ..Spelling::of(own?.to_owned()) })
+        let own = own.filter(|own| *own != standard || *self == Self::STANDARD)?;
+        let matcher = self.write_matcher(own).unwrap_or_default();
+        Some(Spelling { metric: own.to_owned(), matcher, labels: self.list_renamed_labels() })
     }
 
     fn list_metrics(&self) -> [Option<&'static str>; 6] {

@@ -1,5 +1,6 @@
 //! The outcome of a scan of metrics, which is the first line of its stored body.
 
+use super::departure::Departure;
 use super::request::ScanRequest;
 use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 use evidence::display::format_count;
@@ -44,6 +45,9 @@ pub struct Report {
     /// Whether the scan was asked for changes only, and so compared no metrics.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::changes) has_only_changes: bool,
+    /// The abnormal health signals, which are the last rows of the table.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(in crate::changes) departures: Vec<Departure>,
 }
 
 impl Report {
@@ -118,6 +122,7 @@ impl Report {
             )
         }));
         rows.extend(signals.iter().map(|signal| to_row(&signal.shift)));
+        rows.extend(self.departures.iter().map(|departure| to_row(&departure.shift)));
         let headline = match self.checked {
             _ if self.has_only_changes => format_count(events.len(), "change"),
             0 => "no metrics to compare".to_owned(),

@@ -14,6 +14,7 @@ mod file;
 pub(in crate::changes) mod guess;
 pub(in crate::changes) mod health;
 mod index;
+mod normal;
 mod spellings;
 #[cfg(test)]
 mod tests;
@@ -26,6 +27,7 @@ pub(in crate::changes) use entry::{Limit, Meaning, Unit};
 pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;
+pub(in crate::changes) use normal::{Expectation, Figure, Normal};
 pub use title::{find_catalog_title, find_metric_title};
 
 use crate::changes::fetch::labels::Labels;
@@ -84,6 +86,8 @@ const FAMILIES: &[Family<'static>] = &[
 #[derive(Clone)]
 pub(in crate::changes) struct Catalog {
     pub custom: CustomEntries,
+    /// The health signals, in the order of their files.
+    pub normals: Arc<[Normal]>,
     built_in: Arc<Index>,
     guesser: Arc<Guesser>,
 }
@@ -116,14 +120,18 @@ impl Catalog {
     fn parse(families: &[Family<'_>]) -> Result<Self, CatalogError> {
         let mut built_in = Index::default();
         let guesser = Guesser::new()?;
+        let mut normals = Vec::new();
         for family in families {
-            for mut entry in file::parse(family.name, family.text)? {
+            let contents = file::parse(family.name, family.text)?;
+            normals.extend(contents.normals);
+            for mut entry in contents.entries {
                 guesser.add_common_labels(&mut entry);
                 built_in.add(&Arc::new(entry));
             }
         }
         Ok(Self {
             custom: CustomEntries::default(),
+            normals: normals.into(),
             built_in: Arc::new(built_in),
             guesser: Arc::new(guesser),
         })

@@ -56,7 +56,7 @@ pub(super) fn mark_members(directory: &mut Directory, samples: &Samples, listing
 }
 
 /// The brokers, the controllers and the exporter often have a job each, so that label is left out.
-fn keep_cluster_labels(labels: &Labels) -> Labels {
+pub(in crate::changes) fn keep_cluster_labels(labels: &Labels) -> Labels {
     let mut kept = labels.clone();
     kept.retain(|name, _| {
         name != "job" && LabelRole::KafkaCluster.includes(name)

@@ -5,7 +5,8 @@ use evidence::telemetry::normalize_service;
 use ledger::model::state::State;
 
 /// The labels in which the exporters of lag name a consumer group.
-const GROUP_LABELS: [&str; 4] = ["consumergroup", "consumer_group", "group_id", "group"];
+const GROUP_LABELS: [&str; 6] =
+    ["consumergroup", "consumer_group", "consumer_group_id", "group_id", "groupId", "group"];
 /// The labels that name what a general metric, such as `up`, was measured on.
 const TARGET_LABELS: [&str; 4] = ["job", "service", "app", "container"];
 /// A name such as `kafka-ui` is that of a client.

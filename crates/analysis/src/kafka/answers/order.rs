@@ -4,16 +4,20 @@
 //! lines therefore replace the scan's answers about the same thing, and take over its charts and log
 //! patterns. What only the scan knows, such as a full disk or a burst of writes, stays.
 
+use super::health::is_impact;
 use super::{Fault, Line};
-use crate::changes::{describe_pattern, find_service, to_key};
+use crate::changes::{Concern, describe_pattern, find_service, to_key};
 use crate::input::text::contains_any;
 use api::changes::{
     Answer, EventKind, OrderOfEvents, PatternLead, Sentence, ServiceState, ServicesView, Signal,
-    SignalKind, Target,
+    SignalKind,
 };
 use api::explore::{Change, Severity};
 use evidence::telemetry::normalize_service;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
+
+/// A log and a metric show one event within this time of each other.
+const SAME_TIME_SECS: i64 = 60;
 
 /// The metrics that move whenever a broker is lost have one of these in their names.
 const REPLICATION_WORDS: [&str; 8] = [
@@ -27,19 +31,38 @@ const REPLICATION_WORDS: [&str; 8] = [
     "offlinepartitions",
 ];
 
-/// A message of Kafka's Java client or librdkafka, whose telling part a quotation would cut off.
+/// A message of a broker, of the Java client or of librdkafka, whose telling part a quotation would cut off.
 struct Symptom {
     fault: Fault,
     markers: &'static [&'static str],
     name: &'static str,
 }
 
-const SYMPTOMS: [Symptom; 3] = [
+const REFUSED_WRITE_MARKERS: &[&str] =
+    &["NOT_ENOUGH_REPLICAS", "NotEnoughReplicas", "Not enough in-sync replicas"];
+
+const SYMPTOMS: &[Symptom] = &[
     Symptom {
-        fault: Fault::RefusedWrites,
-        markers: &["NOT_ENOUGH_REPLICAS", "NotEnoughReplicas", "Not enough in-sync replicas"],
+        fault: Fault::Health(Concern::Storage),
+        markers: &["No space left on device"],
+        name: "“No space left on device”",
+    },
+    Symptom {
+        fault: Fault::Health(Concern::Controller),
+        markers: &["ToControllerChannelManager", "[RaftManager"],
+        name: "warnings about the controller",
+    },
+    Symptom {
+        fault: Fault::Health(Concern::Throttling),
+        markers: &["record(s) for", "Message timed out"],
+        name: "expired records",
+    },
+    Symptom {
+        fault: Fault::Health(Concern::Durability),
+        markers: REFUSED_WRITE_MARKERS,
         name: "write errors",
     },
+    Symptom { fault: Fault::RefusedWrites, markers: REFUSED_WRITE_MARKERS, name: "write errors" },
     Symptom {
         fault: Fault::LaggingGroup,
         markers: &["poll timeout has expired", "maximum poll interval"],
@@ -64,13 +87,21 @@ pub(crate) fn add_lines(
     remove_repeats(&mut view.order, lines);
     for line in lines {
         let mut answer = to_answer(line);
-        answer.sentences.extend(describe_logs(line, patterns, scanned));
+        let mut logs = describe_logs(line, patterns, scanned);
+        logs.retain(|log| view.order.list_answers().all(|other| other.key != log.key));
+        answer.sentences.extend(logs);
         let mut signals = view.services.iter().flat_map(|row| &row.signals);
         answer.chart = signals.find(|signal| illustrates(signal, line)).cloned();
         let order = &mut view.order;
         let answers = if is_early(line.fault) { &mut order.moved } else { &mut order.failing };
         answers.push(answer);
-        answers.sort_by_key(|answer| (answer.at.is_none(), answer.at));
+    }
+    // What Kafka itself reports comes before what was inferred.
+    let quoted = lines.iter().filter(|line| matches!(line.fault, Fault::Health(_)));
+    let quoted = Vec::from_iter(quoted.map(write_key));
+    for answers in [&mut view.order.moved, &mut view.order.failing] {
+        answers
+            .sort_by_key(|answer| (!quoted.contains(&answer.key), answer.at.is_none(), answer.at));
     }
     // The lines now give the headline, so no row adds to it or is offered for want of a lead.
     for row in &mut view.services {
@@ -83,22 +114,26 @@ pub(crate) fn add_lines(
 
 /// Whether it answers "What moved first?" rather than "Where does it fail?".
 fn is_early(fault: Fault) -> bool {
-    matches!(fault, Fault::LostBroker | Fault::BlockedBroker | Fault::Skew | Fault::StoppedGroup)
+    match fault {
+        Fault::Health(concern) => !is_impact(concern),
+        Fault::LostBroker | Fault::BlockedBroker | Fault::Skew | Fault::StoppedGroup => true,
+        _ => false,
+    }
+}
+
+fn write_key(line: &Line) -> String {
+    to_key(&format!("kafka {:?} {}", line.fault, line.subject))
 }
 
 fn to_answer(line: &Line) -> Answer {
     let mut answer = Answer::default();
-    answer.key = to_key(&format!("kafka {:?} {}", line.fault, line.subject));
+    answer.key = write_key(line);
     answer.service.clone_from(&line.subject);
     answer.title.clone_from(&line.title);
     answer.at = line.began;
     answer.is_sampled = true;
     answer.page = Some(line.page.clone());
-    let mut sentence = Sentence::default();
-    sentence.text.clone_from(&line.fact);
-    sentence.citation = Some(line.evidence.to_string());
-    sentence.target = Some(Target::Page(line.page.clone()));
-    answer.sentences.push(sentence);
+    answer.sentences.clone_from(&line.sentences);
     answer
 }
 
@@ -127,6 +162,9 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
             && matches!(change.kind, EventKind::TargetDown | EventKind::TargetVanished)
             && (change.subject.contains("kafka") || change.title.contains(&line.subject));
     }
+    if matches!(fault, Fault::Health(_)) {
+        return follows_from(answer, line);
+    }
     let is_own = answer.service == normalize_service(&line.subject);
     let Some(signal) = &answer.chart else { return is_own };
     let name = signal.shift.name.to_ascii_lowercase();
@@ -146,6 +184,24 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
         SignalKind::Traffic => name.contains("requestmetrics") && fault == Fault::LaggingGroup,
         _ => is_of_leaders && contains_any(&name, &REPLICATION_WORDS),
     }
+}
+
+/// Whether the scan's answer repeats a health line, or is a side effect within the cluster.
+fn follows_from(answer: &Answer, line: &Line) -> bool {
+    let Some(signal) = &answer.chart else {
+        // A log line that began well after the fault did not move first.
+        let is_later = |(at, began): (Micros, Micros)| at > began.plus_secs(SAME_TIME_SECS);
+        return line.fault.is_of_broker()
+            && line.subject.contains(&answer.service)
+            && answer.at.zip(line.began).is_some_and(is_later);
+    };
+    let name = signal.shift.name.to_ascii_lowercase();
+    let is_repeat = line.sentences.iter().any(|fact| fact.text.contains(&signal.shift.title));
+    let is_effect = signal.is_guess
+        || matches!(signal.kind, SignalKind::Errors | SignalKind::Down | SignalKind::Stopped)
+        || contains_any(&name, &REPLICATION_WORDS);
+    let is_of_client = contains_any(&name, &["kafka_producer", "kafka_consumer"]);
+    name.contains("kafka") && !is_of_client && (is_repeat || line.fault.is_of_broker() && is_effect)
 }
 
 /// Lag gets no chart, because the scan samples it at other times and so has other figures.
@@ -174,11 +230,11 @@ fn describe_logs(line: &Line, patterns: &[PatternLead], scanned: Window) -> Vec<
     let related = patterns.iter().filter(|lead| {
         use Change::{Grown, New, PossiblyNew, Rare};
         matches!(lead.pattern.change, Some(New | PossiblyNew | Grown | Rare))
-            && (line.fault == Fault::RefusedWrites || is_own(lead))
+            && (matches!(line.fault, Fault::RefusedWrites | Fault::Health(_)) || is_own(lead))
     });
     let describe = |symptom: &Symptom| {
         let lead = related.clone().find(|lead| {
-            let texts = [&lead.pattern.template, &lead.pattern.exception];
+            let texts = [&lead.pattern.template, &lead.pattern.exception, &lead.pattern.example];
             texts.iter().any(|text| contains_any(text, symptom.markers))
         })?;
         let mut sentence = describe_pattern(lead, scanned);

@@ -3,7 +3,8 @@
 //! A check has a fixed threshold and no baseline. It therefore also matches a skew that is weeks old,
 //! or the rebalances that follow the loss of a broker. The other analyses tell those apart.
 
-use super::{Fault, Line};
+use super::{Fault, Line, cite};
+use crate::changes::Concern;
 use crate::framework::registry::PlaybookMatch;
 
 /// The page of the checks has the rest.
@@ -15,9 +16,10 @@ pub(super) fn choose_lines(matches: Vec<PlaybookMatch>, faults: &[Fault]) -> Vec
 }
 
 fn fits(playbook: &str, faults: &[Fault]) -> bool {
-    use Fault::{LostBroker, OfflinePartitions, RefusedWrites, Skew};
+    use Fault::{Health, LostBroker, Skew};
     match playbook {
-        "broker-loss" => [LostBroker, Skew, OfflinePartitions, RefusedWrites]
+        // Partitions also fail for other reasons, such as a full disk.
+        "broker-loss" => [LostBroker, Skew, Health(Concern::Membership)]
             .iter()
             .any(|fault| faults.contains(fault)),
         // Both describe what happens while the brokers are otherwise sound.
@@ -27,13 +29,13 @@ fn fits(playbook: &str, faults: &[Fault]) -> bool {
 }
 
 fn describe(playbook: PlaybookMatch) -> Option<Line> {
+    let fact = format!("Hypothesis: {}", playbook.description.trim().trim_end_matches('.'));
     Some(Line {
         fault: Fault::Playbook,
         title: format!("Suggested playbook: {}", playbook.title),
         subject: playbook.title,
-        fact: format!("Hypothesis: {}", playbook.description.trim().trim_end_matches('.')),
+        sentences: vec![cite(fact, playbook.evidence?, &playbook.page)],
         began: None,
-        evidence: playbook.evidence?,
         page: playbook.page,
     })
 }

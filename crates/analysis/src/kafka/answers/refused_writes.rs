@@ -1,6 +1,6 @@
 //! Finds the topics whose partitions have fallen below `min.insync.replicas`.
 
-use super::{Fault, Line, Look, join_names};
+use super::{Fault, Line, Look, cite, join_names};
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
 use crate::framework::selection::{series_of, step_of};
@@ -54,14 +54,15 @@ pub(super) async fn find_line(look: Look<'_>) -> Option<Line> {
     let partitions = format_count(total, "partition");
     let subject = join_names(&Vec::from_iter(topics.into_iter().filter_map(|topic| topic.name)));
     let owner = if subject.is_empty() { String::new() } else { format!(" of {subject}") };
+    let fact = "Kafka refuses acks=all writes there with NOT_ENOUGH_REPLICAS".to_owned();
+    let page = evidence.to_string();
     Some(Line {
         fault: Fault::RefusedWrites,
         title: format!("{partitions}{owner} fell below min ISR"),
         subject,
-        fact: "Kafka refuses acks=all writes there with NOT_ENOUGH_REPLICAS".to_owned(),
+        sentences: vec![cite(fact, evidence, &page)],
         began: Some(began),
-        evidence,
-        page: evidence.to_string(),
+        page,
     })
 }
 

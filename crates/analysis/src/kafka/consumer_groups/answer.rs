@@ -5,8 +5,8 @@ use super::NAME;
 use super::stalls::{self, Stall};
 use crate::framework::registry::BlobContent;
 use crate::framework::selection::series_of;
-use crate::kafka::answers::{Fault, Line, Look};
-use evidence::display::{format_count, format_value};
+use crate::kafka::answers::{Fault, Line, Look, cite};
+use evidence::display::format_value;
 use evidence::reading::Series;
 use evidence::time::Micros;
 use url::form_urlencoded;
@@ -39,22 +39,22 @@ pub(in crate::kafka) async fn find_line(look: Look<'_>) -> Option<Line> {
     let Rise { group, usual, peak, began } =
         rises.filter(is_wanted).max_by(|one, other| one.peak.total_cmp(&other.peak))?;
     let (event, began) = match find_stall(group) {
-        Some(Stall { partitions, since, .. }) => (
-            format!("stopped committing on {}", format_count(partitions, "partition")),
-            Some(*since),
-        ),
+        Some(stall) => {
+            (format!("stopped committing on {}", stall.name_partitions()), Some(stall.since))
+        }
         None => ("fell behind".to_owned(), began),
     };
     let [usual, peak] = [usual, peak].map(|lag| format_value(lag, ""));
     let name: String = form_urlencoded::byte_serialize(group.as_bytes()).collect();
+    let fact = format!("Its total lag rose to {peak} messages, from {usual}");
+    let page = format!("consumer-groups?of={}&group={name}", look.find_query(NAME, "")?);
     Some(Line {
         fault: if look.alert.is_about_lag { Fault::LaggingGroup } else { Fault::StoppedGroup },
         subject: group.to_owned(),
         title: format!("Consumer group {group} {event}"),
-        fact: format!("Its lag rose to {peak} messages, from {usual}"),
+        sentences: vec![cite(fact, evidence, &page)],
         began,
-        evidence,
-        page: format!("consumer-groups?of={}&group={name}", look.find_query(NAME, "")?),
+        page,
     })
 }
 

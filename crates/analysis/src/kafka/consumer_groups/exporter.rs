@@ -1,4 +1,4 @@
-//! Reads consumer groups from the series of kafka_exporter, KMinion or OpenTelemetry.
+//! Reads consumer groups from the series of kafka_exporter, KMinion, OpenTelemetry or Amazon MSK.
 
 use super::Reading;
 use crate::files::readers::groups::{Group, LagTotals, PartitionOffset};
@@ -168,6 +168,9 @@ fn read_metric<'a>(
 ) -> BTreeMap<Key<'a>, i64> {
     let sample = |one: &'a Series| {
         one.label("__name__").filter(|name| name.ends_with(metric))?;
+        if exporter.lag_name.is_some_and(|name| one.label("name") != Some(name)) {
+            return None;
+        }
         let value = one.points.iter().find(|point| point.at == at)?.value.value();
         let partition = one.label(exporter.partition_label).and_then(|number| number.parse().ok());
         let key =

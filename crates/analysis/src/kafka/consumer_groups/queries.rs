@@ -23,7 +23,7 @@ pub async fn run_queries(
     let names = list_metric_names(source, lookup).await?;
     let queries = write_queries(&names, matchers).ok_or_else(|| {
         let reason = format!(
-            "{} has no {standard} around {} UTC, nor the lag of KMinion or OpenTelemetry",
+            "{} has no {standard} around {} UTC, nor the lag of KMinion, OpenTelemetry or Amazon MSK",
             source.name(),
             window.end.day_time()
         );
@@ -51,8 +51,12 @@ pub(super) fn write_queries(names: &[String], matchers: &str) -> Option<Queries>
     let (exporter, prefix) = GroupExporter::ALL.iter().find_map(|exporter| {
         Some((exporter, names.iter().find_map(|name| name.strip_suffix(exporter.lag))?))
     })?;
-    let filter = if matchers.is_empty() { String::new() } else { format!("{{{matchers}}}") };
-    let select = |name: &str| format!("{prefix}{name}{filter}");
+    let select = |name: &str| match (exporter.write_matcher(name), matchers) {
+        (None, "") => format!("{prefix}{name}"),
+        (None, _) => format!("{prefix}{name}{{{matchers}}}"),
+        (Some(own), "") => format!("{prefix}{name}{{{own}}}"),
+        (Some(own), _) => format!("{prefix}{name}{{{own},{matchers}}}"),
+    };
     let lag = add_standard_labels(select(exporter.lag), exporter);
     // The maximum merges redundant exporters.
     let history = format!(

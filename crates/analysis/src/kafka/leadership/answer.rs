@@ -2,7 +2,7 @@
 
 use super::cards::label_broker;
 use super::{Loader, NAME, stalls_in};
-use crate::kafka::answers::{Fault, Line, Look, join_names};
+use crate::kafka::answers::{Fault, Line, Look, cite, join_names};
 use crate::kafka::clusters::find_other_clusters;
 use evidence::display::format_count;
 use evidence::kafka::{Broker, Distribution, Judgement, KnownBrokers, Signal, Stall};
@@ -91,7 +91,8 @@ impl SampledLeadership<'_> {
     }
 
     fn describe_skew(&self) -> Option<Line> {
-        let totals = self.last.totals()?;
+        // After a fault, the busiest broker has only taken over.
+        let totals = self.last.totals().filter(|_| !self.last.needs_repair())?;
         let (broker, led) = *totals.by_load().first()?;
         let may_be_skewed = |sample: &Sample| {
             sample.distribution.totals().is_none_or(|totals| {
@@ -137,7 +138,8 @@ impl SampledLeadership<'_> {
             _ => "The fetches of followers were held up in the request handlers",
         };
         let line = self.write(Fault::BlockedBroker, subject, "became blocked", fact.to_owned());
-        Some(Line { began: begin_seen.then_some(first.start), evidence: found.id, ..line })
+        let sentences = vec![cite(fact.to_owned(), found.id, &line.page)];
+        Some(Line { began: begin_seen.then_some(first.start), sentences, ..line })
     }
 
     /// Since when `holds` is true without a break. `None` if it always was, or is not at the end.
@@ -165,14 +167,14 @@ impl SampledLeadership<'_> {
     }
 
     fn write(&self, fault: Fault, subject: String, event: &str, fact: String) -> Line {
+        let page = format!("leadership?of={}", self.evidence);
         Line {
             fault,
             title: format!("{subject} {event}"),
             subject,
-            fact,
+            sentences: vec![cite(fact, self.evidence, &page)],
             began: None,
-            evidence: self.evidence,
-            page: format!("leadership?of={}", self.evidence),
+            page,
         }
     }
 }

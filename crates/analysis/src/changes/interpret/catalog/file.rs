@@ -1,6 +1,6 @@
 //! Reads and checks the TOML file of one family.
 
-use super::{Condition, Entry, Meaning, MetricType, spellings};
+use super::{Condition, Entry, Meaning, MetricType, Normal, spellings};
 use serde::Deserialize;
 use toml::{Table, Value};
 
@@ -31,11 +31,19 @@ struct File {
     #[serde(default)]
     defaults: Table,
     metric: Vec<Table>,
+    #[serde(default)]
+    normal: Vec<Normal>,
 }
 
-pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> {
+#[derive(Debug)]
+pub(super) struct Contents {
+    pub entries: Vec<Entry>,
+    pub normals: Vec<Normal>,
+}
+
+pub(super) fn parse(file: &str, text: &str) -> Result<Contents, CatalogError> {
     let fail = |place: &str, cause: String| CatalogError::new(file, place, &cause);
-    let File { mut defaults, metric } =
+    let File { mut defaults, metric, normal } =
         toml::from_str(text).map_err(|cause| fail("top level", cause.to_string()))?;
     if defaults.contains_key("names") {
         return Err(fail("defaults", "`names` belongs in an entry".to_owned()));
@@ -58,7 +66,7 @@ pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> 
         }
         entries.extend(spellings::expand(entry).map_err(|cause| fail(&place, cause))?);
     }
-    Ok(entries)
+    Ok(Contents { entries, normals: normal })
 }
 
 /// The first of its names, for an error.

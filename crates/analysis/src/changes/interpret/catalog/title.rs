@@ -1,7 +1,7 @@
 //! Finds the catalog's title for a query that reads one listed gauge, or the rate of one listed
 //! counter. The query may sum its series and select labels by equality, since the title repeats both.
 
-use super::{Catalog, CustomEntries, Entry, Meaning, MetricType};
+use super::{Catalog, CustomEntries, Entry, Figure, Meaning, MetricType};
 use evidence::query::promql::parse;
 use promql_parser::label::MatchOp;
 use promql_parser::parser::token::T_SUM;
@@ -60,7 +60,17 @@ pub fn find_metric_title(name: &str, custom: &CustomEntries) -> Option<String> {
         && metric.entries.is_empty()
         && matches!(entry.metric_type, Some(MetricType::Gauge | MetricType::Counter))
         && titles_own_values(entry);
-    is_described.then(|| entry.title.clone())
+    is_described.then(|| entry.title.clone()).or_else(|| find_health_title(&catalog, name))
+}
+
+/// The title of a health signal whose figure is the metric's own value.
+fn find_health_title(catalog: &Catalog, name: &str) -> Option<String> {
+    let mut normals = catalog.normals.iter().filter(|normal| normal.figure != Figure::Count);
+    let normal = normals.find(|normal| {
+        let mut forms = normal.list_forms().into_iter();
+        forms.any(|form| form.matchers.is_empty() && form.metric.eq_ignore_ascii_case(name))
+    })?;
+    Some(normal.title.clone())
 }
 
 /// Some titles describe what a scan derives from the metric, as "Unreachable databases" for `mysql_up`.

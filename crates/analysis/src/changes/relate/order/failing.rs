@@ -62,7 +62,24 @@ pub(super) fn find_focus<'a>(graph: &Graph<'a>, viewpoint: Viewpoint<'_>) -> Opt
         path.push(row);
         row = next;
     }
+    let row = find_lost_member(row, graph, viewpoint).unwrap_or(row);
     Some(focus_on(row, path, viewpoint))
+}
+
+/// Finds the part of the row's cluster that is still down, unless the row has a failure that goes on.
+fn find_lost_member<'a>(
+    row: &Row<'_>,
+    graph: &Graph<'a>,
+    viewpoint: Viewpoint<'_>,
+) -> Option<&'a Row<'a>> {
+    if !list_failures(row).into_iter().all(has_recovered) {
+        return None;
+    }
+    find_loudest(graph.rows.iter().filter(|other| {
+        other.find_lost_instance().is_some()
+            && viewpoint.shows_row(other)
+            && graph.clusters.are_together(&row.name, &other.name)
+    }))
 }
 
 /// Where no calls of the failing service are measured, the path cannot leave it. This finds the
@@ -170,6 +187,7 @@ fn list_failures<'a>(row: &Row<'a>) -> Vec<&'a Signal> {
     let seen = row.seen.iter().copied().filter(|signal| is_troubled_call(signal));
     let mut failures: Vec<&Signal> = row.own.iter().copied().chain(seen).collect();
     failures.retain(|signal| signal.stands_out() && FAILURES.contains(&signal.kind));
+    failures.retain(|signal| !was_over_by(signal, row.times.start()));
     failures.sort_by_key(|signal| {
         (
             has_recovered(signal),
@@ -183,6 +201,12 @@ fn list_failures<'a>(row: &Row<'a>) -> Vec<&'a Signal> {
         )
     });
     failures
+}
+
+/// Whether it belongs to an earlier event. A rate goes on showing errors for a minute after the last.
+fn was_over_by(signal: &Signal, onset: Micros) -> bool {
+    signal.shift.began.is_some_and(|began| began < onset.plus_secs(-SAME_TIME_SECS))
+        && signal.ended.is_some_and(|ended| ended <= onset.plus_secs(SAME_TIME_SECS))
 }
 
 pub(super) fn is_troubled_call(signal: &Signal) -> bool {

@@ -1,0 +1,126 @@
+//! Judges when one member or object was abnormal, and whether that belongs to the incident.
+
+use crate::changes::fetch::labels::Labels;
+use crate::changes::fetch::samples::Grid;
+use crate::changes::fetch::series::Points;
+use crate::changes::interpret::catalog::Figure;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// One missed scrape does not end a spell.
+const MAX_GAP_STEPS: i64 = 2;
+/// A restart or an earlier incident leaves one or two spells in a baseline. More are a habit.
+const ROUTINE_SPELLS: usize = 3;
+/// A spell that was over sooner is a handover, or the end of something before the incident.
+const MIN_ENDED_SECS: i64 = 45;
+/// An onset is estimated up to this much too late.
+const RECENT_SECS: i64 = 300;
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Subject {
+    pub member: String,
+    /// Empty if the signal is about the member as a whole.
+    pub object: String,
+}
+
+/// The samples that a check returned for one subject.
+#[derive(Default)]
+pub(super) struct Course {
+    pub service: String,
+    /// The labels of one of its series.
+    pub labels: Labels,
+    pub member_label: String,
+    values: BTreeMap<i64, f64>,
+}
+
+/// The last unbroken time for which a subject was abnormal, in seconds.
+pub(super) struct Spell<'a> {
+    pub subject: &'a Subject,
+    pub course: &'a Course,
+    /// `None` if it began at a time that the scan does not read.
+    pub began: Option<i64>,
+    /// The time of its last sample.
+    pub seen: i64,
+}
+
+impl Course {
+    pub fn add(&mut self, points: &Points) {
+        for &(at, value) in points {
+            self.values.entry(at).and_modify(|known| *known = known.max(value)).or_insert(value);
+        }
+    }
+
+    pub fn find_last(&self) -> Option<i64> {
+        self.values.keys().next_back().copied()
+    }
+
+    /// Whether it was abnormal for half of the baseline, or again and again.
+    pub fn is_routine(&self, grid: Grid) -> bool {
+        let baseline = grid.baseline.start..=grid.baseline.end;
+        let times = Vec::from_iter(self.values.keys().copied().filter(|at| baseline.contains(at)));
+        let measure = |spell: &[i64]| Some(spell.last()? - spell.first()? + grid.baseline.step);
+        let lengths = Vec::from_iter(split(&times, grid).filter_map(measure));
+        lengths.len() >= ROUTINE_SPELLS
+            || 2 * lengths.iter().sum::<i64>() > grid.baseline.end - grid.baseline.start
+    }
+
+    /// `None` if it has no spell that counts. A single sample does not, unless the steps are long.
+    pub fn find_spell<'a>(&'a self, subject: &'a Subject, grid: Grid) -> Option<Spell<'a>> {
+        let times = Vec::from_iter(self.values.range(..=grid.recent.end).map(|(at, _)| *at));
+        split(&times, grid).rev().find_map(|times| {
+            let (first, seen) = (*times.first()?, *times.last()?);
+            let began = (first != grid.recent.start).then_some(first);
+            let spell = Spell { subject, course: self, began, seen };
+            let counts = if spell.continues(grid) {
+                seen > first || grid.recent.step >= MIN_ENDED_SECS
+            } else {
+                seen - first.max(grid.start) >= MIN_ENDED_SECS
+            };
+            counts.then_some(spell)
+        })
+    }
+
+    /// The time from its last sample to `seen`, unless one missed scrape accounts for that.
+    pub fn find_absence<'a>(
+        &'a self,
+        subject: &'a Subject,
+        seen: i64,
+        grid: Grid,
+    ) -> Option<Spell<'a>> {
+        let last = self.find_last()?;
+        let began = (last >= grid.recent.start).then_some(last + grid.recent.step);
+        let is_absent = seen >= grid.start.max(last + MAX_GAP_STEPS * grid.recent.step);
+        is_absent.then_some(Spell { subject, course: self, began, seen })
+    }
+}
+
+impl Spell<'_> {
+    pub fn continues(&self, grid: Grid) -> bool {
+        self.seen + MAX_GAP_STEPS * grid.recent.step > grid.recent.end
+    }
+
+    /// Whether it began in the window, or shortly before it.
+    pub fn is_recent(&self, grid: Grid) -> bool {
+        self.began >= Some(grid.start - RECENT_SECS)
+    }
+}
+
+fn split(times: &[i64], grid: Grid) -> impl DoubleEndedIterator<Item = &[i64]> {
+    times.chunk_by(move |one, next| next - one <= MAX_GAP_STEPS * grid.recent.step)
+}
+
+/// The figure of all spells at one time.
+pub(super) fn combine(figure: Figure, spells: &[Spell<'_>], at: i64) -> Option<f64> {
+    let values = spells.iter().filter_map(|spell| spell.course.values.get(&at).copied());
+    match figure {
+        Figure::Sum => Some(values.sum()),
+        Figure::Highest | Figure::Percentile => values.reduce(f64::max),
+        Figure::Lowest => values.reduce(f64::min),
+        Figure::Count => {
+            // Several members may report the same object.
+            let names = spells.iter().map(|Spell { subject, .. }| {
+                if subject.object.is_empty() { &subject.member } else { &subject.object }
+            });
+            Some(BTreeSet::from_iter(names).len() as f64)
+        }
+    }
+}

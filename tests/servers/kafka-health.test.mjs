@@ -1,0 +1,107 @@
+// A scan quotes Kafka's health signals that have left their normal value. Each case has its own `cluster`, and its fault starts at 01:00.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { serveSamples } from "../browser/prometheus.mjs";
+import { METRICS, describeMetrics, scanStreams } from "../browser/recordings.mjs";
+import { startRoom } from "../browser/stub.mjs";
+
+const WINDOWS = { from: "2026-12-29T01:00:00Z", to: "2026-12-29T01:05:00Z", healthy_from: "2026-12-29T00:45:00Z", healthy_to: "2026-12-29T00:55:00Z" };
+const ONSET = Date.parse(WINDOWS.from) / 1000;
+const CONTROLLER = "kafka_controller_kafkacontroller_activecontrollercount";
+const DIRECTORIES = "kafka_log_logmanager_offlinelogdirectorycount";
+const THROTTLE = "kafka_network_requestmetrics_throttletimems";
+const PRODUCE = { request: "Produce", quantile: "0.999" };
+
+// A value is a function of the seconds since the onset.
+const level = (usual, later) => (secs) => (secs < 0 ? usual : later);
+const between = (from, to) => (secs) => Number(secs >= from && secs <= to);
+const series = (broker, name, value, labels = {}) => ({ broker, name, value, labels });
+const partition = (number) => ({ topic: "orders", partition: number });
+
+/** `lines` has the figure of each expected line, by its title. */
+const CASES = {
+  "a full disk": {
+    series: [
+      series(2, DIRECTORIES, level(0, 1)),
+      series(1, "kafka_server_replicamanager_underreplicatedpartitions", level(0, 9)),
+      ...[0, 1].map((number) => series(1, "kafka_topic_partition_replicas", () => 1, partition(number))),
+      series(1, "kafka_topic_partition_leader", () => 0, partition(0)),
+      series(1, "kafka_topic_partition_leader", level(2, null), partition(1)),
+    ],
+    lines: { "mq-2 took a log directory offline": 1, "orders-1 went offline": 1 },
+  },
+  "the names of MSK": {
+    series: [
+      series(1, "kafka_server_ReplicaManager_Value", level(0, 4), { name: "ReassigningPartitions" }),
+      series(2, "kafka_server_ReplicaManager_Value", level(0, 3), { name: "ReassigningPartitions" }),
+      series(1, "kafka_server_ReplicaManager_Value", level(0, 50), { name: "ProducerIdCount" }),
+    ],
+    lines: { "A reassignment of partitions began": 7 },
+  },
+  "a quota on two brokers": {
+    series: [series(1, THROTTLE, level(0, 700), PRODUCE), series(2, THROTTLE, () => 0, PRODUCE), series(3, THROTTLE, level(0, 900), PRODUCE)],
+    lines: { "mq-1 and mq-3 throttled Produce requests": 900 },
+  },
+  "large batches": {
+    series: [{}, { topic: "orders" }].map((labels) => series(1, "kafka_server_brokertopicmetrics_bytesrejected_total", (secs) => 9e4 + 500 * Math.max(secs + 30, 0), labels)),
+    lines: { "Batches for orders were rejected as too large": 500 },
+  },
+  "a dead controller": { series: [series(3, CONTROLLER, level(1, null))], lines: { "mq-3 stopped reporting as the active controller": 0 } },
+  "an old fault beside a new one": { series: [series(1, DIRECTORIES, () => 2), series(3, DIRECTORIES, level(0, 1))], lines: { "mq-3 took a log directory offline": 1 } },
+  "a failover, an earlier restart, one odd sample and habitual throttling": {
+    series: [
+      series(1, CONTROLLER, level(1, null)),
+      series(2, CONTROLLER, (secs) => Number(secs > 30)),
+      series(2, "kafka_controller_kafkacontroller_fencedbrokercount", between(-150, 0)),
+      series(2, "kafka_server_replicamanager_underreplicatedpartitions", between(120, 120)),
+      series(1, THROTTLE, level(20, 400), PRODUCE),
+      series(2, THROTTLE, level(0, 400), PRODUCE),
+    ],
+    lines: {},
+  },
+  "the end of all data": { series: [series(3, CONTROLLER, () => 1)], lastSecs: 60, lines: {} },
+};
+
+function writeSamples([cluster, { series: own, lastSecs = 300 }]) {
+  const steady = [1, 2, 3].flatMap((broker) => [series(broker, "up", () => 1), series(broker, "kafka_server_replicamanager_partitioncount", () => 9)]);
+  let text = "";
+  for (const { broker, name, value, labels } of [...steady, ...own]) {
+    const written = Object.entries({ cluster, job: "kafka", instance: `mq-${broker}:9404`, ...labels }).map(([label, content]) => `${label}="${content}"`);
+    for (let secs = -1200; secs <= lastSecs; secs += 30) {
+      if (value(secs) !== null) text += `${name}{${written}} ${value(secs)} ${ONSET + secs}\n`;
+    }
+  }
+  return text;
+}
+
+let prometheus;
+let server;
+before(async () => {
+  prometheus = await serveSamples(`${Object.entries(CASES).map(writeSamples).join("")}# EOF\n`);
+  server = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
+});
+after(async () => {
+  await server?.stop();
+  await prometheus?.stop();
+});
+
+async function evaluate(query) {
+  const response = await fetch(`${prometheus.url}/api/v1/query?${new URLSearchParams({ query, time: WINDOWS.to })}`);
+  return (await response.json()).data.result.map(({ value }) => Math.round(value[1]));
+}
+
+for (const [cluster, { lines }] of Object.entries(CASES)) {
+  test(`the health lines of ${cluster}`, async () => {
+    const { page, rest } = await scanStreams(server, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"` });
+    const { moved, failing } = page.services.order;
+    const quoted = [...moved, ...failing].filter((answer) => answer.page);
+    assert.deepEqual(quoted.map(({ title }) => title), Object.keys(lines));
+    for (const { title, at, sentences: [{ text, target }] } of quoted) {
+      assert.ok([ONSET, ONSET + 30].includes(at / 1e6), `${title} began at ${at}`);
+      assert.equal(Number.parseFloat(text.split(": ")[1]), lines[title]);
+      assert.deepEqual(await evaluate(target.query.text), [lines[title]]);
+      assert.ok((await rest.call("/analyses/changes")).summary.includes(title));
+    }
+  });
+}
