@@ -10,6 +10,7 @@ use super::sample::Sample;
 use super::selector::{Matcher, Matching};
 use super::stored::{find_annotation, find_part, load_whole_groups};
 use crate::framework::registry::EvidenceStore;
+use crate::kafka::membership::LOGGED_SERVICE;
 use crate::logs::patterns::{Entry, strip_code};
 use crate::logs::record;
 use api::explore::{LogLine, PatternRow, Severity};
@@ -22,9 +23,6 @@ use parts::{Occurrence, Occurrences};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The brokers and controllers of every cluster log as this service, so only the host says whose a
-/// line is.
-pub(crate) const KAFKA_PROGRAM: &str = "kafka";
 /// The lines of one stack trace reach a shipper within this time.
 const TRACE_MICROS: i64 = 50_000;
 
@@ -67,7 +65,7 @@ pub(crate) async fn describe_members(
         let is_wanted = |row: &PatternRow| {
             let is_in_sample = (id == result) == (row.current.count > 0);
             let is_in_both = row.current.count > 0 && row.baseline.count > 0;
-            is_in_sample && row.services.iter().all(|service| service == KAFKA_PROGRAM)
+            is_in_sample && row.services.iter().all(|service| service == LOGGED_SERVICE)
                 || may_have_error(row) && (is_in_both || is_in_sample && id == result)
         };
         let wanted: BTreeMap<usize, PatternRow> =

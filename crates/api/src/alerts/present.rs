@@ -339,13 +339,16 @@ impl Present {
             text += " (the source warns that data may be missing)";
         }
         if let Some(quiet) = self.describe_quiet() {
-            let period =
-                if self.since_recovery.is_some() { "since the last episode" } else { &text };
+            let period = if self.since_recovery.is_some() {
+                "on average since the last episode"
+            } else {
+                &text
+            };
             return format!("{period}. {quiet}");
         }
         if let Some(recovered) = self.find_recovery().filter(|_| self.is_confirmed()) {
             if self.since_recovery.is_some() {
-                "since the last episode".clone_into(&mut text);
+                "on average since the last episode".clone_into(&mut text);
             }
             text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
             return format!("{text}; a person confirmed a recovery at about {}", time(recovered));

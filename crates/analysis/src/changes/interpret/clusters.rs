@@ -1,30 +1,26 @@
-//! Finds the brokers, controllers and exporters that make up each Kafka cluster.
+//! Finds the servers, controllers and exporters that make up each cluster.
 //!
 //! The members of a cluster agree in every label that tells clusters apart. A namespace or a
-//! Kubernetes cluster can hold several. So unless a label names the Kafka cluster itself, the members
-//! are joined only if a single service has brokers there.
+//! Kubernetes cluster can hold several. So unless a label names the cluster itself, the members
+//! are joined only if a single service stores data there.
 
 use super::directory::Directory;
 use super::directory::address::find_instance;
 use super::listing::Listing;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::samples::Samples;
-use crate::log_explorer::KAFKA_PROGRAM;
+use crate::membership::{
+    LOGGED_SERVICE, MEMBER_PREFIXES, NAMING_LABELS, STORAGE_PREFIX, is_cluster_label,
+};
 use api::changes::Instance;
-use evidence::telemetry::LabelRole;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-
-const NAMING_LABELS: [&str; 2] = ["strimzi_io_cluster", "kafka_cluster"];
-const BROKER_PREFIX: &str = "kafka_server_replicamanager_";
-/// Clients report none of these metrics.
-const MEMBER_PREFIXES: [&str; 3] = [BROKER_PREFIX, "kafka_controller_", "kafka_brokers"];
 
 #[derive(Default)]
 struct Cluster<'a> {
     /// The pods or addresses of its members.
     targets: BTreeSet<&'a str>,
-    broker_services: BTreeSet<String>,
+    storing_services: BTreeSet<String>,
 }
 
 /// Gives each member the labels of its cluster.
@@ -38,10 +34,10 @@ pub(super) fn mark_members(directory: &mut Directory, samples: &Samples, listing
             let identity = listing.identify(metric, labels);
             let cluster = clusters.entry(keep_cluster_labels(labels)).or_default();
             cluster.targets.insert(identity.instance.value);
-            cluster.broker_services.extend(has_prefix(BROKER_PREFIX).then_some(identity.service));
+            cluster.storing_services.extend(has_prefix(STORAGE_PREFIX).then_some(identity.service));
         }
     }
-    clusters.retain(|labels, cluster| names_cluster(labels) || cluster.broker_services.len() == 1);
+    clusters.retain(|labels, cluster| names_cluster(labels) || cluster.storing_services.len() == 1);
     for (labels, cluster) in &clusters {
         for target in &cluster.targets {
             // Pods of two namespaces can have the same name.
@@ -55,30 +51,25 @@ pub(super) fn mark_members(directory: &mut Directory, samples: &Samples, listing
     }
 }
 
-/// The brokers, the controllers and the exporter often have a job each, so that label is left out.
 pub(in crate::changes) fn keep_cluster_labels(labels: &Labels) -> Labels {
     let mut kept = labels.clone();
-    kept.retain(|name, _| {
-        name != "job" && LabelRole::KafkaCluster.includes(name)
-            || LabelRole::Namespace.includes(name)
-            || LabelRole::AlertPlace.includes(name)
-    });
+    kept.retain(|name, _| is_cluster_label(name));
     kept
 }
 
-/// Whether a label names a Kafka cluster, and not only the place where it runs.
+/// Whether a label names a cluster, and not only the place where it runs.
 pub(in crate::changes) fn names_cluster(labels: &Labels) -> bool {
     NAMING_LABELS.iter().any(|name| labels.contains_key(*name))
 }
 
-/// Finds the first of the `hosts` that is a member of a cluster, for lines that name only Kafka as
+/// Finds the first of the `hosts` that is a member of a cluster, for lines that name only the software as
 /// their service. `None` if the hosts belong to several clusters.
 pub(in crate::changes) fn find_logging_member<'a>(
     service: &str,
     hosts: &[impl AsRef<str>],
     instances: &'a [Instance],
 ) -> Option<&'a Instance> {
-    if service != KAFKA_PROGRAM {
+    if service != LOGGED_SERVICE {
         return None;
     }
     let known = hosts.iter().filter_map(|host| find_instance(host.as_ref(), instances));

@@ -160,7 +160,7 @@ struct ServiceFacts<'a> {
     /// For each label, the number of series in which that label named the service.
     naming_labels: BTreeMap<&'a str, usize>,
     instances: BTreeSet<&'a str>,
-    /// The other services of its Kafka cluster.
+    /// The other services of its cluster.
     cluster: BTreeSet<&'a str>,
 }
 
@@ -220,10 +220,7 @@ impl ServiceFacts<'_> {
             parts.push(format!("{count}: {}", join_names(self.instances.iter().copied())));
         }
         if !self.cluster.is_empty() {
-            parts.push(format!(
-                "In one Kafka cluster with {}",
-                join_names(self.cluster.iter().copied())
-            ));
+            parts.push(format!("In one cluster with {}", join_names(self.cluster.iter().copied())));
         }
         parts.join(". ")
     }

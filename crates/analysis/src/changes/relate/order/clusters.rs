@@ -1,8 +1,8 @@
-//! Says which rows are parts of one system: the services of a Kafka cluster, and the volumes of a
+//! Says which rows are parts of one system: the services of a cluster, and the volumes of a
 //! service's pods.
 //!
-//! A StatefulSet names each claim after its pod. For example, `volume data-mq-broker-1` belongs to
-//! `mq-broker`, and so to the same cluster as `mq-controller`.
+//! A StatefulSet names each claim after its pod. For example, `volume data-mq-server-1` belongs to
+//! `mq-server`, and so to the same cluster as `mq-controller`.
 
 use crate::changes::fetch::labels::Labels;
 use crate::changes::interpret::clusters::names_cluster;
