@@ -2,8 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -180,6 +182,17 @@ test("the released route writes the matching section, also over a typed one", as
   assert.match(await read(), /## Luck\s+It was Sunday\./);
 });
 
+test("a section that is hidden from management stays hidden when the released route moves it", async () => {
+  const { send, edit, read } = await start();
+  await send("write-section", { part: "what_happened", text: "## Luck\nIt was night.\n## Blame\nThe vendor slept." });
+  await edit({ show_to_management: { section: "own-section-2", is_shown: false } });
+  for (const before of ["## Luck\nIt was night.\n## Cost\nNone.\n", ""]) {
+    await send("write-section", { part: "what_happened", text: `${before}## Blame\nThe vendor slept.` });
+    assert.match(await read(), /vendor slept/);
+    assert.doesNotMatch(await read("md?profile=management"), /vendor slept/);
+  }
+});
+
 test("a redaction reaches typed text and headings, and leaves the sections in place", async () => {
   const { send, edit, read } = await start();
   await edit({ add: { heading: "Calls from Zyxwv Ltd", text: "Zyxwv Ltd called first." } });
@@ -219,8 +232,9 @@ test("two alerts with one summary are told apart by the labels in which they dif
 });
 
 test("the text to start from has no figure for a step that shows none", async () => {
-  const { call, readSection } = await start();
-  const { id } = await call(`/streams/${stream}/files?name=core.bin`, "\0\x01\x02\0\0\x7f".repeat(100));
-  await call("/findings", { stream, text: "The worker crashed.", evidence: [id], meaning: "effect", hypothesis: "H-1" });
-  assert.deepEqual((await readSection("proof")).source.match(/!\[.*/g), ["![](F-1)"]);
+  // F-74 rests on a binary file, and F-75 on a chart.
+  succeed(["import", fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url)), "--data", server.data]);
+  const { view } = await (await server.ada.get("/rpc/report-draft?slug=service-directory-is-slow&profile=internal")).json();
+  const { source } = view.sections.find(({ key }) => key === "proof");
+  assert.deepEqual(source.match(/!\[\]\(F-7[45]\)/g), ["![](F-75)"]);
 });

@@ -112,9 +112,17 @@ impl ReportEdit {
             *key == SectionKey::of_part(part) || part == Part::WhatHappened && key.is_own_section()
         };
         let mut edits = Vec::new();
-        for entry in state.read_outline().entries.iter().filter(|entry| prints_part(&entry.key)) {
+        let outline = state.read_outline();
+        let hides_own_section = outline.hides_own_section();
+        for entry in outline.entries.iter().filter(|entry| prints_part(&entry.key)) {
             if state.read_section_edits(&entry.key).text.is_some() {
                 edits.push(Self::Restore { section: entry.key.clone(), base });
+            }
+            if entry.key.is_own_section() && entry.heading.is_some() {
+                edits.push(Self::Rename { section: entry.key.clone(), heading: String::new() });
+            }
+            if entry.key.is_own_section() && entry.is_for_management && hides_own_section {
+                edits.push(Self::ShowToManagement { section: entry.key.clone(), is_shown: false });
             }
             if entry.is_removed {
                 edits.push(Self::Include { section: entry.key.clone(), is_included: true });

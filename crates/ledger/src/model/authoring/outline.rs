@@ -50,6 +50,12 @@ impl Outline {
         self.entries.iter().find(|entry| entry.key == *key)
     }
 
+    /// Whether an author keeps a section of [`Part::WhatHappened`] from management. Those sections are
+    /// known only by their position, so after a new text any of them may be that one.
+    pub fn hides_own_section(&self) -> bool {
+        self.entries.iter().any(|entry| entry.key.is_own_section() && !entry.is_for_management)
+    }
+
     /// Puts `entry` in front of the section `before`, or else at the end. Returns its position.
     pub fn insert(&mut self, entry: OutlineEntry, before: Option<&SectionKey>) -> usize {
         self.entries.retain(|other| other.key != entry.key);
@@ -82,8 +88,12 @@ impl State {
         let narrative = self.parts.get(&Part::WhatHappened);
         let headings = narrative.map_or(0, |written| written.text.matches("## ").count());
         let standard = STANDARD.iter().map(|standard| SectionKey::from(standard.key));
-        let keys = standard.chain((1..=headings).map(SectionKey::of_own_section));
-        outline.entries.extend(keys.map(OutlineEntry::new));
+        let is_for_management = !outline.hides_own_section();
+        let own = (1..=headings).map(SectionKey::of_own_section);
+        outline.entries.extend(standard.map(OutlineEntry::new));
+        outline
+            .entries
+            .extend(own.map(|key| OutlineEntry { is_for_management, ..OutlineEntry::new(key) }));
         let mut seen = BTreeSet::new();
         outline.entries.retain(|entry| seen.insert(entry.key.clone()));
         outline
