@@ -8,6 +8,7 @@
 
 pub(crate) mod baseline;
 pub mod excerpts;
+pub(crate) mod membership;
 pub mod metric_lookup;
 pub(crate) mod places;
 pub mod proofs;

@@ -7,7 +7,6 @@ pub mod answers;
 pub(crate) mod clusters;
 pub mod consumer_groups;
 pub mod leadership;
-pub(crate) mod membership;
 pub mod request_path;
 pub(crate) mod scope;
 #[cfg(test)]

@@ -56,7 +56,7 @@ pub use file::{FileExplorer, FileRequest, find_entry, find_span};
 pub use filter::passes;
 pub(crate) use lead_in::{LeadIn, load_lead_in};
 pub use lines::build_lines_view;
-pub(crate) use members::{KAFKA_PROGRAM, Members, RECORD_MARK, describe_members};
+pub(crate) use members::{Members, RECORD_MARK, describe_members};
 pub use offers::QueryWriter;
 pub use patterns::{PatternCount, find_patterns};
 pub use plan::{Plan, Planner, shrink_sample};

@@ -13,7 +13,6 @@ pub(super) mod deployment;
 mod deploys;
 pub(super) mod events;
 mod job_runs;
-mod kafka_settings;
 pub(super) mod key;
 pub(super) mod limits;
 mod line_origin;

@@ -96,7 +96,8 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
         Some(windows) => {
             let mut services = build_rows(state, windows, found, &messages, &mut view);
             let patterns = [messages.listed.clone(), messages.list_unlisted()].concat();
-            add_specialist_answers(context, &mut services, &abnormal, &patterns, windows.incident).await;
+            add_specialist_answers(context, &mut services, &abnormal, &patterns, windows.incident)
+                .await;
             let sentences = services.order.list_answers().flat_map(|answer| &answer.sentences);
             let quoted = BTreeSet::from_iter(sentences.map(|sentence| &sentence.key));
             view.patterns.extend(quoted.into_iter().filter_map(|key| messages.find_unlisted(key)));

@@ -12,6 +12,7 @@
 
 pub(crate) mod kafka;
 mod line;
+mod origin;
 mod pairs;
 mod secrets;
 mod sentence;
@@ -19,7 +20,10 @@ mod startup;
 mod tokens;
 mod words;
 
+pub(crate) use kafka::changes::{LoggedNotice, list_noticed_changes};
+pub(crate) use kafka::read_notice;
 pub(crate) use line::{Assignment, mask_message, read_assignments};
+pub(crate) use origin::Origin;
 pub(crate) use startup::find_startup_secs;
 
 use super::annotation::{Annotation, Part};

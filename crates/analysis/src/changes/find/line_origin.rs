@@ -2,23 +2,14 @@
 
 use crate::changes::interpret::clusters::find_main_service;
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
+use crate::log_explorer::settings::Origin;
 use crate::logs::record;
 use api::changes::Instance;
-use api::explore::{LineRef, LogLine};
+use api::explore::LogLine;
 use evidence::telemetry::{FieldRole, Roles, normalize_service};
-use evidence::time::Micros;
 
 /// More would not fit beside a title.
 const MAX_NAMED_INSTANCES: usize = 3;
-
-#[derive(Clone)]
-pub(super) struct Origin {
-    pub line: LineRef,
-    pub at: Micros,
-    /// The service and the host may each be empty.
-    pub service: String,
-    pub host: String,
-}
 
 impl Origin {
     /// `None` for a line without a time.

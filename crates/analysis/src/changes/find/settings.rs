@@ -8,11 +8,10 @@
 //! For example, `mail-01` and `mail-02` log `Flag beta updated: 5 -> 50` a second apart, which is one
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
-use super::kafka_settings::{self, LoggedNotice};
-use super::line_origin::{Origin, name_hosts};
-use crate::log_explorer::settings::kafka::read_notice;
+use super::line_origin::name_hosts;
 use crate::log_explorer::settings::{
-    Assignment, SettingLines, find_startup_secs, read_assignments,
+    Assignment, LoggedNotice, Origin, SettingLines, find_startup_secs, list_noticed_changes,
+    read_assignments, read_notice,
 };
 use api::changes::{Event, EventKind, Instance};
 use api::explore::Severity;
@@ -84,7 +83,7 @@ pub(super) fn find_events(
         skipped.push(format!("Left out {count} that a starting instance printed."));
     }
     let mut events = list_events(&assignments, instances, skipped);
-    events.extend(kafka_settings::list_events(&notices, instances));
+    events.extend(list_noticed_changes(&notices, |hosts| name_hosts(hosts.into_iter(), instances)));
     events.sort_by_key(|event| std::cmp::Reverse(event.at));
     if events.len() > MAX_EVENTS {
         let count = format_count(events.len() - MAX_EVENTS, "earlier changed setting");

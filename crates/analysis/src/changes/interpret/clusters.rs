@@ -9,7 +9,7 @@ use super::directory::address::find_instance;
 use super::listing::Listing;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::samples::Samples;
-use crate::membership::{
+use crate::framework::membership::{
     LOGGED_SERVICE, MEMBER_PREFIXES, NAMING_LABELS, STORAGE_PREFIX, is_cluster_label,
 };
 use api::changes::Instance;

@@ -13,6 +13,7 @@
 //! the deploy of `search`, the memory of `cache`, and the errors of `cart`.
 
 mod changed;
+mod clusters;
 mod failing;
 mod first_line;
 mod graph;

@@ -3,6 +3,8 @@
 //! A KRaft controller logs each record that it applies, and so names exactly what changed. A broker
 //! logs all overrides of a topic or of itself whenever one of them changes.
 
+pub(super) mod changes;
+
 use super::secrets::may_show;
 use crate::input::text::{after, before};
 use evidence::display::{format_count, format_duration};

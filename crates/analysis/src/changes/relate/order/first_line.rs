@@ -8,6 +8,7 @@
 //! unlike the lines of a start.
 
 use super::Viewpoint;
+use super::clusters::Clusters;
 use super::failing::Focus;
 use super::line::quote_pattern;
 use super::links::CLOCK_SECS;
@@ -43,7 +44,14 @@ impl Candidate<'_> {
     /// Whether it says more than the failing service's error: it came before that, or it is another
     /// service's side of the same event.
     fn adds_to(&self, error: &PatternLead) -> bool {
-        let lead_secs = if self.lead.pattern.severity == Severity::Error {
+        let own = &self.lead.pattern;
+        // What breaks once, such as a disk, is logged once, and its effects follow at once.
+        let is_one_off = own.current.count == 1
+            && !own.exception.is_empty()
+            && own.exception != error.pattern.exception;
+        let lead_secs = if is_one_off {
+            0
+        } else if own.severity == Severity::Error {
             SAME_FAILURE_SECS
         } else if find_service(error).as_ref() == Some(&self.service) {
             SAME_EVENT_SECS
@@ -66,7 +74,7 @@ pub(super) fn find(
     let began = focus.began.unwrap_or_else(|| focus.find_onset());
     let is_involved = |row: &Row<'_>| {
         let is_in = |answers: &[Answer]| answers.iter().any(|answer| answer.service == row.name);
-        row.name == focus.row.name
+        Clusters { instances: &findings.instances }.are_together(&row.name, &focus.row.name)
             || is_in(&order.moved)
             || has_stopped_at(row, began) && !is_in(&order.passing_on)
     };

@@ -17,7 +17,7 @@ use evidence::display::format_count;
 use std::cmp::Reverse;
 
 /// Most faulty releases and settings show within this time.
-const JUST_BEFORE_SECS: i64 = 300;
+pub(super) const JUST_BEFORE_SECS: i64 = 300;
 /// An input that keeps this share of its usual rate still flows.
 const STEADY_SHARE: f64 = 0.5;
 /// Calls that score less than this share of the service's own trouble do not account for it.

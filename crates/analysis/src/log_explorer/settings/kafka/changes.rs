@@ -8,9 +8,9 @@
 //! retention. The change is `Topic mail: retention.ms 4 min → 7 d`. Without the first list or a
 //! controller's record, it is `Topic mail reconfigured`.
 
-use super::line_origin::{Origin, name_hosts};
-use crate::log_explorer::settings::kafka::{Fact, Notice, format_value};
-use api::changes::{Event, EventKind, Instance};
+use super::{Fact, Notice, format_value};
+use crate::log_explorer::settings::Origin;
+use api::changes::{Event, EventKind};
 use evidence::display::shorten;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,7 @@ const REQUEST_SECS: i64 = 1;
 const MAX_NAMED_SETTINGS: usize = 2;
 const MAX_TITLE_CHARS: usize = 200;
 
-pub(super) struct LoggedNotice {
+pub(crate) struct LoggedNotice {
     pub notice: Notice,
     pub origin: Origin,
     /// Whether its host was starting.
@@ -159,7 +159,7 @@ impl<'a> Change<'a> {
         format!("{subject}: {}", clauses.join(", "))
     }
 
-    fn to_event(&self, instances: &[Instance]) -> Event {
+    fn to_event(&self, name_hosts: impl Fn(BTreeSet<&str>) -> String) -> Event {
         let hosts = BTreeSet::from_iter(self.origins.iter().map(|origin| origin.host.as_str()));
         // Brokers outnumber their controllers and log after them, and a setting acts on the brokers.
         let services = self.origins.iter().map(|origin| &origin.service);
@@ -172,7 +172,7 @@ impl<'a> Change<'a> {
             at,
             subject: service.cloned().unwrap_or_default(),
             title: shorten(&self.write_title(), MAX_TITLE_CHARS),
-            detail: name_hosts(hosts.into_iter(), instances),
+            detail: name_hosts(hosts),
             evidence: Some(line.evidence),
             row: usize::try_from(line.index).ok(),
             ..Event::default()
@@ -192,7 +192,10 @@ impl Difference<'_> {
 }
 
 /// `lines` are in the order of time.
-pub(super) fn list_events(lines: &[LoggedNotice], instances: &[Instance]) -> Vec<Event> {
+pub(crate) fn list_noticed_changes(
+    lines: &[LoggedNotice],
+    name_hosts: impl Fn(BTreeSet<&str>) -> String,
+) -> Vec<Event> {
     let mut histories: BTreeMap<[&str; 3], History<'_>> = BTreeMap::new();
     let mut changes: Vec<Change<'_>> = Vec::new();
     for line in lines {
@@ -208,5 +211,5 @@ pub(super) fn list_events(lines: &[LoggedNotice], instances: &[Instance]) -> Vec
             None => changes.push(Change { cited: line, differences, origins: vec![origin] }),
         }
     }
-    changes.iter().map(|change| change.to_event(instances)).collect()
+    changes.iter().map(|change| change.to_event(&name_hosts)).collect()
 }
