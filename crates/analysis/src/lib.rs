@@ -46,7 +46,6 @@ pub use input::{FileKind, InputReport, Options};
 pub use kafka::leadership::build_document_chart;
 
 use api::changes::{PatternLead, ServicesView};
-// What changed names no software, so it learns here how the members of a cluster are recognized.
 use evidence::time::Window;
 use framework::views::Entry;
 use std::sync::Arc;
