@@ -100,7 +100,8 @@ test("one dialog records and measures an action, whose metric then has one answe
   assert.match(change, /^(9\.\d+|10(\.\d+)?)\/s after the action, from (9\.\d+|10(\.\d+)?)\/s; normally 0/);
 
   await page.goto(`${server.address}/i/${slug}/A-2`);
-  await page.getByText(change).waitFor();
+  const [later, earlier] = change.match(/[\d.]+\/s/g);
+  await page.getByText(`from ${earlier} to ${later}`).waitFor();
   assert.equal(await page.locator(".effect-charts figure").count(), 1, "only the sum is another metric");
   await context.close();
 });
