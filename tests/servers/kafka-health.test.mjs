@@ -60,6 +60,15 @@ const CASES = {
     ],
     lines: {},
   },
+  "a failover to a member that the filter leaves out": {
+    series: [series(1, CONTROLLER, level(1, 0)), series(2, CONTROLLER, level(0, 1))],
+    filter: ',instance="mq-1:9404"',
+    lines: {},
+  },
+  "a retired broker that the next controller reports": {
+    series: [level(1, null), level(null, 1)].map((value, index) => series(index + 1, "kafka_controller_kafkacontroller_fencedbrokercount", value)),
+    lines: {},
+  },
   "the end of all data": { series: [series(3, CONTROLLER, () => 1)], lastSecs: 60, lines: {} },
 };
 
@@ -91,9 +100,9 @@ async function evaluate(query) {
   return (await response.json()).data.result.map(({ value }) => Math.round(value[1]));
 }
 
-for (const [cluster, { lines }] of Object.entries(CASES)) {
+for (const [cluster, { lines, filter = "" }] of Object.entries(CASES)) {
   test(`the health lines of ${cluster}`, async () => {
-    const { page, rest } = await scanStreams(server, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"` });
+    const { page, rest } = await scanStreams(server, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"${filter}` });
     const { moved, failing } = page.services.order;
     const quoted = [...moved, ...failing].filter((answer) => answer.page);
     assert.deepEqual(quoted.map(({ title }) => title), Object.keys(lines));

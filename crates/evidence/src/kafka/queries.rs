@@ -217,7 +217,10 @@ impl Source<'_> {
         });
         let parts = [
             directories.map(|count| Role::OfflineDirectories.tag(&format!("{count} > 0"))),
-            fenced.map(|count| Role::Fenced.tag(&format!("max({count}) > 0"))),
+            // A retired broker stays fenced until it is unregistered, so only a rise counts.
+            fenced.map(|count| {
+                Role::Fenced.tag(&format!("max({count}) - min(min_over_time({count}[1d])) > 0"))
+            }),
             vacancy.map(|vacancy| Role::NoController.tag(&vacancy)),
         ];
         parts.into_iter().flatten()

@@ -44,7 +44,7 @@ pub(super) enum Role {
     OfflineDirectories,
     /// Present while no controller reports that it is active, although one did within the last day.
     NoController,
-    /// The controller's count of fenced brokers, unless it is zero.
+    /// By how much the controller's count of fenced brokers has risen within a day, if it has.
     Fenced,
     /// A count within a step that is above the counts at both of its ends.
     Peak,

@@ -24,6 +24,7 @@ use crate::input::text::join_names;
 use api::changes::MetricShift;
 use check::{Check, MAX_SERIES};
 use course::{Course, Spell, Subject};
+use evidence::query::promql::has_matcher_on;
 use evidence::telemetry::shorten_instance;
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,11 +137,14 @@ impl HealthSearch<'_> {
     ) -> Option<Departure> {
         let figure = check.normal.figure;
         let routine = Vec::from_iter(courses.iter().filter(|(_, old)| old.is_routine(self.grid)));
-        // An object that was already abnormal is no news when another member takes it over.
+        // An object or a cluster-wide count that was already abnormal is no news when another member
+        // takes it over.
+        let is_cluster_wide = figure == Figure::Highest && check.normal.object.is_empty();
         let is_routine = |subject: &Subject| {
-            routine.iter().any(|(old, _)| {
-                *old == subject || !subject.object.is_empty() && old.object == subject.object
-            })
+            let can_move = is_cluster_wide || !subject.object.is_empty();
+            routine
+                .iter()
+                .any(|(old, _)| *old == subject || can_move && old.object == subject.object)
         };
         let new = courses.iter().filter(|(subject, _)| !is_routine(subject));
         let mut spells: Vec<Spell<'_>> =
@@ -165,6 +169,10 @@ impl HealthSearch<'_> {
         courses: &Courses,
     ) -> Option<Departure> {
         let (subject, course) = courses.iter().max_by_key(|(_, course)| course.find_last())?;
+        // The role may have moved to a member that the filter leaves out.
+        if has_matcher_on(&format!("up{{{}}}", self.matchers), &course.member_label) {
+            return None;
+        }
         // If the whole cluster has no samples, the role is unknown rather than vacant.
         let of_cluster = self.samples.0.iter().filter(|((metric, labels), _)| {
             check.is_of_same_software(metric)

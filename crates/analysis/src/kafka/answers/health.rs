@@ -8,6 +8,7 @@
 
 use super::{Fault, Line, Look, join_names};
 use crate::changes::{Concern, Departure, HealthLead};
+use crate::framework::membership::NAMING_LABELS;
 use api::changes::Sentence;
 use evidence::telemetry::LabelRole;
 use ledger::model::state::State;
@@ -31,11 +32,16 @@ pub(super) fn is_impact(concern: Concern) -> bool {
     matches!(concern, Concern::Availability | Concern::Durability)
 }
 
-/// A scan can cover several clusters. A client's alert has its own namespace, so that label does not count.
+/// A scan can cover several clusters. A client's alert has its own namespace, so that label counts
+/// only for an alert that names a Kafka cluster.
 fn is_of_incident(departure: &Departure, state: &State) -> bool {
     let Some(incident) = &state.incident else { return true };
-    let mut labels =
-        departure.shift.labels.iter().filter(|(label, _)| !LabelRole::Namespace.includes(label));
+    let names_cluster = NAMING_LABELS.iter().any(|label| incident.labels.contains_key(*label));
+    let mut labels = departure
+        .shift
+        .labels
+        .iter()
+        .filter(|(label, _)| names_cluster || !LabelRole::Namespace.includes(label));
     labels.all(|(label, value)| incident.labels.get(label).is_none_or(|own| own == value))
 }
 

@@ -219,8 +219,10 @@ fn list_affected(order: &OrderOfEvents, state: &State) -> BTreeSet<String> {
 /// Whether one of the names is the change's service or topic, or a numbered member of that, such as
 /// the pod or partition `mail-2`.
 fn touches(change: &Event, names: &BTreeSet<String>) -> bool {
-    // A title such as `Topic mail: retention.ms set to 7 d` names its object before the colon.
-    let object = change.title.split_once(": ").and_then(|(head, _)| head.rsplit(' ').next());
+    // A title names a topic after that word, and any other object before its colon.
+    let mut words = change.title.split([' ', ':']);
+    let topic = words.find(|word| word.eq_ignore_ascii_case("topic")).and_then(|_| words.next());
+    let object = topic.or_else(|| change.title.split_once(": ")?.0.rsplit(' ').next());
     let is_named = |own: &str| {
         let mut endings = names.iter().filter_map(|name| name.strip_prefix(own));
         own.contains(char::is_alphabetic)

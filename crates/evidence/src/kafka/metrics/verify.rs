@@ -102,7 +102,7 @@ impl Check<'_> {
             self.response.lists_all_brokers && brokers.iter().all(|broker| broker.out.is_none());
         let ids = brokers.iter().map(|broker| &broker.id);
         let damaged = ids.filter(|id| self.count(Role::OfflineDirectories, id).is_some());
-        // A retired broker stays fenced until it is unregistered, but no partition misses it.
+        // A broker that was just retired is fenced too, but no partition misses it.
         let fenced = self.count(Role::Fenced, CLUSTER).filter(|_| under_replicated > Some(0));
         ClusterFaults {
             lacks_controller: do_all_report && self.count(Role::NoController, CLUSTER).is_some(),

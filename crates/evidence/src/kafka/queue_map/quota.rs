@@ -7,6 +7,9 @@ use super::spread::ROUNDING_MS;
 use super::{Comparison, RequestRow, Timer};
 use serde::{Deserialize, Serialize};
 
+/// Older brokers count their own short pauses as throttling.
+const MIN_DELAY_MS: f64 = 100.0;
+
 /// The measurement that shows a broker to throttle more than in its baseline.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -45,7 +48,7 @@ impl Comparison<'_> {
         let has_risen = row.throttle.verdict.moved()
             || during.peak() > SPIKE_FACTOR * before.peak().max(ROUNDING_MS);
         let is_left_over = never_rises(during) && during.values().last()? <= before.peak();
-        (has_risen && !is_left_over).then(|| QuotaDelay {
+        (has_risen && !is_left_over && during.peak() >= MIN_DELAY_MS).then(|| QuotaDelay {
             request: row.request.clone(),
             permille: *permille,
             healthy_ms: before.spread.middle,

@@ -116,8 +116,9 @@ pub(super) fn combine(figure: Figure, spells: &[Spell<'_>], at: i64) -> Option<f
         Figure::Highest | Figure::Percentile => values.reduce(f64::max),
         Figure::Lowest => values.reduce(f64::min),
         Figure::Count => {
+            let current = spells.iter().filter(|spell| spell.course.values.contains_key(&at));
             // Several members may report the same object.
-            let names = spells.iter().map(|Spell { subject, .. }| {
+            let names = current.map(|Spell { subject, .. }| {
                 if subject.object.is_empty() { &subject.member } else { &subject.object }
             });
             Some(BTreeSet::from_iter(names).len() as f64)
