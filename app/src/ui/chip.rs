@@ -1,5 +1,6 @@
 //! IDs as links. The layout adds a preview and the drawer to every link with `data-item`.
 
+use crate::format::NBSP;
 use crate::ui::cautions::PageCautions;
 use crate::ui::icon::icon;
 use crate::ui::list::CollectView;
@@ -24,6 +25,15 @@ pub fn Chip(
         let status = chips.read().get(&id).map_or(ItemStatus::Stands, |item| item.standing);
         render(slug.as_ref(), id, line, status)
     }
+}
+
+/// An item in words, followed by its ID. `chips` must include the item.
+pub(crate) fn named_item(id: impl Into<AnyId>, chips: Signal<Chips>) -> AnyView {
+    fn render(id: AnyId, chips: Signal<Chips>) -> AnyView {
+        let title = move || Some(format!("{}{NBSP}", chips.read().get(&id)?.text));
+        view! { <span class="named-item">{title} <Chip id chips/></span> }.into_any()
+    }
+    render(id.into(), chips)
 }
 
 /// A row's own ID. The row shows the status.

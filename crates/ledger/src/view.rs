@@ -28,6 +28,7 @@ pub mod inbox;
 pub mod incident_row;
 pub mod investigation;
 pub mod item;
+pub mod item_title;
 pub mod matrix;
 pub mod note;
 pub mod note_feed;

@@ -1,7 +1,7 @@
 //! The building blocks of an item's page and drawer.
 
 use crate::ui::cautions::render_supplier;
-use crate::ui::chip::Chip;
+use crate::ui::chip::{Chip, named_item};
 use crate::ui::list::CollectView;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::{TimeFormat, Timestamp};
@@ -52,10 +52,9 @@ pub fn render_cited_by(ids: Vec<AnyId>, chips: Signal<Chips>) -> impl IntoView {
 }
 
 pub(crate) fn render_item_list(ids: &[AnyId], chips: Signal<Chips>) -> AnyView {
-    let rows = ids.iter().map(|&id| {
-        let text = move || Some(chips.read().get(&id)?.text.clone());
-        view! { <li class="row multiline"><Chip id chips/> <p class="grow excerpt">{text}</p></li> }
-    });
+    let rows = ids
+        .iter()
+        .map(|&id| view! { <li class="row multiline"><p class="grow">{named_item(id, chips)}</p></li> });
     view! { <ul class="item-list scroll-box">{rows.collect_view()}</ul> }.into_any()
 }
 
@@ -76,7 +75,7 @@ pub fn render_evidence_list(
             };
             let outcome = render_short_outcome(shown);
             let supplier = render_supplier(id);
-            view! { <li class="row run-row"><Chip id line chips/> {label} {outcome} {supplier}</li> }
+            view! { <li class="row run-row">{label} {outcome} {supplier} <Chip id line chips/></li> }
         });
     let label = format!("Evidence of {owner}");
     view! { <ul class="item-list scroll-box" aria-label=label>{rows.collect_view()}</ul> }

@@ -8,6 +8,7 @@ use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{Absence, Corroboration, absence_of};
 use crate::text::{Prose, citations, code_span, one_line};
 use crate::view::chip::{Chips, ItemStatus, chip_of, item_status};
+use crate::view::item_title::item_title;
 use crate::view::parts::{
     Attribution, CorroborationView, EvidenceLine, Person, ResultDisplay, ResultKind, RetractionRow,
     RetractionSummary, StreamLink,
@@ -138,11 +139,15 @@ impl<'a> ViewContext<'a> {
     }
 
     pub(crate) fn chips(&self, referenced: &ReferencedIds) -> Chips {
-        referenced
-            .0
-            .iter()
-            .filter_map(|id| chip_of(self.state, &self.impact, *id).map(|chip| (*id, chip)))
-            .collect()
+        let build = |id: AnyId| {
+            let mut chip = chip_of(self.state, &self.impact, id)?;
+            // A page prints this text in place of the ID. The preview on hover has the item's own.
+            if matches!(id, AnyId::HypothesisId(_) | AnyId::ActionId(_) | AnyId::EvidenceId(_)) {
+                chip.text = item_title(self.state, id)?;
+            }
+            Some((id, chip))
+        };
+        referenced.0.iter().copied().filter_map(build).collect()
     }
 }
 

@@ -1,10 +1,11 @@
 //! What each finding means for the hypotheses, and the findings that none of them lists.
 
-use crate::id::FindingId;
+use crate::id::{FindingId, HypothesisId};
 use crate::model::state::State;
 use crate::rules::steps::rows::list_shown_steps;
 use crate::rules::{self, list_links};
 use crate::text::{headline, skip_cited_lines};
+use crate::view::item_title::quote_title;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -23,28 +24,34 @@ pub struct OtherFinding {
     pub uses: Vec<String>,
 }
 
-/// For example, `Cause in H-1`, `Rules out H-2` and `Supports H-3 (ruled out)`.
+/// For example, `Cause in “Lock convoy”`, `Rules out “Slow disk”` and `Supports “GC” (ruled out)`.
 pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
     let mut uses = Vec::from_iter(state.describes_impact(id).then(|| "Impact".to_owned()));
+    let mut supported = BTreeSet::new();
+    let own_title = quote_title(state, id);
     for (hypothesis_id, hypothesis) in &state.hypotheses {
         let step = state.steps(*hypothesis_id).into_iter().find(|step| step.finding == Some(id));
         let link = list_links(state, *hypothesis_id).find(|link| link.finding.id == id);
+        let title = || quote_title(state, *hypothesis_id);
         let support = match (step, link) {
             (_, Some(link)) if link.rules_out => {
                 let remark = if link.dispute.is_some() { " (disputed)" } else { "" };
-                uses.push(format!("Rules out {hypothesis_id}{remark}"));
+                uses.push(format!("Rules out {}{remark}", title()));
                 continue;
             }
-            (Some(step), _) => format!("{} in {hypothesis_id}", step.role.label()),
-            (None, Some(_)) => format!("Supports {hypothesis_id}"),
+            // A hypothesis that was made from this finding would only repeat its words.
+            (Some(step), _) if title() == own_title => step.role.label().to_owned(),
+            (Some(step), _) => format!("{} in {}", step.role.label(), title()),
+            (None, Some(_)) => format!("Supports {}", title()),
             (None, None) => continue,
         };
+        supported.insert(*hypothesis_id);
         uses.push(match rules::find_dismissal(state, hypothesis) {
             Some(dismissal) => format!("{support} ({})", dismissal.kind.label()),
             None => support,
         });
     }
-    for result in list_test_results(state, id) {
+    for result in list_test_results(state, id, &supported) {
         if !uses.contains(&result) {
             uses.push(result);
         }
@@ -52,8 +59,13 @@ pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
     uses
 }
 
-/// What the finding said as the answer to tests, such as `Agrees with H-1`.
-fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
+/// What the finding said as the answer to tests, such as `Agrees with “Lock convoy”`. That it agrees
+/// with one of the hypotheses in `supported` goes without saying.
+fn list_test_results(
+    state: &State,
+    id: FindingId,
+    supported: &BTreeSet<HypothesisId>,
+) -> Vec<String> {
     use rules::TestResult::{Consistent, Disputed, Failed, Passed};
 
     let describe = |question_id| {
@@ -62,12 +74,14 @@ fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
         let answer = question.answers.iter().rfind(|answer| answer.finding == Some(id))?;
         let test = hypothesis.refuters.iter().find(|test| test.question == question.id)?;
         let result = test.looks.iter().find(|result| result.stamp.seq > answer.stamp.seq)?;
-        Some(match rules::test_result(state, hypothesis, result) {
-            Failed => format!("Rules out {}", hypothesis.id),
-            Passed | Consistent => format!("Agrees with {}", hypothesis.id),
-            Disputed => format!("Disputed test of {}", hypothesis.id),
-            _ => format!("Inconclusive for {}", hypothesis.id),
-        })
+        let relation = match rules::test_result(state, hypothesis, result) {
+            Failed => "Rules out",
+            Passed | Consistent if supported.contains(&hypothesis.id) => return None,
+            Passed | Consistent => "Agrees with",
+            Disputed => "Disputed test of",
+            _ => "Inconclusive for",
+        };
+        Some(format!("{relation} {}", quote_title(state, hypothesis.id)))
     };
     let answered = state.findings.get(&id).into_iter().flat_map(|finding| &finding.answers);
     answered.filter_map(describe).collect()

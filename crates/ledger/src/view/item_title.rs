@@ -1,0 +1,44 @@
+//! Names an item in words, so that a reader need not look up its ID.
+
+use crate::id::AnyId;
+use crate::model::state::State;
+use crate::post_mortem::evidence_title::title_evidence;
+use crate::rules::titles::short_title;
+use crate::text::{headline, skip_cited_lines};
+use crate::view::chip::newest_head;
+
+/// A quoted title shares one line with the words around it, such as `Rules out`.
+const MAX_QUOTED_CHARS: usize = 60;
+
+/// The title of an item, or else the start of its text, as plain text. A text that was shortened ends
+/// in an ellipsis. Returns `None` if the incident has no such item.
+pub fn item_title(state: &State, id: impl Into<AnyId>) -> Option<String> {
+    let id = id.into();
+    let text: &str = match id {
+        AnyId::EvidenceId(id) => return Some(title_evidence(state, state.evidence.get(&id)?)),
+        AnyId::FindingId(id) => skip_cited_lines(&state.findings.get(&id)?.text),
+        AnyId::HypothesisId(id) => &state.hypotheses.get(&id)?.text,
+        AnyId::QuestionId(id) => &state.questions.get(&id)?.text,
+        AnyId::RetractionId(id) => &state.retractions.get(&id)?.why,
+        AnyId::ParagraphId(id) => &newest_head(state.paragraphs.get(&id)?)?.text,
+        AnyId::ActionId(id) => &state.actions.get(&id)?.text,
+        AnyId::PredictionId(id) => &state.predictions.get(&id)?.text,
+        AnyId::ContradictionId(id) => &state.contradictions.get(&id)?.text,
+        AnyId::FollowUpId(id) => &state.follow_ups.get(&id)?.text,
+        AnyId::MomentId(id) => &state.moments.get(&id)?.text,
+    };
+    Some(short_title(state, id, text))
+}
+
+/// The [`item_title`] in quotation marks, for use inside a sentence of plain text. An item without
+/// words is named by its ID.
+pub fn quote_title(state: &State, id: impl Into<AnyId>) -> String {
+    let id = id.into();
+    let Some(title) = item_title(state, id).filter(|title| !title.is_empty()) else {
+        return id.to_string();
+    };
+    // A typed title is short already, and that of evidence may be a query, which is not Markdown.
+    let is_verbatim = state.title(id).is_some() || matches!(id, AnyId::EvidenceId(_));
+    let title = if is_verbatim { title } else { headline(&title, MAX_QUOTED_CHARS) };
+    format!("“{}”", title.trim_end_matches('.'))
+}
