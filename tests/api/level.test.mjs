@@ -72,7 +72,7 @@ test("the demo's CPU bursts line up with only two of its episodes", async (conte
   // The lab models the five days, two evenings, three rebalances and the afternoon of 10 September.
   assert.match(await readText(visitor, "/i/lock-convoy"), /7th time since 2 Sep/);
   assert.match(await readText(visitor, "/i/lock-convoy/E-115"), /\?↑↑––––/);
-  assert.match(await readText(visitor, "/i/lock-convoy"), /title="Broker latency in ms[^"]*">7th time/);
+  assert.match(await readText(visitor, "/i/lock-convoy"), /title="Broker latency[^"]*">7th time/);
   assert.match(await readText(visitor, "/i/lock-convoy/H-2"), /<ul class="tests">(?:(?!<\/ul>).)*bursts coincided with/s);
   assert.doesNotMatch(await readText(visitor, "/i/lock-convoy/post-mortem.md"), /F-31 has numbers/);
 });

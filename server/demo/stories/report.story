@@ -20,12 +20,12 @@ coordinator by demo-coordinator
 
 2026-09-11T09:32:30Z write-section resolution
     On 10 September we spread the partitions evenly, and the last batch failed at 16:48 (E-76, E-81).
-    The stalls ended when we stopped the replication job at 17:41, and throughput rose 2.8× (F-27).
-    A rewritten publisher has run without errors since 11 September (F-30).
+    The stalls ended when we stopped the replication job at 17:41, and throughput rose 2.8 times
+    (F-27). The rewritten producer has run without errors since 11 September (F-30).
 
 2026-09-11T09:33:00Z write-section key-chart
-    ![Writes were slow for five days, and the stalls then kept returning (latency, p99 in
-    ms)](E-113?style=key&marks=trigger,fix)
+    ![Writes were slow for five days, and the stalls then kept
+    returning](E-113?style=key&marks=trigger,fix)
 
 2026-09-11T09:35:00Z write-section background
     The publisher takes events from a queue and writes them to Kafka in batches. Kafka divides its
@@ -73,7 +73,8 @@ coordinator by demo-coordinator
 
     The second was the hardware migration at 17:43 on 2 September (E-2). It left broker-a with
     905 of the job's partitions and broker-d with 860 (E-116), and so widened the fetches
-    to both. Batches began to fail three minutes later (F-5).
+    to both. The counts in this report cover only the partitions that the job reads, which are about
+    half of the cluster's. Batches began to fail three minutes after the migration (F-5).
 
     ![After the migration, two brokers led more than twice as many of the job's partitions as any
     other](E-116)
@@ -117,12 +118,13 @@ coordinator by demo-coordinator
     publishers did not raise throughput either (F-24).
 
     Our third prediction was that throughput would at least double without the replication job. We
-    stopped its consumers from 17:41. Produce requests rose from 11,870 to 33,100 req/s (E-91),
-    while p99 latency fell from 354 to 55 ms (E-92).
+    stopped its consumers from 17:41. Produce requests rose from 11,870 req/s at 17:40 to
+    33,100 req/s at 17:49 (E-91), while p99 latency fell from 354 to 55 ms (E-92). The timeline
+    compares the medians of longer periods, so its figures differ a little.
 
     ![Throughput rose as the consumers stopped](E-91?mark=2026-09-10T17:42:55Z,All%20stopped)
 
-    ![Latency (p99 in ms) fell, although the brokers were doing more work](E-92?mark=2026-09-10T17:42:55Z,All%20stopped)
+    ![Latency fell, although the brokers were doing more work](E-92?mark=2026-09-10T17:42:55Z,All%20stopped)
 
     The added requests were not retries, because the number of stored messages rose with them
     (E-98). We have not yet tested whether the job is safe once it is split across more consumers.

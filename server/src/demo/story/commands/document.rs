@@ -36,11 +36,12 @@ impl EntryParser<'_> {
             }
             _ => {
                 let names = ["text", "ticket"];
+                let due = self.options.has("until").then(|| self.options.time("until"));
                 Command::FollowUp(FollowUpCommand::Record {
                     text: required(&names, "text")?,
                     answers: self.options.optional("of")?,
                     owner: self.options.words("by").join(" "),
-                    due: Some(self.options.time("until")?),
+                    due: due.transpose()?,
                     ticket: optional(&names, "ticket").unwrap_or_default(),
                 })
             }
