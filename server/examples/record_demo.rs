@@ -15,6 +15,7 @@ use std::path::Path;
 use std::process::Command;
 
 const RECORDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/demo/recording");
+const CONVOY_SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/convoy/record.mjs");
 const TICKETS_SCRIPT: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/tickets/record.mjs");
 /// A recording is embedded, so it adds to the size of every download.
@@ -29,7 +30,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     record_tickets(tempfile::tempdir()?.path())
 }
 
-/// Runs every query in the stories and extras.
+/// Runs every query in the stories and extras. A script then submits the stories' forms to a server.
 async fn record_convoy(folder: &Path) -> Result<(), Box<dyn Error>> {
     let queries = demo::queries()?;
     println!("starting the lab with the lock convoy");
@@ -38,7 +39,10 @@ async fn record_convoy(folder: &Path) -> Result<(), Box<dyn Error>> {
     let sources = Sources::new(&config.sources, Clock::system())?;
     let plain = folder.join("recording.jsonl");
     record(&sources, &queries, &plain).await?;
-    save("lock-convoy.jsonl.zst", &zstd::encode_all(fs::read(&plain)?.as_slice(), ZSTD_LEVEL)?)
+    run_script(CONVOY_SCRIPT, folder, &lab.config_toml(), &lab)?;
+    let lines = [fs::read(&plain)?, fs::read(folder.join("responses.jsonl"))?].concat();
+    save("lock-convoy.jsonl.zst", &zstd::encode_all(lines.as_slice(), ZSTD_LEVEL)?)?;
+    save("lock-convoy-forms.jsonl", &fs::read(folder.join("forms.jsonl"))?)
 }
 
 /// The ticket shop's requests depend on earlier results, so a script makes them through a server.
@@ -46,14 +50,8 @@ fn record_tickets(folder: &Path) -> Result<(), Box<dyn Error>> {
     println!("starting the lab with the ticket shop");
     let lab = Lab::start_tickets(folder)?;
     let jaeger = Jaeger::start_tickets(&folder.join("jaeger"))?;
-    let config = folder.join("inquest.toml");
-    fs::write(&config, format!("{}\n{}", lab.config_toml(), jaeger.config_toml()))?;
-    let mut node = Command::new("node");
-    node.arg(TICKETS_SCRIPT).arg(folder);
-    node.env("INQUEST_CONFIG", config).env("LAB_PROMETHEUS", &lab.prometheus_url);
-    if !node.status()?.success() {
-        return Err(format!("{TICKETS_SCRIPT} failed").into());
-    }
+    let sources = format!("{}\n{}", lab.config_toml(), jaeger.config_toml());
+    run_script(TICKETS_SCRIPT, folder, &sources, &lab)?;
     let mut encoder = zstd::Encoder::new(Vec::new(), ZSTD_LEVEL)?;
     encoder.long_distance_matching(true)?;
     encoder.window_log(TICKETS_WINDOW_LOG)?;
@@ -63,6 +61,16 @@ fn record_tickets(folder: &Path) -> Result<(), Box<dyn Error>> {
     encoder.write_all(&plain)?;
     save("tickets.jsonl.zst", &encoder.finish()?)?;
     save("tickets-head.jsonl", &fs::read(folder.join("tickets-head.jsonl"))?)
+}
+
+/// Runs a Node script that queries `sources` through a server, and writes its files to `folder`.
+fn run_script(script: &str, folder: &Path, sources: &str, lab: &Lab) -> Result<(), Box<dyn Error>> {
+    let config = folder.join("inquest.toml");
+    fs::write(&config, sources)?;
+    let mut node = Command::new("node");
+    node.arg(script).arg(folder);
+    node.env("INQUEST_CONFIG", config).env("LAB_PROMETHEUS", &lab.prometheus_url);
+    if node.status()?.success() { Ok(()) } else { Err(format!("{script} failed").into()) }
 }
 
 fn save(name: &str, bytes: &[u8]) -> Result<(), Box<dyn Error>> {

@@ -33,7 +33,7 @@ use store::blobs::BlobIdentity;
 use store::{Appended, LedgerKind, Ledgers};
 
 /// Entries with the same timestamp are replayed in this order.
-const SCRIPTS: [Script; 7] = [
+const SCRIPTS: [Script; 8] = [
     Script { file: "coordinator.story", text: include_str!("../demo/stories/coordinator.story") },
     Script { file: "responders.story", text: include_str!("../demo/stories/responders.story") },
     Script { file: "metrics.story", text: include_str!("../demo/stories/metrics.story") },
@@ -43,6 +43,7 @@ const SCRIPTS: [Script; 7] = [
         text: include_str!("../demo/stories/application-logs.story"),
     },
     Script { file: "code-review.story", text: include_str!("../demo/stories/code-review.story") },
+    Script { file: "analyses.story", text: include_str!("../demo/stories/analyses.story") },
     Script { file: "report.story", text: include_str!("../demo/stories/report.story") },
 ];
 
@@ -74,15 +75,18 @@ const STRESSED_SOURCE: (&str, u32) = ("app-logs", 24);
 const PEOPLE: [(&str, &str, &str); 6] = [
     ("demo-coordinator", "SRE lead", "coordinates the incident and cannot run queries"),
     ("demo-metrics", "Kafka on-call", "queries Prometheus"),
-    ("demo-broker-logs", "Platform on-call", "queries the brokers' logs"),
+    ("demo-broker-logs", "Platform assistant", "is an agent that queries the brokers' logs"),
     (
         "demo-application-logs",
-        "Publisher on-call",
-        "queries the publisher's logs, one narrow query at a time",
+        "Publisher assistant",
+        "is an agent that queries the publisher's logs, one narrow query at a time",
     ),
     ("demo-code-review", "Publisher developer", "reads the publisher's and Kafka's sources"),
     ("demo-responders", "Ops on-call", "takes thread dumps, stops consumers and deploys changes"),
 ];
+
+/// The demo users that are agents. Each owns a stream, and none may decide or perform an action.
+const AGENTS: [&str; 2] = ["demo-broker-logs", "demo-application-logs"];
 
 /// Errors that do not come from the data folder indicate a bug in the embedded demo.
 #[derive(Debug, thiserror::Error)]
@@ -136,7 +140,8 @@ pub fn people() -> Vec<DemoPerson> {
     PEOPLE.map(person).to_vec()
 }
 
-/// Lists the distinct pairs of source and query that the recording must contain.
+/// Lists the distinct pairs of source and query that the scripts spell out, which the recording must
+/// contain.
 ///
 /// # Errors
 /// [`DemoError::Unclear`].
@@ -147,6 +152,7 @@ pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
             if let (Command::AskQuery { source, query, .. }, false) =
                 (entry.command, entry.unanswered)
                 && !query.ask.is_tally()
+                && query.ask.statement_in(story::FORM).is_none()
                 && !queries.contains(&(source.clone(), query.clone()))
             {
                 queries.push((source, query));
@@ -225,7 +231,7 @@ async fn install(engine: &Engine) -> Result<(), DemoError> {
     for (id, name, _) in PEOPLE {
         let actor = ActorId(id.to_owned());
         if !known.0.contains_key(&actor) {
-            let person = NewPerson { name, admin: false, agent: false };
+            let person = NewPerson { name, admin: false, agent: AGENTS.contains(&id) };
             engine.auth.add_without_password(&actor, person, engine.clock.now()).await?;
         }
     }

@@ -6,8 +6,9 @@
 //! has no secrets.
 
 mod episodes;
+mod forms;
 
-use super::story::{Entry, Place};
+use super::story::{Entry, FORM, Place};
 use engine::{compare_windows, series_of};
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};
@@ -107,12 +108,12 @@ struct Replayer<'a> {
 impl Replayer<'_> {
     fn apply_entry(&mut self, entry: Entry) -> Result<(), ReplayError> {
         let place = entry.place;
+        if let Command::AskQuery { stream, query, .. } = &entry.command
+            && let Some(form) = query.ask.statement_in(FORM)
+        {
+            return self.submit_form(&entry, stream, &form.text);
+        }
         let at = self.incident.state.at.max(entry.at);
-        let actor = Actor {
-            id: entry.actor.clone(),
-            nature: ActorKind::Person,
-            via: AuthMethod::Account { admin: false },
-        };
         let mut command = self.complete(&entry)?;
         let comparison = match &mut command {
             Command::AskQuery { query, .. } if query.ask.is_tally() => {
@@ -120,16 +121,8 @@ impl Replayer<'_> {
             }
             _ => None,
         };
-        let refused = |refusal| ReplayError::Refused { place, refusal: Box::new(refusal) };
-        let permit = may(&self.incident.state, &actor, Act::Write(&command)).map_err(refused)?;
-        let events = if let Command::SetAttributes { values, .. } = &command
-            && let [(Attribute::Level, choice)] = values.as_slice()
-        {
-            self.decide_level(place, choice)?
-        } else {
-            decide(&self.incident.state, &permit, &command, at).map_err(refused)?.events
-        };
-        self.write(place, &actor.id, at, &events)?;
+        let events = self.decide_entry(&entry, &command, at)?;
+        self.write(place, &entry.actor, at, &events)?;
         let makes = summarize_events(&self.incident.state, &events).ids.first().copied();
         if makes != entry.makes {
             return Err(ReplayError::OtherId { place, says: entry.makes, makes });
@@ -139,12 +132,44 @@ impl Replayer<'_> {
                 if !entry.unanswered =>
             {
                 match comparison {
-                    Some(stored) => self.store_comparison(place, &actor.id, evidence, &stored, at),
+                    Some(stored) => {
+                        self.store_comparison(place, &entry.actor, evidence, &stored, at)
+                    }
                     None => self.answer(place, evidence, &source, &query, at),
                 }
             }
             _ => Ok(()),
         }
+    }
+
+    /// Authorizes and validates a command of the entry's user.
+    fn decide_entry(
+        &self,
+        entry: &Entry,
+        command: &Command,
+        at: Micros,
+    ) -> Result<Vec<Event>, ReplayError> {
+        let place = entry.place;
+        let is_agent = super::AGENTS.contains(&entry.actor.0.as_str());
+        let actor = Actor {
+            id: entry.actor.clone(),
+            nature: if is_agent { ActorKind::Agent } else { ActorKind::Person },
+            via: AuthMethod::Account { admin: false },
+        };
+        let refused = |refusal| ReplayError::Refused { place, refusal: Box::new(refusal) };
+        let permit = may(&self.incident.state, &actor, Act::Write(command)).map_err(refused)?;
+        if let Command::SetAttributes { values, .. } = command
+            && let [(Attribute::Level, choice)] = values.as_slice()
+        {
+            return self.decide_level(place, choice);
+        }
+        Ok(decide(&self.incident.state, &permit, command, at).map_err(refused)?.events)
+    }
+
+    fn describe_policy(&self, source: &str) -> String {
+        let card = self.sources.cards().into_iter().find(|card| card.name == source);
+        let limits = card.map_or_else(Vec::new, |card| card.policy).into_iter();
+        Vec::from_iter(limits.map(|(name, value)| format!("{name}: {value}"))).join(", ")
     }
 
     /// Fills in the command fields that depend on the state or the sources.
@@ -156,13 +181,7 @@ impl Replayer<'_> {
                 self.sources
                     .check(source, query)
                     .map_err(|refused| ReplayError::Check { place, why: refused.reason.what })?;
-                let card = self.sources.cards().into_iter().find(|card| card.name == *source);
-                let limits = card.map_or_else(Vec::new, |card| card.policy);
-                *policy = limits
-                    .into_iter()
-                    .map(|(name, value)| format!("{name}: {value}"))
-                    .collect::<Vec<_>>()
-                    .join(", ");
+                *policy = self.describe_policy(source);
             }
             Command::KeepTry { source, query, reason, .. } => {
                 match self.sources.check(source, query) {
@@ -239,17 +258,14 @@ impl Replayer<'_> {
         let known = recording.sources().iter().find(|known| known.name == source);
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
         let max_series = sources::config::Policy::default().max_series;
-        let reading = parse_response(
-            query,
-            recorded.status,
-            &recorded.media_type,
-            recorded.body.as_bytes(),
-            max_series,
-        );
+        let body = recorded.body.as_bytes();
+        let reading = analysis::changes::read_response(query, body).unwrap_or_else(|| {
+            parse_response(query, recorded.status, &recorded.media_type, body, max_series)
+        });
         let answer = SystemCommand::RecordAnswer {
             evidence,
             summary: Box::new(reading.summary()),
-            raw: Some(self.add_blob(evidence, &recorded.media_type, recorded.body.as_bytes())),
+            raw: Some(self.add_blob(evidence, &recorded.media_type, body)),
             executed_at: at,
             took_us: recorded.took_us,
             status: Some(recorded.status),
@@ -257,7 +273,9 @@ impl Replayer<'_> {
             replayed: Some(Replayed { recorded_at: recorded.recorded_at, source_build }),
         };
         let mut events = decide_system(&self.incident.state, &answer);
-        events.extend(raise_traps(evidence, query, &reading));
+        if !self.incident.state.is_probe(evidence) {
+            events.extend(raise_traps(evidence, query, &reading));
+        }
         self.write(
             place,
             &ActorId("inquest".to_owned()),
@@ -330,6 +348,10 @@ pub fn command_id() -> CommandId {
 
 fn derive_bytes(purpose: &str, key: &str) -> [u8; 32] {
     Sha256::new_with_prefix("demo").chain_update(purpose).chain_update(key).finalize().into()
+}
+
+fn locate<E: ToString>(place: Place) -> impl Fn(E) -> ReplayError {
+    move |error| ReplayError::Check { place, why: error.to_string() }
 }
 
 fn format_id(id: Option<AnyId>) -> String {

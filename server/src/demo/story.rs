@@ -11,6 +11,9 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, StreamKey};
 use ledger::model::command::Command;
 
+/// The language of the query that stands for a submitted form until the replay.
+pub(super) const FORM: &str = "form";
+
 /// One entry of a script.
 #[derive(Clone, Debug)]
 pub struct Entry {
@@ -49,7 +52,7 @@ pub struct Script {
     pub text: &'static str,
 }
 
-/// The user who performs a script's entries, declared on its first line.
+/// The user who performs the entries below the line that declares them.
 struct Author {
     actor: ActorId,
     /// `None` for the coordinator.
@@ -80,7 +83,8 @@ pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, Syntax
         if line.trim().is_empty() || line.starts_with('#') {
             continue;
         }
-        let Some(current_author) = &author else {
+        let names_author = line.starts_with(char::is_alphabetic) && line.contains(" by ");
+        let Some(current_author) = author.as_ref().filter(|_| !names_author) else {
             author = Some(header::parse_author(line).map_err(syntax_error)?);
             continue;
         };
@@ -130,6 +134,13 @@ mod tests {
         assert!(
             parse_error("metrics by m\nnow-1h join\n").contains("\"now-1h\" is not a timestamp")
         );
+    }
+
+    #[test]
+    fn a_script_may_change_its_author() {
+        let text = "a by x\n2026-09-10T13:00:00Z join\nb by y\n2026-09-10T13:00:00Z join\n";
+        let entries = parse(Script { file: "a.story", text }, &|_| None).unwrap();
+        assert_eq!(Vec::from_iter(entries.iter().map(|entry| entry.actor.0.as_str())), ["x", "y"]);
     }
 
     #[test]

@@ -377,8 +377,8 @@ fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
     for (evidence, run, answered) in runs_with(&["requestqueuesize"]) {
         let text = run.query.ask.text();
         let is_broker_only = text.contains("broker-[d-j]") || text.contains("broker-d");
-        // The request path queries this metric with others and flags it as inconclusive itself.
-        let is_one_of_many = text.contains("__name__=~");
+        // The request path and the playbook read every broker, and flag a zero as inconclusive themselves.
+        let is_one_of_many = text.contains("__name__=~") || state().is_playbook_check(evidence.id);
         let is_zero = answered.summary.outcome == Outcome::Zero;
         assert!(
             is_broker_only || is_one_of_many || is_zero,

@@ -92,8 +92,11 @@ impl Warnings {
 fn misleading_queries_raise_a_trap_and_under_5_percent_of_the_others_do() {
     let mut warnings = Warnings::default();
     for answer in demo::recording().unwrap().answers() {
-        // The engine does not check the probes of "Why is this empty?".
-        if !answer.query.ask.text().contains(r#""aggs":{"check_1""#) {
+        // The engine does not check the probes of "Why is this empty?" or of the log explorer, and a
+        // scan has no text to check.
+        let ask = &answer.query.ask;
+        let is_probe = ask.text().contains(r#""aggs":{"check_1""#) || ask.exploration().is_some();
+        if !is_probe && ask.statement().is_none() {
             warnings.add(&answer.query, &answer.body);
         }
     }

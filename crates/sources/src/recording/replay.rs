@@ -5,7 +5,7 @@ use crate::completion::reason;
 use crate::config::Connection;
 use crate::connectors::{Client, Response, async_trait};
 use crate::{CompletionItem, CompletionRequest, QueryRejection, ScanStep, Source};
-use evidence::query::{Query, promql};
+use evidence::query::{Query, SCAN, promql};
 use evidence::reading::{Reading, Reason};
 use evidence::time::{Micros, Window};
 use ledger::model::event::Replayed;
@@ -77,13 +77,17 @@ impl<'a> Replay<'a> {
         Some(source.build.clone()).filter(|build| !build.is_empty())
     }
 
-    /// The recording's examples, or else all its successful queries.
+    /// The recording's examples, or else all its successful queries that could have been typed.
     pub fn list_examples(self) -> Vec<Query> {
         if let Some(coverage) = self.coverage() {
             return coverage.examples.clone();
         }
         let successful = self.answers().filter(|answer| answer.status == 200);
-        successful.map(|answer| answer.query.clone()).collect()
+        let queries = successful.map(|answer| &answer.query);
+        let is_typed = |query: &&Query| {
+            query.ask.exploration().is_none() && query.ask.statement_in(SCAN).is_none()
+        };
+        queries.filter(is_typed).cloned().collect()
     }
 
     pub async fn find(self, query: &Query) -> Result<&'a RecordedAnswer, Box<Reading>> {

@@ -1,6 +1,6 @@
 //! Replays the entries that set a level or compare with its episodes, by the engine's own analyses.
 
-use super::{Place, ReplayError, Replayer};
+use super::{Place, ReplayError, Replayer, locate};
 use analysis::metrics::episode_comparison::{self, Signals, StoredTally};
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
@@ -82,8 +82,4 @@ impl Replayer<'_> {
         });
         signals.ok_or(episode_comparison::TallyError::NotOverTime).map_err(locate(place))
     }
-}
-
-fn locate<E: ToString>(place: Place) -> impl Fn(E) -> ReplayError {
-    move |error| ReplayError::Check { place, why: error.to_string() }
 }

@@ -21,6 +21,7 @@ use std::collections::BTreeMap;
 mod attributes;
 mod document;
 mod episodes;
+mod forms;
 mod report;
 
 /// Option names of all verbs. Each verb ignores those it does not use.
@@ -108,7 +109,7 @@ pub(super) fn parse(
         "set" => parser.parse_attributes()?,
         "level" => parser.parse_level()?,
         "compare" => parser.parse_comparison()?,
-        "pin-chart" => parser.parse_chart_pin()?,
+        "submit" => parser.parse_form()?,
         _ => parser.parse_note(verb)?,
     };
     let makes = match &command {

@@ -1,8 +1,8 @@
-//! Entries that set optional fields and pin charts to the overview.
+//! Entries that set optional fields.
 
 use super::{EntryParser, parse_variant};
 use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Pin};
+use ledger::model::event::Attribute;
 use std::collections::BTreeMap;
 
 impl EntryParser<'_> {
@@ -18,10 +18,5 @@ impl EntryParser<'_> {
             item: has_item.then(|| self.options.value("")).transpose()?,
             values: lines.into_iter().map(|(name, lines)| (name, lines.join("\n"))).collect(),
         })
-    }
-
-    pub(super) fn parse_chart_pin(&self) -> Result<Command, String> {
-        let pin = Pin { evidence: self.options.value("")?, view: String::new() };
-        Ok(Command::PinChart { pin, pinned: true })
     }
 }
