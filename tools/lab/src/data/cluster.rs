@@ -1,8 +1,12 @@
 //! The ten brokers, the replication job's partitions, and their leadership over time.
 
-use super::noise::mix;
-use super::time::sep;
+use std::ops::Range;
 
+use super::noise::mix;
+use super::time::{DAY, sep};
+
+/// When the brokers were last restarted before the incident.
+const STARTED_AT: i64 = sep(1, 0, 0) - 14 * DAY;
 /// When the hardware migration concentrates leadership on two brokers.
 pub const CONCENTRATED_AT: i64 = sep(2, 17, 43);
 /// When a storage controller fails and takes brokers I and J with it.
@@ -129,9 +133,20 @@ pub const UNDER_MIN_ISR: u32 = 140;
 impl Broker {
     /// Whether the broker runs at `at`.
     pub fn is_up(&self, at: i64) -> bool {
-        let left_cluster = self.id == 8 && (sep(4, 10, 20)..sep(5, 6, 0)).contains(&at);
-        let node_lost = self.id >= 9 && (NODE_LOST_AT..NODE_BACK_AT).contains(&at);
-        !(left_cluster || node_lost)
+        self.find_outage().is_none_or(|outage| !outage.contains(&at))
+    }
+
+    /// When the process that runs at `at` was started.
+    pub fn find_start(&self, at: i64) -> i64 {
+        self.find_outage().map(|outage| outage.end).filter(|end| *end <= at).unwrap_or(STARTED_AT)
+    }
+
+    fn find_outage(&self) -> Option<Range<i64>> {
+        match self.id {
+            8 => Some(sep(4, 10, 20)..sep(5, 6, 0)),
+            9 | 10 => Some(NODE_LOST_AT..NODE_BACK_AT),
+            _ => None,
+        }
     }
 
     /// A per-broker key for [`super::noise::noise`]; `family` distinguishes its metrics.

@@ -5,11 +5,15 @@ use crate::data::cluster::{
     BROKERS, Broker, CONCENTRATED_AT, Layout, NODE_BACK_AT, NODE_LOST_AT, OFFLINE_PARTITIONS,
     REBALANCED_AT, UNDER_MIN_ISR,
 };
-use crate::data::convoy::{BLOCKED_AT, CONSUMERS_STOPPED_AT, Grip, grip, request_queue};
+use crate::data::convoy::{BLOCKED_AT, CONSUMERS_STOPPED_AT, Grip, ONSET, grip, request_queue};
 use crate::data::drills::{self, Fault};
 use crate::data::noise::{noise, wobble};
 use crate::data::openmetrics::OpenMetrics;
 use crate::data::time::{Scrapes, sep};
+
+/// The share of the other brokers' partitions with a replica on a given node: each has two followers
+/// on the four other nodes.
+const SHARE_ON_ONE_NODE: f64 = 0.5;
 
 pub fn write(text: &mut OpenMetrics) {
     text.family("up", "gauge", "1 when the scrape of a target worked, 0 when it did not.");
@@ -103,6 +107,19 @@ pub fn write(text: &mut OpenMetrics) {
         text.sample(under, &[("pod", broker.pod)], if node_is_lost(at) { share } else { 0.0 }, at);
     });
 
+    let short = "kafka_server_replicamanager_underreplicatedpartitions";
+    text.family(short, "gauge", "Partitions that the broker leads and that lack a replica.");
+    for_each_running_broker(text, &schedule::main(), |text, broker, at| {
+        let led = if node_is_lost(at) { leader_count(broker, at) } else { 0.0 };
+        text.sample(short, &[("pod", broker.pod)], (led * SHARE_ON_ONE_NODE).round(), at);
+    });
+
+    let started = "process_start_time_seconds";
+    text.family(started, "gauge", "When the process started, in seconds since 1970.");
+    for_each_running_broker(text, &schedule::main(), |text, broker, at| {
+        text.sample(started, &[("pod", broker.pod)], broker.find_start(at) as f64, at);
+    });
+
     write_controllers(text);
 }
 
@@ -124,7 +141,10 @@ fn write_controllers(text: &mut OpenMetrics) {
     text.family(imbalance, "gauge", "Partitions whose leader is not the preferred one.");
     let offline = "kafka_controller_kafkacontroller_offlinepartitionscount";
     text.family(offline, "gauge", "Partitions without a leader.");
+    let fenced = "kafka_controller_kafkacontroller_fencedbrokercount";
+    text.family(fenced, "gauge", "Brokers whose session with the controller has ended.");
     for at in schedule::episodes().and(schedule::MAIN_START, schedule::MAIN_END, 60).iter() {
+        let missing = BROKERS.iter().filter(|broker| !broker.is_up(at)).count();
         for broker in BROKERS.iter().filter(|broker| broker.combined) {
             let not_preferred = match at {
                 _ if at < CONCENTRATED_AT => 6.0,
@@ -137,6 +157,7 @@ fn write_controllers(text: &mut OpenMetrics) {
             text.sample(imbalance, &[("pod", broker.pod)], not_preferred, at);
             let leaderless = if node_is_lost(at) { f64::from(OFFLINE_PARTITIONS) } else { 0.0 };
             text.sample(offline, &[("pod", broker.pod)], leaderless, at);
+            text.sample(fenced, &[("pod", broker.pod)], missing as f64, at);
         }
     }
 }
@@ -167,9 +188,11 @@ fn produce_purgatory(broker: &Broker, at: i64) -> f64 {
             wobble(420.0, 0.1, key, slot).round()
         }
         // Grows towards a ceiling within minutes of the block.
-        Grip::Blocked => (wobble(60.0, 0.1, key, slot)
-            + 1_100.0 * (1.0 - (-(at - BLOCKED_AT) as f64 / 600.0).exp()))
-        .round(),
+        Grip::Blocked => {
+            let blocked_secs = at - if at < BLOCKED_AT { ONSET } else { BLOCKED_AT };
+            let waiting = 1_100.0 * (1.0 - (-blocked_secs as f64 / 600.0).exp());
+            (wobble(60.0, 0.1, key, slot) + waiting).round()
+        }
         Grip::Elevated => (110.0 + 5.0 * broker.stalled_p75_ms * (0.8 + 0.2 * noise(key, slot)))
             .round()
             .min(380.0),

@@ -8,9 +8,9 @@ pub const FIRST: i64 = sep(2, 0, 0);
 /// Time of the last sample.
 pub const LAST: i64 = sep(11, 12, 0);
 
-/// The whole span, every five minutes.
+/// The whole span every five minutes, and the [`onset`].
 pub fn days() -> Scrapes {
-    Scrapes::default().and(FIRST, LAST, 300)
+    onset().and(FIRST, LAST, 300)
 }
 
 /// Start of the frequently scraped period on the day of the experiment.
@@ -38,13 +38,14 @@ pub fn main_coarse() -> Scrapes {
     Scrapes::default().and(MAIN_START, MAIN_END, 300).and(sep(10, 17, 35), sep(10, 17, 55), 60)
 }
 
-/// Half an hour of the convoy and the same time of day before the onset, every minute.
+/// The [`onset`], half an hour of the convoy, and the same time of day before the onset, every minute.
 pub fn compared() -> Scrapes {
-    Scrapes::default().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(
-        sep(10, 13, 30),
-        sep(10, 14, 0),
-        60,
-    )
+    onset().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(sep(10, 13, 30), sep(10, 14, 0), 60)
+}
+
+/// Every minute around the onset, which What changed compares with the time before it.
+pub fn onset() -> Scrapes {
+    Scrapes::default().and(sep(2, 17, 20), sep(2, 18, 0), 60)
 }
 
 /// The drills of 1 September, every two minutes.
@@ -53,9 +54,9 @@ pub fn drills() -> Scrapes {
 }
 
 /// Every five minutes around the onset, the hot topic's move, the two evening episodes, the aborted
-/// rebalances and the producer deployment.
+/// rebalances and the producer deployment. It includes the [`onset`].
 pub fn episodes() -> Scrapes {
-    Scrapes::default()
+    onset()
         .and(sep(2, 17, 0), sep(2, 19, 0), 300)
         .and(sep(7, 15, 0), sep(7, 18, 30), 300)
         .and(sep(8, 18, 0), sep(8, 22, 0), 300)
