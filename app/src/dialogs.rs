@@ -7,8 +7,30 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::parse_cited_lines;
 use crate::ui::toast::render_toasts;
 use ledger::id::AnyId;
+use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
+
+/// The dialogs whose title names an item by its ID, and whose form does not quote that item.
+const NEED_SUBJECT: [&str; 17] = [
+    "action-time",
+    "action-outcome",
+    "choose-metric",
+    "measure-action",
+    "add-test",
+    "contributing-factor",
+    "supersede",
+    "demote",
+    "relate",
+    "expect-answer",
+    "steps",
+    "add-reasoning",
+    "milestone",
+    "merge-entry",
+    "close-follow-up",
+    "control",
+    "waive-control",
+];
 
 /// Returns `None` for an unknown dialog or a missing item.
 pub(crate) type Builder = fn(&DialogRequest<'_>) -> Option<Dialog>;
@@ -42,7 +64,13 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::steps::dialogs::build,
         crate::features::changes::review::build_dialog,
     ];
-    builders.iter().find_map(|build| build(request))
+    let dialog = builders.iter().find_map(|build| build(request))?;
+    let item = request.parse::<AnyId>("item").filter(|_| NEED_SUBJECT.contains(&request.name));
+    let Some(subject) = item.and_then(|id| item_title(request.state, id)) else {
+        return Some(dialog);
+    };
+    let content = view! { <p class="dialog-subject">{subject}</p> {dialog.content} }.into_any();
+    Some(Dialog { content, ..dialog })
 }
 
 fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -4,6 +4,8 @@
 use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
 use ledger::model::event::{IncidentState, QueryEnd, Role};
+use ledger::post_mortem::report::TagTone;
+use ledger::view::tones;
 
 #[doc(hidden)]
 pub use crate::compat::widgets::format::*;
@@ -85,10 +87,11 @@ pub fn state_word(state: IncidentState) -> &'static str {
 
 /// The CSS classes of an incident state's badge.
 pub fn state_class(state: IncidentState) -> &'static str {
-    match state {
-        IncidentState::Investigating => "badge danger",
-        IncidentState::Mitigated => "badge warning",
-        IncidentState::Resolved => "badge success",
+    match tones::of_incident(state) {
+        TagTone::Bad => "badge danger",
+        TagTone::Doubtful => "badge warning",
+        TagTone::Good => "badge success",
+        _ => "badge neutral",
     }
 }
 

@@ -1,10 +1,10 @@
 //! Draws the wall beneath its header, as markup without links.
 
 mod alerts;
-mod axis;
+pub(crate) mod axis;
 mod course;
 mod curve;
-mod leaders;
+pub(crate) mod leaders;
 mod leads;
 mod metric;
 mod parts;
@@ -20,7 +20,6 @@ use api::leaders::Leaders;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::model::actor::Names;
-use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::build_wall;
@@ -55,13 +54,6 @@ impl Screen<'_> {
                 (rail::draw_rail(self, &lanes, &cautions, &wall.conflicts))
             }
         }
-    }
-
-    /// Whether the incident has been mitigated or resolved since a figure of that time.
-    fn is_overtaken(&self, at: Micros) -> bool {
-        self.state.incident.as_ref().is_some_and(|incident| {
-            incident.state != IncidentState::Investigating && at < incident.state_since
-        })
     }
 
     fn find_present(&self) -> Option<&Present> {

@@ -7,11 +7,14 @@ use ledger::rules::Absence;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 
+pub(crate) const VERIFIED_ZERO: &str = "Verified zero";
+pub(crate) const UNVERIFIED_ZERO: &str = "Unverified zero";
+
 fn classify(absence: Absence) -> (Tone, Icon, &'static str) {
     match absence {
-        Absence::Proven { .. } => (Tone::Success, Icon::Ok, "Absence verified"),
+        Absence::Proven { .. } => (Tone::Success, Icon::Ok, VERIFIED_ZERO),
         Absence::NoKnownEvent => (Tone::Unknown, Icon::Ask, "No control available"),
-        Absence::Unproven | Absence::Partial => (Tone::Unknown, Icon::Ask, "Absence unverified"),
+        Absence::Unproven | Absence::Partial => (Tone::Unknown, Icon::Ask, UNVERIFIED_ZERO),
         Absence::ControlFailed { .. } => (Tone::Danger, Icon::No, "Control found nothing"),
     }
 }
@@ -32,9 +35,11 @@ pub(crate) fn render_absence(
 ) -> AnyView {
     let (tone, symbol, label) = classify(absence);
     let (text, control) = match absence {
-        Absence::Proven { control } => ("The same query found data in ", Some(control)),
+        Absence::Proven { control } => {
+            ("The same query found data at another time. ", Some(control))
+        }
         Absence::ControlFailed { control } => {
-            ("The same query also missed a known event in ", Some(control))
+            ("The same query also missed a known event. ", Some(control))
         }
         Absence::NoKnownEvent => ("There is no known event to test this query on.", None),
         Absence::Partial => ("The result may be incomplete.", None),

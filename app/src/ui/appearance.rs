@@ -2,10 +2,25 @@
 
 use super::icon::Icon;
 use super::status::Tone;
+#[cfg(feature = "ssr")]
+use api::leaders::{Balance, BrokerState};
 use ledger::model::event::EntryType;
+use ledger::post_mortem::report::TagTone;
 use ledger::rules::action_status::ActionStatus;
 use ledger::timeline::Category;
 use ledger::view::hypothesis_board::HypothesisStatus;
+use ledger::view::tones;
+
+impl From<TagTone> for Tone {
+    fn from(tone: TagTone) -> Self {
+        match tone {
+            TagTone::Good => Self::Success,
+            TagTone::Doubtful => Self::Warning,
+            TagTone::Bad => Self::Danger,
+            _ => Self::Neutral,
+        }
+    }
+}
 
 pub(crate) fn of_hypothesis(value: HypothesisStatus) -> (Tone, Icon) {
     match value {
@@ -13,24 +28,48 @@ pub(crate) fn of_hypothesis(value: HypothesisStatus) -> (Tone, Icon) {
         HypothesisStatus::Active => (Tone::Success, Icon::Dot),
         HypothesisStatus::Contradicted => (Tone::Danger, Icon::Warn),
         HypothesisStatus::Inconclusive => (Tone::Warning, Icon::Ask),
-        HypothesisStatus::Untested => (Tone::Unknown, Icon::Ask),
-        HypothesisStatus::TriggerOnly => (Tone::Warning, Icon::Bolt),
+        HypothesisStatus::Untested | HypothesisStatus::Hunch => (Tone::Unknown, Icon::Ask),
+        HypothesisStatus::TriggerOnly => (Tone::Neutral, Icon::Bolt),
         HypothesisStatus::RuledOut => (Tone::Neutral, Icon::No),
         HypothesisStatus::Retracted => (Tone::Danger, Icon::Undo),
-        HypothesisStatus::Hunch => (Tone::Neutral, Icon::Ring),
     }
 }
 
 pub(crate) fn of_action(status: ActionStatus) -> (Tone, Icon) {
-    match status {
-        ActionStatus::Proposed => (Tone::Warning, Icon::Clock),
-        ActionStatus::Approved => (Tone::Info, Icon::Check),
-        ActionStatus::Declined => (Tone::Neutral, Icon::No),
-        ActionStatus::NotMeasured | ActionStatus::Inconclusive => (Tone::Unknown, Icon::Ask),
-        ActionStatus::Improved => (Tone::Success, Icon::Ok),
-        ActionStatus::NoEffect => (Tone::Neutral, Icon::Equal),
-        ActionStatus::Worse => (Tone::Danger, Icon::Stop),
-        ActionStatus::Mixed => (Tone::Warning, Icon::Warn),
+    let symbol = match status {
+        ActionStatus::Proposed => Icon::Clock,
+        ActionStatus::Approved => Icon::Check,
+        ActionStatus::Declined => Icon::No,
+        ActionStatus::NotMeasured | ActionStatus::Inconclusive => Icon::Ask,
+        ActionStatus::Improved => Icon::Ok,
+        ActionStatus::NoEffect => Icon::Equal,
+        ActionStatus::Worse => Icon::Stop,
+        ActionStatus::Mixed => Icon::Warn,
+    };
+    (tones::of_action(status).into(), symbol)
+}
+
+#[cfg(feature = "ssr")]
+pub(crate) fn of_broker(state: BrokerState) -> (Tone, Icon) {
+    match state {
+        BrokerState::Blocked | BrokerState::NotReporting | BrokerState::DirectoryOffline => {
+            (Tone::Danger, Icon::Stop)
+        }
+        BrokerState::Elevated => (Tone::Warning, Icon::Warn),
+        BrokerState::Starting => (Tone::Info, Icon::Clock),
+        _ => (Tone::Neutral, Icon::Ring),
+    }
+}
+
+/// Only a current reading shows that leadership is still even.
+#[cfg(feature = "ssr")]
+pub(crate) fn of_balance(balance: Balance, is_live: bool) -> (Tone, Icon) {
+    match balance {
+        Balance::Even if is_live => (Tone::Success, Icon::Ok),
+        Balance::Even => (Tone::Neutral, Icon::Ok),
+        Balance::Unknown => (Tone::Neutral, Icon::Ask),
+        Balance::Skewed => (Tone::Warning, Icon::Warn),
+        _ => (Tone::Danger, Icon::Warn),
     }
 }
 

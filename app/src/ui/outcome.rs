@@ -1,5 +1,6 @@
 //! The outcome of a query. Missing data and failures never look like a zero.
 
+use super::absence::{UNVERIFIED_ZERO, VERIFIED_ZERO};
 use super::icon::Icon;
 use super::status::{Tone, badge, label};
 use crate::format::{NBSP, query_end_label};
@@ -19,7 +20,7 @@ pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {
         ResultKind::Material => value(&shown.headline.text),
         ResultKind::Value => value(&headline.text),
         ResultKind::TrueZero => value("0"),
-        ResultKind::UnprovenZero => flag(Tone::Unknown, Icon::Ask, "Unverified zero"),
+        ResultKind::UnprovenZero => flag(Tone::Unknown, Icon::Ask, UNVERIFIED_ZERO),
         ResultKind::NoData => flag(Tone::Neutral, Icon::None, "No data"),
         ResultKind::Pending => flag(Tone::Info, Icon::Clock, "Running"),
         ResultKind::CouldNotAsk => {
@@ -46,7 +47,7 @@ pub(crate) fn render_short_outcome(mut shown: ResultDisplay) -> AnyView {
     let outcome = match shown.sign {
         ResultKind::CouldNotAsk => badge(Tone::Danger, Icon::No, "Query failed"),
         ResultKind::Ended { .. } => badge(Tone::Neutral, Icon::Stop, "No result"),
-        ResultKind::TrueZero => badge(Tone::Success, Icon::Ok, "Verified zero"),
+        ResultKind::TrueZero => badge(Tone::Success, Icon::Ok, VERIFIED_ZERO),
         _ => view! { <span class="meta"><OutcomeBadge shown/></span> }.into_any(),
     };
     (outcome, partial, truncated).into_any()

@@ -46,6 +46,7 @@ pub mod stream;
 pub mod timeline;
 pub mod timeline_entry;
 pub mod timeline_list;
+pub mod tones;
 pub mod wall;
 pub(crate) mod wording;
 pub mod work;

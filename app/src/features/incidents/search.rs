@@ -112,7 +112,7 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
         chip.and_then(|chip| chip.shown.clone()).map(|shown| view! { <OutcomeBadge shown/> });
     view! {
         <div class="stack tight grow">
-            <a href=href><span class="chip">{name}</span> " " {text}</a>
+            <a href=href>{text} " " <span class="chip">{name}</span></a>
             {excerpt}
             <div class="cluster">
                 {status.and_then(status_badge)} {outcome}
@@ -124,7 +124,7 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
 }
 
 fn describe_origin(hit: &Hit) -> String {
-    let kind = hit.chip.as_ref().map(|chip| format!("{} · ", capitalize(&chip.kind)));
+    let kind = hit.chip.as_ref().map(|chip| format!("{} · ", capitalize(chip.name_kind())));
     let at = hit.chip.as_ref().map_or(hit.opened, |chip| chip.at);
     let closed = if hit.closed { " (closed)" } else { "" };
     format!("{}{}{closed} · {} UTC", kind.unwrap_or_default(), hit.title, at.day_time())

@@ -5,7 +5,7 @@ use crate::features::questions::forms::QuestionForms;
 use crate::features::questions::row::{render_status, resolution_label};
 use crate::layout::navigation::use_question_status;
 use crate::live::live_view;
-use crate::ui::chip::Chip;
+use crate::ui::chip::named_item;
 use crate::ui::dialog::dialog_button;
 use crate::ui::item::context::can_write;
 use crate::ui::item::details::{
@@ -85,8 +85,7 @@ fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
         }
     }
     if let Some(id) = row.refutes {
-        let text = move || Some(chips.read().get(&id.into())?.text.clone());
-        list.add_view("Tests", view! { <Chip id chips/> " " {text} });
+        list.add_view("Tests", named_item(id, chips));
     }
     list.add_view("Stream", stream_link(&row.stream));
     list.add_view("Asked by", (row.asked.by.name.clone(), ", ", short_time(row.asked.at)));
@@ -107,8 +106,9 @@ fn render_expected(row: &QuestionRow, chips: Signal<Chips>) -> Option<AnyView> {
         );
         view! { <div>{link}</div> }
     });
-    let rows = (row.expected.iter().cloned())
-        .map(|(id, answer)| view! { <p>"If " <Chip id chips/> " holds: " {answer}</p> });
+    let rows = (row.expected.iter().cloned()).map(
+        |(id, answer)| view! { <p>{named_item(id, chips)} <br/> "If it holds: " {answer}</p> },
+    );
     (add.is_some() || !row.expected.is_empty())
         .then(|| render_section("Expected answers", (rows.collect_view(), add)))
 }

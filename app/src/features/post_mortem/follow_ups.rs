@@ -2,7 +2,7 @@
 
 use crate::api::document::CloseFollowUp;
 use crate::api::post_mortem::read_ticket_template;
-use crate::ui::chip::{Chip, id_chip};
+use crate::ui::chip::{id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::external_link::external_link;
 use crate::ui::item::retraction::render_retraction_warning;
@@ -116,8 +116,9 @@ fn render_row(
     });
     view! {
         <li class="row multiline">
-            {id_chip(id)}
-            <div class="grow"><InlineProse text=row.text chips/> <p class="meta">{status}</p> {ticket}</div>
+            <div class="grow">
+                <InlineProse text=row.text chips/> " " {id_chip(id)} <p class="meta">{status}</p> {ticket}
+            </div>
             {actions}
         </li>
     }
@@ -160,7 +161,7 @@ pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) ->
         <dl class="properties">
             <dt>"Status"</dt> <dd>{status}</dd>
             {reason.map(|text| view! { <dt>"Reason"</dt> <dd><InlineProse text chips/></dd> })}
-            {answers.map(|id| view! { <dt>"Addresses"</dt> <dd><Chip id chips/></dd> })}
+            {answers.map(|id| view! { <dt>"Addresses"</dt> <dd>{named_item(id, chips)}</dd> })}
             {ticket}
             <dt>"Added"</dt> <dd>{format!("{} by {}", recorded.at.day(), recorded.by.name)}</dd>
         </dl>

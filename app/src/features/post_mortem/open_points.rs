@@ -11,6 +11,7 @@ use ledger::model::authoring::SectionKey;
 use ledger::model::event::{Part, Profile};
 use ledger::post_mortem::pages::PostMortemPage;
 use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
+use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 
@@ -90,7 +91,7 @@ pub(super) fn OpenPoints(
                 <h2>"Open points"</h2>
                 <span class="count">{move || points.read().len()}</span>
             </header>
-            <For each=groups key=|name| *name let(name)>{render_group(points, name)}</For>
+            <For each=groups key=|name| *name let(name)>{render_group(points, name, page)}</For>
         </section>
     }
 }
@@ -112,11 +113,14 @@ fn group_of(point: &Lint) -> &'static str {
     }
 }
 
-fn render_group(all: Memo<Vec<Point>>, name: &'static str) -> AnyView {
+fn render_group(all: Memo<Vec<Point>>, name: &'static str, page: Memo<PostMortemPage>) -> AnyView {
     let points = Memo::new(move |_| {
         all.read().iter().filter(|point| point.group == name).cloned().collect::<Vec<_>>()
     });
-    let rows = move || points.get().into_iter().map(render_point).collect_view();
+    let rows = move || {
+        let page = page.read();
+        points.get().into_iter().map(|point| render_point(point, &page.chips)).collect_view()
+    };
     view! {
         <details>
             <summary class="row">
@@ -130,11 +134,14 @@ fn render_group(all: Memo<Vec<Point>>, name: &'static str) -> AnyView {
     .into_any()
 }
 
-fn render_point(Point { message, item, url, .. }: Point) -> AnyView {
+fn render_point(Point { message, item, url, .. }: Point, chips: &Chips) -> AnyView {
     match item {
         Some(id) => {
-            let rest = message.strip_prefix(&id.to_string()).unwrap_or(&message).to_owned();
-            view! { <li>{id_chip(id)} {rest}</li> }.into_any()
+            let text = match (chips.get(&id), message.strip_prefix(&id.to_string())) {
+                (Some(item), Some(rest)) => format!("“{}”{rest}", item.text.trim_end_matches('.')),
+                _ => message.clone(),
+            };
+            view! { <li>{text} " " {id_chip(id)}</li> }.into_any()
         }
         None => view! { <li><a href=url>{message}</a></li> }.into_any(),
     }

@@ -36,8 +36,10 @@ pub(super) fn draw_unused(sheet: Sheet<'_>) -> Html {
         ul {
             @for item in &sheet.draft.unused {
                 li class="row multiline" {
-                    a class="chip" data-item=(item.id) href={ "/i/" (sheet.slug) "/" (item.id) } { (item.id) }
-                    " " p class="grow" { (item.label) }
+                    p class="grow" {
+                        (item.label) " "
+                        a class="chip" data-item=(item.id) href={ "/i/" (sheet.slug) "/" (item.id) } { (item.id) }
+                    }
                     button type="button" class="link" aria-label={ "Insert " (item.id) }
                         data-insert=(item.markdown) { "Insert" }
                 }

@@ -10,12 +10,14 @@ use crate::markup::overview::lanes::{
 use evidence::display::format_count;
 use evidence::telemetry::shorten_instance;
 use evidence::time::{Micros, Window};
+use ledger::model::state::State;
 use ledger::rules::episodes::Lane;
 
 /// In percent of the axis: the room around the subject within its bar.
 const SUBJECT_MARGIN: f64 = 4.0;
 
 pub(super) fn draw_alerts(
+    state: &State,
     shown: &ShownLanes,
     rules: &[&Lane],
     axis: TimeAxis,
@@ -38,16 +40,16 @@ pub(super) fn draw_alerts(
             ul { @for row in rows { (row) } }
             footer {
                 (draw_counter(rules.len().saturating_sub(MAX_LANES))) " "
-                (draw_meta(&describe_basis(shown, rules, now)))
+                (draw_meta(&describe_basis(state, shown, rules, now)))
             }
         }
     }
 }
 
 /// Says once for all lanes which of them no current reading confirms.
-fn describe_basis(shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
+fn describe_basis(state: &State, shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
     let oldest = rules.iter().filter_map(|lane| lane.as_of).min().filter(|_| !shown.is_current);
-    let mut parts = Vec::from_iter(oldest.map(|at| date_figure(at, now)));
+    let mut parts = Vec::from_iter(oldest.map(|at| date_figure(state, at, now)));
     match rules.iter().filter(|lane| lane.as_of.is_none()).count() {
         0 => {}
         count if count == rules.len() => parts.push("As last reported".to_owned()),

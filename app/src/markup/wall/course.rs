@@ -9,7 +9,7 @@ use super::alerts::draw_alerts;
 use super::axis::TimeAxis;
 use super::leaders::{draw_leaders, find_extent};
 use super::metric::{MAX_TITLE_CHARS, Metric};
-use super::parts::{date_figure, draw_counter, draw_warning, shorten};
+use super::parts::{date_figure, draw_counter, draw_warning, find_later_state, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
@@ -43,7 +43,7 @@ pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
 
     let mut html = draw_background(screen, lanes, metric.is_some());
     if let Some(axis) = choose_axis(screen, lanes, data, is_live) {
-        let mut sections = draw_alerts(lanes, &rules, axis, now);
+        let mut sections = draw_alerts(screen.state, lanes, &rules, axis, now);
         sections
             .extend(history.and(leaders).map(|leaders| draw_leaders(screen, leaders, Some(axis))));
         sections.extend(metric.map(|metric| metric.draw(axis, now)));
@@ -122,8 +122,8 @@ fn choose_axis(
 }
 
 fn draw_card(screen: &Screen<'_>, card: &ChartCard, others: usize) -> Html {
-    let date = card.as_of.map(|at| date_figure(at, screen.now));
-    let is_overtaken = card.as_of.is_some_and(|at| screen.is_overtaken(at));
+    let date = card.as_of.map(|at| date_figure(screen.state, at, screen.now));
+    let is_overtaken = card.as_of.and_then(|at| find_later_state(screen.state, at)).is_some();
     html! {
         section class="wall-chart" data-overtaken[is_overtaken] aria-label="Key chart" {
             header {

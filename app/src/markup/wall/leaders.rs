@@ -3,39 +3,50 @@
 use super::Screen;
 use super::axis::{TimeAxis, measure_text};
 use super::curve::{Plot, Run};
-use super::parts::{date_figure, draw_warning};
+use super::parts::{date_figure, draw_warning, find_later_state};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
-use crate::ui::icon::Icon;
-use crate::ui::status::Tone;
-use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
+use crate::ui::appearance;
+use api::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
 use evidence::display::format_value;
-use evidence::time::{Micros, Window};
+use evidence::time::Window;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// With more brokers, the last lane is shared.
+/// As many as can be read across a room.
 const MAX_LANES: usize = 3;
 /// An earlier count needs this many times the room of a label, for its larger type and its margins.
 const LEVEL_SCALE: f64 = 2.5;
 
 /// The time that the history covers. `None` for a single snapshot.
-pub(super) fn find_extent(leaders: &Leaders) -> Option<Window> {
+pub(crate) fn find_extent(leaders: &Leaders) -> Option<Window> {
     let starts = leaders.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
     Some(Window { start: starts.min()?, end: leaders.at })
 }
 
 /// Without an axis, only the counts are drawn, in one row.
 pub(super) fn draw_leaders(screen: &Screen<'_>, leaders: &Leaders, axis: Option<TimeAxis>) -> Html {
+    let is_overtaken = !leaders.is_live && find_later_state(screen.state, leaders.at).is_some();
+    let class = if axis.is_some() { "wall-curves" } else { "wall-counts" };
+    html! {
+        section class=(class) data-overtaken[is_overtaken] aria-label="Partitions led" {
+            (draw_header(screen, leaders, axis.is_some()))
+            (draw_lanes(leaders, axis, MAX_LANES))
+        }
+    }
+}
+
+/// With more brokers than `max_lanes`, the steadiest share the last lane.
+pub(crate) fn draw_lanes(leaders: &Leaders, axis: Option<TimeAxis>, max_lanes: usize) -> Html {
     let plot = axis.map(|axis| {
         let spans = leaders.brokers.iter().flat_map(|broker| list_spans(broker, Some(axis)));
         Plot::new(axis, spans.map(|span| span.led as f64))
     });
     let mut ranked = Vec::from_iter(&leaders.brokers);
     ranked.sort_by_cached_key(|broker| Reverse(Concern::of(broker, leaders, axis)));
-    let others =
-        if ranked.len() > MAX_LANES { ranked.split_off(MAX_LANES - 1) } else { Vec::new() };
+    let own_lanes = max_lanes.saturating_sub(1);
+    let others = if ranked.len() > max_lanes { ranked.split_off(own_lanes) } else { Vec::new() };
     let notable = ranked.first().filter(|first| {
         let concern = Concern::of(first, leaders, axis);
         // Without a lane, nothing would explain why a broker that once moved stands out.
@@ -50,21 +61,14 @@ pub(super) fn draw_leaders(screen: &Screen<'_>, leaders: &Leaders, axis: Option<
             li class={ "wall-lane " (tone) } {
                 p class="wall-name" {
                     (broker.name) " "
-                    @if let Some(trouble) = name_trouble(broker) { (draw_state(trouble)) }
+                    @if let Some(trouble) = name_trouble(broker) { (draw_state(broker.state, trouble)) }
                 }
                 div class="wall-curve" { (history.unwrap_or_default()) }
                 p class="wall-value" { (draw_count(broker)) }
             }
         };
     }
-    let is_overtaken = !leaders.is_live && screen.is_overtaken(leaders.at);
-    let class = if axis.is_some() { "wall-curves" } else { "wall-counts" };
-    html! {
-        section class=(class) data-overtaken[is_overtaken] aria-label="Partitions led" {
-            (draw_header(leaders, axis.is_some(), screen.now))
-            ul { (rows) @if !others.is_empty() { (draw_shared_lane(&others, plot)) } }
-        }
-    }
+    html! { ul { (rows) @if !others.is_empty() { (draw_shared_lane(&others, plot)) } } }
 }
 
 /// A broker's claim to a lane of its own. The fields are compared in this order.
@@ -93,15 +97,8 @@ impl Concern {
     }
 }
 
-fn draw_header(leaders: &Leaders, has_lanes: bool, now: Micros) -> Html {
-    let (tone, symbol) = match leaders.balance {
-        // Only a current reading shows that it is still even.
-        Balance::Even if leaders.is_live => (Tone::Success, Icon::Ok),
-        Balance::Even => (Tone::Neutral, Icon::Ok),
-        Balance::Unknown => (Tone::Neutral, Icon::Ask),
-        Balance::Skewed => (Tone::Warning, Icon::Warn),
-        _ => (Tone::Danger, Icon::Warn),
-    };
+fn draw_header(screen: &Screen<'_>, leaders: &Leaders, has_lanes: bool) -> Html {
+    let (tone, symbol) = appearance::of_balance(leaders.balance, leaders.is_live);
     let mut notes = Vec::new();
     if has_lanes {
         notes.extend(leaders.coarse_history.map(|coarse| format!("History {}", coarse.describe())));
@@ -109,7 +106,7 @@ fn draw_header(leaders: &Leaders, has_lanes: bool, now: Micros) -> Html {
             leaders.even_share.map(|share| format!("Even share {}", format_value(share, ""))),
         );
     }
-    notes.extend((!leaders.is_live).then(|| date_figure(leaders.at, now)));
+    notes.extend((!leaders.is_live).then(|| date_figure(screen.state, leaders.at, screen.now)));
     html! {
         header {
             h2 { "Partitions led" } " "
@@ -126,8 +123,9 @@ fn name_trouble(broker: &BrokerLeaders) -> Option<&'static str> {
     broker.state.label().filter(|_| broker.state != BrokerState::Elevated)
 }
 
-fn draw_state(text: &str) -> Html {
-    draw_label("status", Tone::Warning, Icon::Warn, text)
+fn draw_state(state: BrokerState, text: &str) -> Html {
+    let (tone, symbol) = appearance::of_broker(state);
+    draw_label("status", tone, symbol, text)
 }
 
 fn draw_count(broker: &BrokerLeaders) -> Html {
@@ -167,6 +165,7 @@ fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> Html {
     }
     let states = states.iter().map(|(state, count)| format!("{count} {}", state.to_lowercase()));
     let states = Vec::from_iter(states).join(", ");
+    let worst = brokers.iter().map(|broker| broker.state).max().unwrap_or_default();
     let counts = || brokers.iter().filter_map(|broker| broker.led);
     let range = match counts().min().zip(counts().max()) {
         Some((least, most)) if least == most => html! { b { (most) } " " (draw_meta("each")) },
@@ -182,7 +181,7 @@ fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> Html {
         li class="wall-lane wall-shared neutral" {
             p class="wall-name" {
                 (brokers.len()) " other brokers "
-                @if !states.is_empty() { (draw_state(&states)) }
+                @if !states.is_empty() { (draw_state(worst, &states)) }
             }
             div class="wall-curve" { (curves.unwrap_or_default()) }
             p class="wall-value" { (range) span class="sr-only" { (spoken) } }

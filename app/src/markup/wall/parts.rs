@@ -1,11 +1,13 @@
 //! The pieces of markup that the sections of the wall share.
 
-use crate::format::{age, describe_omitted, hour_and_minute, is_long_ago};
+use crate::format::{age, describe_omitted, hour_and_minute, is_long_ago, state_word};
 use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use evidence::time::Micros;
+use ledger::model::event::IncidentState;
+use ledger::model::state::State;
 use ledger::text::one_line;
 
 /// The order in which rows are left out of a column that is too full.
@@ -89,10 +91,21 @@ pub(super) fn draw_age(at: Micros, now: Micros) -> Html {
     }
 }
 
-/// Dates a figure that is not current, as in `As of 07:09, 2 min ago`.
-pub(super) fn date_figure(at: Micros, now: Micros) -> String {
+/// The state that the incident has reached since a figure of that time, unless it is still being
+/// investigated.
+pub(super) fn find_later_state(state: &State, at: Micros) -> Option<IncidentState> {
+    let incident = state.incident.as_ref().filter(|incident| at < incident.state_since)?;
+    Some(incident.state).filter(|reached| *reached != IncidentState::Investigating)
+}
+
+/// Dates a figure that is not current, as in `As of 07:09, 2 min ago` or
+/// `As of 07:09, before the incident was mitigated`.
+pub(super) fn date_figure(state: &State, at: Micros, now: Micros) -> String {
+    let remark = find_later_state(state, at)
+        .map(|reached| format!("before the incident was {}", state_word(reached)))
+        .or_else(|| describe_age(at, now));
     let mut text = format!("As of {}", format_time(at, now));
-    text.extend(describe_age(at, now).map(|elapsed| format!(", {elapsed}")));
+    text.extend(remark.map(|remark| format!(", {remark}")));
     text
 }
 

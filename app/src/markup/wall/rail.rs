@@ -17,6 +17,7 @@ use ledger::text::one_line;
 use ledger::timeline::{Axis, Category, Lanes};
 use ledger::view::cautions::Cautions;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
+use ledger::view::item_title::name_items;
 use ledger::view::note::{Author, NoteEntry, list_latest_entries};
 use ledger::view::timeline::TimelineParams;
 use ledger::view::timeline_list::{listed_items, timeline_view};
@@ -109,7 +110,8 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Ht
         (draw_claim(screen.state, entry.id, &text))
     };
     if entry.fallen.is_none() {
-        html.extend(entry.marked.as_ref().map(|warning| draw_warning(&warning.describe())));
+        let lost = entry.marked.as_ref().map(|lost| name_items(screen.state, &lost.describe()));
+        html.extend(lost.as_deref().map(draw_warning));
         html.extend(cautions.find_retraction_warning(entry.id).map(draw_warning));
     }
     html

@@ -52,9 +52,9 @@ pub fn render_cited_by(ids: Vec<AnyId>, chips: Signal<Chips>) -> impl IntoView {
 }
 
 pub(crate) fn render_item_list(ids: &[AnyId], chips: Signal<Chips>) -> AnyView {
-    let rows = ids
-        .iter()
-        .map(|&id| view! { <li class="row multiline"><p class="grow">{named_item(id, chips)}</p></li> });
+    let rows = ids.iter().map(
+        |&id| view! { <li class="row multiline"><p class="grow">{named_item(id, chips)}</p></li> },
+    );
     view! { <ul class="item-list scroll-box">{rows.collect_view()}</ul> }.into_any()
 }
 

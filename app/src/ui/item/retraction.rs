@@ -2,7 +2,7 @@
 
 use super::context::can_write;
 use crate::format::span;
-use crate::ui::chip::{Chip, chip_list};
+use crate::ui::chip::{Chip, chip_list, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
@@ -44,8 +44,8 @@ pub fn render_retraction_warning(
     let id = id.into();
     let loss = describe_lost_support(&warning);
     let claims = warning.falls.into_iter().map(|dependency| {
-        let through = dependency.through.map(|id| view! { " through " <Chip id chips/> });
-        view! { <Chip id=dependency.claim chips/> {through} " " }
+        let through = dependency.through.map(|id| (", through ", named_item(id, chips)));
+        view! { <s>{named_item(dependency.claim, chips)}</s> {through} " " }
     });
     view! {
         <div class="notice warning">

@@ -6,9 +6,7 @@
 mod news;
 mod present;
 
-use super::format::{
-    DEPENDENCY_FLAG, cite, describe_retraction, format_time, join_ids, stream_name,
-};
+use super::format::{DEPENDENCY_FLAG, cite, describe_retraction, format_time, stream_name};
 use super::references::add_cautions;
 use super::sections::{prose, section, table, truncate};
 use super::{Block, Document, Section, figures, findings, summary};
@@ -27,6 +25,7 @@ use crate::timeline::format_occurred;
 use crate::view::action_summary::action_summaries;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
+use crate::view::item_title::item_title;
 use crate::view::timeline_list::timeline_strip;
 use crate::view::wording::describe_question;
 use evidence::time::Micros;
@@ -139,7 +138,7 @@ fn list_hypotheses(state: &State) -> Vec<Block> {
         let text = single_line(&state.hypotheses.get(&summary.id)?.text);
         let tests = (summary.tests > 0).then(|| format!("{} of {}", summary.passed, summary.tests));
         let tests = tests.unwrap_or_default();
-        Some([summary.id.to_string(), format!("**{}**", summary.status.label()), text, tests])
+        Some([summary.id.to_string(), format!("**{}**", summary.label(state)), text, tests])
     });
     let mut blocks = table(["ID", "Status", "Hypothesis", "Tests passed"], rows.collect());
     blocks.extend(list_written_steps(state));
@@ -283,10 +282,12 @@ fn list_retractions(state: &State) -> Vec<Block> {
 }
 
 fn list_flagged(state: &State) -> Vec<Block> {
-    let ids = join_ids(RetractionImpact::of(state).all());
-    Vec::from_iter(
-        (!ids.is_empty()).then(|| prose(format!("Not yet reaffirmed or revised: {ids}."))),
-    )
+    let impact = RetractionImpact::of(state);
+    let rows = impact
+        .all()
+        .into_iter()
+        .filter_map(|id| Some([id.to_string(), escape_markdown(&item_title(state, id)?)]));
+    table(["ID", "Not yet reaffirmed or revised"], rows.collect())
 }
 
 fn list_streams(state: &State, names: &Names) -> Vec<Block> {

@@ -67,7 +67,7 @@ pub(super) fn absence_label(absence: Absence) -> String {
     let reason = match absence {
         Absence::Proven { control } => {
             return format!(
-                "Zero verified: the same query found data in another window ({control})."
+                "Verified zero: the same query found data in another window ({control})."
             );
         }
         Absence::NoKnownEvent => "there is no known event to check it against".to_owned(),

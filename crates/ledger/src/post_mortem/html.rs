@@ -6,7 +6,7 @@ pub(super) use report::Editing;
 
 use super::format::{SEVERITY, STATUS, format_severity};
 use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
-use super::report::Reference;
+use super::report::{Reference, TagTone};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
     OPEN_POINTS, Section, list_row_ids, render_excerpt,
@@ -14,7 +14,7 @@ use super::{
 use crate::id::{AnyId, EvidenceId};
 use crate::text::tokens::{Token, flatten, tokenize};
 use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, printable, write_html};
-use crate::view::wording::{MITIGATED, RESOLVED};
+use crate::view::tones;
 use evidence::display::shorten;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -137,16 +137,31 @@ impl Article<'_> {
     }
 }
 
+/// Returns `None` for a fact that is shown as text instead of a badge.
+fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
+    match (name, value) {
+        (SEVERITY, _) if value == format_severity(1) => Some(TagTone::Bad),
+        (SEVERITY, _) if value == format_severity(2) => Some(TagTone::Doubtful),
+        (SEVERITY, _) => Some(TagTone::Neutral),
+        DRAFT => Some(TagTone::Doubtful),
+        (STATUS, _) => Some(tones::of_incident_label(value)),
+        _ => None,
+    }
+}
+
 fn render_fact(name: &str, value: &str) -> String {
-    let (class, text) = match (name, value) {
-        (SEVERITY, _) if value == format_severity(1) => ("badge solid danger", value.to_owned()),
-        (SEVERITY, _) if value == format_severity(2) => ("badge solid warning", value.to_owned()),
-        DRAFT => ("badge warning", value.to_owned()),
-        (STATUS, MITIGATED | RESOLVED) => ("badge success", value.to_owned()),
-        (SEVERITY | STATUS, _) => ("badge neutral", value.to_owned()),
-        _ => ("meta", format!("{name}: {value}")),
+    let Some(tone) = find_fact_tone(name, value) else {
+        let text = escape_html(&format!("{name}: {value}"));
+        return format!("<span class=\"meta\">{text}</span>\n");
     };
-    format!("<span class=\"{class}\">{}</span>\n", escape_html(&text))
+    let class = match tone {
+        TagTone::Bad => "danger",
+        TagTone::Doubtful => "warning",
+        TagTone::Good => "success",
+        TagTone::Neutral => "neutral",
+    };
+    let solid = if name == SEVERITY && tone != TagTone::Neutral { "solid " } else { "" };
+    format!("<span class=\"badge {solid}{class}\">{}</span>\n", escape_html(value))
 }
 
 /// Renders the texts and blocks that documents and reports have in common.
@@ -267,11 +282,16 @@ impl<'a> Writer<'a> {
     }
 
     fn render_table(&mut self, label: &str, columns: &[String], rows: &[Vec<Prose>]) -> String {
+        // On a page, an ID opens its item. In a file, it is the key by which a reader finds the row.
+        let has_marks = self.opens_items()
+            && columns.len() > 1
+            && rows.iter().all(|row| find_row_id(row).is_some());
         let head: Vec<String> = columns
             .iter()
+            .skip(usize::from(has_marks))
             .map(|name| format!("<th scope=\"col\">{}</th>", escape_html(name)))
             .collect();
-        let body: String = rows.iter().map(|row| self.render_row(row)).collect();
+        let body: String = rows.iter().map(|row| self.render_row(row, has_marks)).collect();
         format!(
             "<div class=\"sheet-table\" tabindex=\"0\" role=\"group\" aria-label=\"{}\">\
              <table><thead><tr>{}</tr></thead>\n<tbody>\n{body}</tbody></table></div>\n",
@@ -280,32 +300,45 @@ impl<'a> Writer<'a> {
         )
     }
 
-    /// The first row that starts with an ID is the link target for that ID.
-    fn render_row(&mut self, row: &[Prose]) -> String {
-        let id = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
+    /// The first row that starts with an ID is the link target for that ID. With `has_mark`, the ID
+    /// follows the row's longest text instead of having a column.
+    fn render_row(&mut self, row: &[Prose], has_mark: bool) -> String {
+        let id = find_row_id(row);
         let mut out = match id {
             Some(id) if self.anchored.insert(id) => format!("<tr id=\"{id}\">"),
             _ => "<tr>".to_owned(),
         };
-        out.extend(id.map(|id| {
-            format!("<th scope=\"row\">{}</th>", self.render_citation(Citation { id, line: None }))
-        }));
-        for cell in row.iter().skip(usize::from(id.is_some())) {
+        let citation = id.map(|id| self.render_citation(Citation { id, line: None }));
+        let (header, mark) = if has_mark { (None, citation) } else { (citation, None) };
+        out.extend(header.map(|header| format!("<th scope=\"row\">{header}</th>")));
+        let cells = || row.iter().enumerate().skip(usize::from(id.is_some()));
+        let longest = cells().max_by_key(|(_, cell)| cell.0.len()).map(|(index, _)| index);
+        for (index, cell) in cells() {
             let class = if cell.0.chars().count() <= MAX_NOWRAP_CHARS { " short" } else { "" };
-            let text = self.render_inline(cell);
+            let mut text = self.render_inline(cell);
+            if let Some(mark) = mark.as_ref().filter(|_| Some(index) == longest) {
+                text = format!("{text} {mark}");
+            }
             out.push_str(&format!("<td class=\"markdown{class}\">{text}</td>"));
         }
         out + "</tr>\n"
     }
+
+    /// In a report, an ID without a row is one that the audience cannot open.
+    fn opens_items(&self) -> bool {
+        self.incident_url.is_some() && self.numbering.is_none()
+    }
+}
+
+fn find_row_id(row: &[Prose]) -> Option<AnyId> {
+    row.first()?.0.parse().ok()
 }
 
 impl Resolver for Writer<'_> {
     fn render_citation(&self, citation: Citation) -> String {
         let id = citation.id;
         let warning = self.warn_if_retracted(id);
-        // In a report, an ID without a row is one that the audience cannot open.
-        let opens_item = self.incident_url.is_some() && self.numbering.is_none();
-        if self.listed.contains(&id) || (opens_item && !is_ambiguous(id)) {
+        if self.listed.contains(&id) || (self.opens_items() && !is_ambiguous(id)) {
             format!("<a class=\"chip\" {}>{citation}</a>{warning}", self.link_to(id))
         } else {
             format!("{citation}{warning}")

@@ -10,7 +10,7 @@ use crate::id::{EvidenceId, FindingId, HypothesisId};
 use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
-    find_dispute, ruling_findings, state_of, supporting_findings, test_result,
+    ruling_findings, state_of, supporting_findings, test_result,
 };
 use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -191,13 +191,9 @@ pub(super) fn list_undecided(state: &State) -> Option<Content> {
                 return None;
             }
             (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
-            (HypothesisStatus::TriggerOnly, _) => "A trigger, but not the cause",
-            (HypothesisStatus::Hunch, _) if causes.is_empty() => "Not investigated",
+            (status @ HypothesisStatus::TriggerOnly, _) => status.label(),
+            (status @ HypothesisStatus::Hunch, _) if causes.is_empty() => status.label(),
             _ if !is_still_open(state, &causes, hypothesis) => return None,
-            (HypothesisStatus::Active, _) if find_dispute(state, summary.id.into()).is_some() => {
-                "Undecided"
-            }
-            (HypothesisStatus::Active, _) => "Fits the evidence",
             (status, _) => status.label(),
         };
         let demotion = hypothesis.demoted.as_ref().map(|(_, why)| single_line(why));

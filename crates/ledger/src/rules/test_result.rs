@@ -50,12 +50,23 @@ pub struct TestCount {
     has_dispute: bool,
 }
 
+impl TestCount {
+    /// The words for a screen, where the status beside them already says that the evidence fits.
+    pub(crate) fn describe(&self) -> String {
+        if self.fits_untested() { "Has not passed a test".to_owned() } else { self.to_string() }
+    }
+
+    fn fits_untested(&self) -> bool {
+        self.passed == 0 && !self.has_dispute && self.consistent + self.findings > 0
+    }
+}
+
 impl fmt::Display for TestCount {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { passed, consistent, total, findings, has_dispute } = *self;
+        let Self { passed, consistent, total, has_dispute, .. } = *self;
         if passed == 0 && has_dispute {
             return formatter.write_str("Has not passed a test, and its support is disputed");
-        } else if passed == 0 && consistent + findings > 0 {
+        } else if self.fits_untested() {
             return formatter.write_str("Fits the evidence, but has not passed a test");
         } else if total == 0 {
             return formatter.write_str("No tests");

@@ -5,12 +5,12 @@ use crate::access::solo::list_takeable_streams;
 use crate::id::{ActorId, HypothesisId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::state::{AuthoredText, State};
-use crate::rules::stale::check_live_summary;
 use crate::rules::titles::explanation_title;
 use crate::rules::{leading_hypothesis, root_cause};
 use crate::text::one_line;
 use crate::view::context::ViewContext;
 use crate::view::inbox::{Message, list_tasks};
+use crate::view::item_title::describe_stale_summary;
 use crate::view::parts::StreamLink;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -62,7 +62,7 @@ pub struct Explanation {
 pub fn build_arrival(state: &State, names: &Names, viewer: &ActorId) -> Option<Arrival> {
     let incident = state.incident.as_ref()?;
     let context = ViewContext::new(state, names, viewer);
-    let stale = check_live_summary(state);
+    let stale = describe_stale_summary(state);
     let description =
         if incident.description.is_empty() { &incident.title } else { &incident.description };
     let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(viewer));

@@ -9,6 +9,7 @@ use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::check_pending_action;
 use crate::rules::{list_disputes, list_disputes_of};
 use crate::text::one_line;
+use crate::view::item_title::{name_items, quote_title};
 use crate::view::work::PendingAction;
 use evidence::display::format_value;
 use evidence::time::Window;
@@ -95,14 +96,14 @@ impl Cautions {
         let shown = impact
             .affected()
             .filter(|id| matches!(id, AnyId::HypothesisId(_) | AnyId::ActionId(_)));
-        cautions.flagged =
-            shown.filter_map(|id| Some((id, impact.for_item(id)?.describe()))).collect();
+        let warn = |id| Some((id, name_items(state, &impact.for_item(id)?.describe())));
+        cautions.flagged = shown.filter_map(warn).collect();
         cautions.flag_disputes(state, names);
         for action in pending_actions(state) {
             // This warning also covers a hypothesis that was ruled out.
             if let Some(warning) = check_pending_action(state, &impact, action) {
                 cautions.flagged.retain(|(item, _)| *item != action.id.into());
-                cautions.flagged.push((action.id.into(), warning));
+                cautions.flagged.push((action.id.into(), name_items(state, &warning)));
             }
             cautions.pending.push(PendingAction::new(state, names, &impact, action));
         }
@@ -135,8 +136,8 @@ impl Cautions {
         self.supplied.iter().find(|group| group.items.binary_search(&id).is_ok())
     }
 
-    /// For a hypothesis or an action, such as `Depends on a retracted claim: F-1`. For a finding,
-    /// who disputes it and why.
+    /// For a hypothesis or an action, such as `Depends on a retracted claim: “The disk is full”`.
+    /// For a finding, who disputes it and why.
     pub fn find_retraction_warning(&self, id: AnyId) -> Option<&str> {
         self.flagged.iter().find(|(item, _)| *item == id).map(|(_, warning)| warning.as_str())
     }
@@ -150,7 +151,7 @@ impl Cautions {
         }
         for id in state.hypotheses.keys().copied().map(AnyId::from) {
             for dispute in list_disputes_of(state, id) {
-                let warning = format!("{} is disputed", dispute.finding);
+                let warning = format!("{} is disputed", quote_title(state, dispute.finding));
                 match self.flagged.iter_mut().find(|(item, _)| *item == id) {
                     Some((_, earlier)) => *earlier = format!("{earlier}. {warning}"),
                     None => self.flagged.push((id, warning)),

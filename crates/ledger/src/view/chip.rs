@@ -61,6 +61,14 @@ pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &RetractionImpact::of(state), id)
 }
 
+impl Chip {
+    /// The `kind` for a screen. That of a hypothesis includes its state, under an older name that
+    /// only the API keeps.
+    pub fn name_kind(&self) -> &str {
+        if matches!(self.id, AnyId::HypothesisId(_)) { "hypothesis" } else { &self.kind }
+    }
+}
+
 /// Previews every item of an incident.
 pub fn list_chips(state: &State) -> Vec<Chip> {
     let impact = RetractionImpact::of(state);

@@ -9,6 +9,7 @@ use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
 use crate::view::hypothesis_review::review_hypotheses;
+use crate::view::item_title::name_items;
 use crate::view::parts::count;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -37,14 +38,13 @@ impl HypothesisStatus {
         match self {
             Self::RootCause => "Root cause",
             Self::Leading => "Leading",
-            Self::Active => "Active",
+            Self::Active => "Plausible",
             Self::Contradicted => "Contradicted",
             Self::Inconclusive => "Inconclusive",
-            Self::Untested => "Untested",
+            Self::Untested | Self::Hunch => "Untested",
             Self::TriggerOnly => "Trigger only",
             Self::RuledOut => "Ruled out",
             Self::Retracted => "Retracted",
-            Self::Hunch => "Hunch",
         }
     }
 
@@ -159,8 +159,9 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
 pub fn hypothesis_remarks(state: &State) -> Vec<(HypothesisId, String)> {
     let best = rules::explanations(state).into_iter();
     let tests = best.map(|best| {
-        let objections = rules::describe_objections(state, best);
-        (best.id, objections.unwrap_or_else(|| rules::count_tests(state, best).to_string()))
+        let objections =
+            rules::describe_objections(state, best).map(|text| name_items(state, &text));
+        (best.id, objections.unwrap_or_else(|| rules::count_tests(state, best).describe()))
     });
     let roles = (state.hypotheses.keys())
         .filter_map(|id| Some((*id, rules::causal_role(state, *id)?.label().to_owned())));
@@ -208,7 +209,7 @@ fn collect_answers(state: &State, row: &HypothesisRow) -> Vec<(QuestionId, Micro
         for answer in &question.answers {
             let text = match answer.finding.and_then(|id| state.findings.get(&id)) {
                 Some(finding) if state.is_retracted(finding.id) => {
-                    format!("Reported in {}, which was retracted.", finding.id)
+                    format!("The finding with this answer was retracted. {}", finding.id)
                 }
                 Some(finding) => finding.text.clone(),
                 None => answer.text.clone(),

@@ -6,6 +6,7 @@ use crate::model::state::{Hypothesis, Refuter, State};
 use crate::rules::steps::Step;
 use crate::rules::{self, CausalRole, FindingLink, TestResult};
 use crate::text::{Prose, one_line, skip_cited_lines};
+use crate::view::item_title::name_items;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -77,14 +78,15 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
     let linked = rules::list_links(state, hypothesis.id).filter(|link| {
         link.rules_out || steps.iter().all(|step| step.finding != Some(link.finding.id))
     });
+    let objections = rules::describe_objections(state, hypothesis);
     let has_caveat = count.consistent > 0 || count.passed == 0 && count.findings > 0;
     HypothesisReview {
         findings: linked.map(|link| describe_link(state, link)).collect(),
         steps: steps.iter().map(|step| describe_step(state, step)).collect(),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
-        caveat: rules::describe_objections(state, hypothesis).or_else(|| {
-            (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.to_string())
+        caveat: objections.map(|text| name_items(state, &text)).or_else(|| {
+            (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.describe())
         }),
         tests: hypothesis.refuters.iter().map(review_test).collect(),
     }

@@ -3,6 +3,7 @@
 use crate::id::AnyId;
 use crate::model::state::State;
 use crate::post_mortem::evidence_title::title_evidence;
+use crate::rules::stale::{StaleSummary, check_live_summary};
 use crate::rules::titles::short_title;
 use crate::text::{headline, skip_cited_lines};
 use crate::view::chip::newest_head;
@@ -41,4 +42,28 @@ pub fn quote_title(state: &State, id: impl Into<AnyId>) -> String {
     let is_verbatim = state.title(id).is_some() || matches!(id, AnyId::EvidenceId(_));
     let title = if is_verbatim { title } else { headline(&title, MAX_QUOTED_CHARS) };
     format!("“{}”", title.trim_end_matches('.'))
+}
+
+/// Replaces each ID in a sentence by its [`quote_title`], except the citations in parentheses. The
+/// sentence must be one of Inquest's own, because a person's words are never changed.
+pub fn name_items(state: &State, sentence: &str) -> String {
+    let name = |word: &str| {
+        let bare = word.trim_end_matches(['.', ',', ':', ';']);
+        match bare.parse::<AnyId>() {
+            Ok(id) => word.replacen(bare, &quote_title(state, id), 1),
+            Err(_) => word.to_owned(),
+        }
+    };
+    sentence.split(' ').map(name).collect::<Vec<_>>().join(" ")
+}
+
+/// The warnings of [`check_live_summary`] for a screen. Agents get them with IDs.
+pub fn describe_stale_summary(state: &State) -> StaleSummary {
+    let stale = check_live_summary(state);
+    let name = |warning: Option<String>| Some(name_items(state, &warning?));
+    StaleSummary {
+        impact: name(stale.impact),
+        status: name(stale.status),
+        next_step: name(stale.next_step),
+    }
 }

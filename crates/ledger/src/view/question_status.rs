@@ -1,8 +1,8 @@
 //! Says where a question stands, verdict first.
 //!
 //! The verdict of a test is worded by what it means for the hypothesis. If Max answers "yes" to a
-//! test of H-2, the status is `Rules out H-2`. After Carla disputes that, it is `Disputed by Carla`,
-//! with her reason and Max's answer, until the test is answered again.
+//! test of the hypothesis "Slow disk", the status is `Rules out “Slow disk”`. After Carla disputes that,
+//! it is `Disputed by Carla`, with her reason and Max's answer, until the test is answered again.
 
 use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::Names;
@@ -10,6 +10,7 @@ use crate::model::event::Observed;
 use crate::model::state::{Answer, Hypothesis, Question, RefuterTest, State};
 use crate::rules::{HypothesisState, TestResult, state_of, test_result};
 use crate::text::one_line;
+use crate::view::item_title::quote_title;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +58,7 @@ pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<
             None => "Disputed".to_owned(),
         };
         let reason = format!("Reason: {}", one_line(&dispute.text, usize::MAX));
-        let earlier = describe_earlier_answer(state, question, hypothesis.id, latest);
+        let earlier = describe_earlier_answer(state, question, latest);
         return Some(build(StatusKind::Disputed, label, vec![reason, earlier]));
     }
     let result = test_result(state, hypothesis, latest);
@@ -68,9 +69,9 @@ pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<
     };
     let mut details = Vec::new();
     if kind == StatusKind::Stands && state_of(state, hypothesis) == HypothesisState::Refuted {
-        details.push(format!("Other evidence rules out {}.", hypothesis.id));
+        details.push("Other evidence rules this hypothesis out.".to_owned());
     }
-    Some(build(kind, describe_verdict(result, hypothesis.id), details))
+    Some(build(kind, describe_verdict(state, result, hypothesis.id), details))
 }
 
 /// The verdict of each answer to a test, oldest first. Empty for another question.
@@ -81,33 +82,29 @@ pub fn list_verdicts(state: &State, id: QuestionId) -> Vec<String> {
         // A result is recorded right after its answer.
         let result = results.iter().find(|result| result.stamp.seq > answer.stamp.seq);
         let result = result.map(|result| test_result(state, hypothesis, result));
-        describe_verdict(result.unwrap_or(TestResult::Inconclusive), hypothesis.id)
+        describe_verdict(state, result.unwrap_or(TestResult::Inconclusive), hypothesis.id)
     };
     question.answers.iter().map(describe).collect()
 }
 
-fn describe_verdict(result: TestResult, id: HypothesisId) -> String {
+fn describe_verdict(state: &State, result: TestResult, id: HypothesisId) -> String {
+    let title = quote_title(state, id);
     match result {
-        TestResult::Failed => format!("Rules out {id}"),
-        TestResult::Passed => format!("{id} passed this test"),
-        TestResult::Consistent => format!("Fits {id}, on evidence from before it was written"),
-        TestResult::NeedsControl => format!("Inconclusive for {id}: needs a control query"),
-        TestResult::Inconclusive => format!("Inconclusive for {id}"),
-        TestResult::Disputed => format!("Disputed, so it does not count for or against {id}"),
-        TestResult::EvidenceRetracted => format!("Inconclusive for {id}: evidence retracted"),
+        TestResult::Failed => format!("Rules out {title}"),
+        TestResult::Passed => format!("{title} passed this test"),
+        TestResult::Consistent => format!("Fits {title}, on evidence from before it was written"),
+        TestResult::NeedsControl => format!("Inconclusive for {title}: needs a control query"),
+        TestResult::Inconclusive => format!("Inconclusive for {title}"),
+        TestResult::Disputed => format!("Disputed, so it does not count for or against {title}"),
+        TestResult::EvidenceRetracted => format!("Inconclusive for {title}: evidence retracted"),
     }
 }
 
-fn describe_earlier_answer(
-    state: &State,
-    question: &Question,
-    id: HypothesisId,
-    result: &RefuterTest,
-) -> String {
+fn describe_earlier_answer(state: &State, question: &Question, result: &RefuterTest) -> String {
     let verdict = match result.observed {
-        Observed::Yes => format!("ruled out {id}"),
-        Observed::No => format!("{id} still stands"),
-        Observed::CantTell => "inconclusive".to_owned(),
+        Observed::Yes => "ruled the hypothesis out",
+        Observed::No => "agreed with the hypothesis",
+        Observed::CantTell => "inconclusive",
     };
     match question.answers.last() {
         Some(answer) => format!("Earlier answer ({verdict}): {}", describe_answer(state, answer)),

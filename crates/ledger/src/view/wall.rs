@@ -9,12 +9,13 @@ use crate::model::event::{Attribute, IncidentState};
 use crate::model::state::State;
 use crate::rules::drafts::is_unedited_draft;
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::stale::{check_live_summary, check_pending_action};
+use crate::rules::stale::check_pending_action;
 use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
 use crate::rules::{describe_objections, find_dispute, list_support_conflicts, root_causes};
 use crate::text::one_line;
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::view::inbox::{Kind, Message, find_newest_decision};
+use crate::view::item_title::{describe_stale_summary, name_items};
 use crate::view::work::{Task, Work, list_work};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -88,7 +89,7 @@ pub struct WorkLine {
 }
 
 pub fn build_wall(state: &State, names: &Names) -> Wall {
-    let stale = check_live_summary(state);
+    let stale = describe_stale_summary(state);
     let mut hypotheses = hypothesis_summaries(state);
     let explanation = take_explanation(state, &mut hypotheses);
     if explanation.as_ref().is_some_and(|explanation| !explanation.steps.is_empty()) {
@@ -110,7 +111,7 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
     let heading = if is_resolved { "Impact before it was resolved" } else { "Impact" };
     let impact = state.impact.last();
-    let conflicts = list_support_conflicts(state);
+    let conflicts = list_support_conflicts(state).into_iter().map(|conflict| conflict.describe());
     let objections = root_causes(state).into_iter().filter_map(|cause| {
         Some(format!("The root cause {}: {}", cause.id, describe_objections(state, cause)?))
     });
@@ -122,7 +123,7 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         explanation,
         hypotheses,
         more_hypotheses,
-        conflicts: conflicts.iter().map(|conflict| conflict.describe()).chain(objections).collect(),
+        conflicts: conflicts.chain(objections).map(|text| name_items(state, &text)).collect(),
         decision,
         next_step: next_step
             .map(|next| quote("Next step", &next.text, next.stamp.at, stale.next_step)),

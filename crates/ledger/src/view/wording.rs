@@ -4,16 +4,17 @@ use crate::model::event::IncidentState;
 use crate::model::state::{Incident, Question};
 use crate::text::single_line;
 
-pub(crate) const RESOLVED: &str = "Resolved";
-pub(crate) const MITIGATED: &str = "Mitigated";
+pub(crate) fn name_state(state: IncidentState) -> &'static str {
+    match state {
+        IncidentState::Investigating => "Investigating",
+        IncidentState::Mitigated => "Mitigated",
+        IncidentState::Resolved => "Resolved",
+    }
+}
 
 pub(crate) fn status_label(incident: &Incident) -> &'static str {
-    match incident.state {
-        IncidentState::Resolved => RESOLVED,
-        _ if incident.closed.is_some() => "Closed",
-        IncidentState::Investigating => "Investigating",
-        IncidentState::Mitigated => MITIGATED,
-    }
+    let is_abandoned = incident.closed.is_some() && incident.state != IncidentState::Resolved;
+    if is_abandoned { "Closed" } else { name_state(incident.state) }
 }
 
 /// The text of a test is a statement, which would read as a fact on its own.

@@ -245,7 +245,7 @@ impl ClusterAnalysis {
 pub(super) fn to_status(condition: Condition) -> Status {
     let (tone, label) = match condition {
         Condition::Blocked => (Tone::Danger, "Blocked"),
-        Condition::Elevated => (Tone::Warning, "Elevated"),
+        Condition::Elevated => (Tone::Warning, "Slow fetches"),
         Condition::Clean | Condition::AtBaseline => (Tone::Success, "No stall seen"),
         Condition::Starting => (Tone::Info, "Starting"),
         Condition::Falling => (Tone::Info, "Recovering"),

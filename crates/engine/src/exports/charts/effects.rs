@@ -18,10 +18,12 @@ use ledger::id::{ActionId, EvidenceId, LedgerId};
 use ledger::model::event::Measurement;
 use ledger::model::state::{Action, State};
 use ledger::post_mortem::evidence_title::title_evidence;
+use ledger::post_mortem::report::TagTone;
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::Assessment;
 use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
+use ledger::view::tones;
 use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.
@@ -141,10 +143,10 @@ fn find_median(measurement: &Measurement, key: &str) -> Option<f64> {
 
 fn judge(state: &State, action: &Action) -> (String, Tone) {
     let verdict = judge_action(state, action);
-    let tone = match verdict.choose_shown_status() {
-        ActionStatus::Improved => Tone::Success,
-        ActionStatus::Worse => Tone::Danger,
-        ActionStatus::Mixed | ActionStatus::Inconclusive => Tone::Warning,
+    let tone = match tones::of_action(verdict.choose_shown_status()) {
+        TagTone::Good => Tone::Success,
+        TagTone::Bad => Tone::Danger,
+        TagTone::Doubtful => Tone::Warning,
         _ => Tone::Neutral,
     };
     // The usual label for this status blames a lack of data, but the windows may be outdated

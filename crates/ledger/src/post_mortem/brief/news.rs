@@ -4,7 +4,7 @@ use super::present::find_latest_note;
 use crate::id::AnyId;
 use crate::model::state::{Action, LifecycleChange, Stamp, State};
 use crate::post_mortem::Section;
-use crate::post_mortem::format::{format_time, join_ids};
+use crate::post_mortem::format::{cite, format_time};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::rules::action_status::{judge_action, pending_actions};
 use crate::rules::find_reopening;
@@ -17,6 +17,7 @@ use crate::view::wording::describe_question;
 use evidence::display::format_count;
 use evidence::time::Micros;
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 /// Whoever took over more recently is still catching up on the shift before.
 const MIN_SHIFT_SECS: i64 = 3_600;
@@ -26,8 +27,8 @@ const MIN_ROWS: usize = 5;
 const MAX_ROWS: usize = 20;
 /// What was tried, and what still waits, matters most, so this many actions precede all other news.
 const LEADING_ACTIONS: usize = 3;
-/// One line of IDs.
-const MAX_NAMED_OMISSIONS: usize = 8;
+/// One line of citations.
+const MAX_CITED_OMISSIONS: usize = 8;
 /// A sentence or two. The item's ID leads to the rest.
 const MAX_TEXT_CHARS: usize = 140;
 
@@ -111,11 +112,15 @@ impl News {
 
     fn describe_omissions(&self) -> Option<String> {
         let omitted = self.items.get(self.shown..).filter(|omitted| !omitted.is_empty())?;
-        let named = join_ids(omitted.iter().take(MAX_NAMED_OMISSIONS).map(|item| item.id));
-        Some(match omitted.len().saturating_sub(MAX_NAMED_OMISSIONS) {
-            0 => format!("Not shown: {named}."),
-            more => format!("Not shown: {named} and {more} more."),
-        })
+        let mut counts = BTreeMap::<[&str; 2], usize>::new();
+        for item in omitted {
+            *counts.entry(name_kind(item.id)).or_default() += 1;
+        }
+        let kinds = counts.into_iter().map(|([one, several], count)| {
+            format!("{count} {}", if count == 1 { one } else { several })
+        });
+        let cited = cite(omitted.iter().take(MAX_CITED_OMISSIONS).map(|item| item.id));
+        Some(format!("Not shown: {}{cited}.", kinds.collect::<Vec<_>>().join(", ")))
     }
 
     /// With the day, unless that is today.
@@ -125,6 +130,17 @@ impl News {
             Some((_, clock)) if at.day() == self.now.day() => clock.to_owned(),
             _ => dated,
         }
+    }
+}
+
+/// The singular and the plural.
+fn name_kind(id: AnyId) -> [&'static str; 2] {
+    match id {
+        AnyId::ActionId(_) => ["action", "actions"],
+        AnyId::HypothesisId(_) => ["hypothesis", "hypotheses"],
+        AnyId::RetractionId(_) => ["retraction", "retractions"],
+        AnyId::QuestionId(_) => ["open question", "open questions"],
+        _ => ["note", "notes"],
     }
 }
 

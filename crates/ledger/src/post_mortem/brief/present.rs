@@ -5,9 +5,9 @@ use crate::model::state::{AuthoredText, Paragraph, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{cite, format_time};
 use crate::post_mortem::sections::{prose, section};
-use crate::rules::stale::check_live_summary;
 use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
+use crate::view::item_title::describe_stale_summary;
 use evidence::display::format_duration;
 use evidence::time::Micros;
 
@@ -15,10 +15,11 @@ use evidence::time::Micros;
 const MAX_NOTE_CHARS: usize = 400;
 
 pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
-    let stale = check_live_summary(state);
+    let stale = describe_stale_summary(state);
     let quote = |anchor, title, written: Option<&AuthoredText>, warning: Option<String>| {
         let written = written?;
-        let warning = warning.map(|warning| prose(format!("**Out of date:** {warning}")));
+        let warning =
+            warning.map(|warning| prose(format!("**Out of date:** {}", escape_markdown(&warning))));
         let blocks = warning.into_iter().chain([prose(&written.text)]).collect();
         Some(section(anchor, &add_age(title, written.stamp.at, now), blocks))
     };

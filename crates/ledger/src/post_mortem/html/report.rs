@@ -4,10 +4,9 @@ mod editing;
 
 pub(in crate::post_mortem) use editing::Editing;
 
-use super::{MAX_NOWRAP_CHARS, Writer, format_page_style, render_file};
+use super::{MAX_NOWRAP_CHARS, Writer, find_fact_tone, format_page_style, render_file};
 use crate::id::AnyId;
 use crate::model::authoring::SectionKey;
-use crate::post_mortem::format::{SEVERITY, STATUS, format_severity};
 use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
@@ -15,11 +14,10 @@ use crate::post_mortem::report::{
     Content, PlacedProof, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim,
     Statement, SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
 };
-use crate::post_mortem::{Appendix, Block, DRAFT};
+use crate::post_mortem::{Appendix, Block};
 use crate::proof::{Frame, ProofContent};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{Resolver, escape_html};
-use crate::view::wording::{MITIGATED, RESOLVED};
 
 /// A part with fewer rows would leave most of a page of its own empty.
 const MIN_ROWS_FOR_NEW_PAGE: usize = 8;
@@ -313,7 +311,7 @@ impl<'a> ReportWriter<'a> {
         };
         format!(
             "<p class=\"retracted-claim markdown\">{} <s>{text}</s>{}{reason}</p>\n",
-            render_label("Retracted", TagTone::Neutral),
+            render_label("Retracted", TagTone::Bad),
             render_meta(&claim.origin)
         )
     }
@@ -411,18 +409,6 @@ fn append_markup(tokens: &mut Vec<Token>, pieces: impl Iterator<Item = String>) 
     let ends_paragraph = tokens.last() == Some(&Token::End(Element::Paragraph));
     let markup = pieces.map(|piece| format!(" {piece}")).collect();
     tokens.insert(tokens.len() - usize::from(ends_paragraph), Token::Rendered(markup));
-}
-
-/// Returns `None` for a fact that is shown as text instead of a tag.
-fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
-    match (name, value) {
-        (SEVERITY, _) if value == format_severity(1) => Some(TagTone::Bad),
-        (SEVERITY, _) if value == format_severity(2) => Some(TagTone::Doubtful),
-        DRAFT => Some(TagTone::Doubtful),
-        (STATUS, MITIGATED | RESOLVED) => Some(TagTone::Good),
-        (SEVERITY | STATUS, _) => Some(TagTone::Neutral),
-        _ => None,
-    }
 }
 
 fn render_table(class: &str, columns: &[&str], rows: &str) -> String {

@@ -19,6 +19,7 @@ use crate::rules::{
 };
 use crate::text::{code_span, single_line};
 use crate::view::context::describe_result;
+use crate::view::tones;
 use evidence::display::capitalize;
 use evidence::reading::Headline;
 
@@ -123,11 +124,12 @@ fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action>
 pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag {
     let verdict = judge_action(state, action);
     let (status, outcome) = (verdict.status, verdict.name().to_lowercase());
-    let tone = match status {
-        ActionStatus::Proposed | ActionStatus::Approved | ActionStatus::Declined => {
-            return Tag::new(status.label(), TagTone::Neutral);
-        }
-        ActionStatus::NotMeasured => return Tag::new("Not measured", TagTone::Doubtful),
+    let tone = tones::of_action(verdict.choose_shown_status());
+    match status {
+        ActionStatus::Proposed
+        | ActionStatus::Approved
+        | ActionStatus::Declined
+        | ActionStatus::NotMeasured => Tag::new(status.label(), tone),
         ActionStatus::Inconclusive => {
             let text = match measurement_stage(state, action) {
                 // The status names that action by its ID, which a reader cannot look up.
@@ -136,17 +138,14 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
                 }
                 _ => verdict.name_with_caveats(),
             };
-            return Tag::new(text, TagTone::Doubtful);
+            Tag::new(text, tone)
         }
         _ if verdict.caveat == Some(OutcomeCaveat::Reported) => {
-            return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
+            Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful)
         }
-        _ if verdict.is_confirmed() => return Tag::new(verdict.name(), TagTone::Doubtful),
-        ActionStatus::Improved if !verdict.is_better_but_failing() => TagTone::Good,
-        ActionStatus::Improved | ActionStatus::Mixed => TagTone::Doubtful,
-        ActionStatus::NoEffect | ActionStatus::Worse => TagTone::Bad,
-    };
-    Tag::new(format!("Measured: {outcome}"), tone)
+        _ if verdict.is_confirmed() => Tag::new(verdict.name(), TagTone::Doubtful),
+        _ => Tag::new(format!("Measured: {outcome}"), tone),
+    }
 }
 
 /// The management version has no timeline, so its rows tell the time and the values.

@@ -21,6 +21,7 @@ use crate::rules::{
     supporting_findings, test_result,
 };
 use crate::text::{escape_markdown, single_line};
+use crate::view::hypothesis_board::HypothesisStatus;
 use evidence::display::format_duration;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
@@ -128,7 +129,7 @@ fn describe_triggers(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Sta
     let hypotheses = state.hypotheses.values();
     let demoted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Demoted);
     let describe = |hypothesis: &Hypothesis| Statement {
-        tag: Some(Tag::new("A trigger, but not the cause", TagTone::Neutral)),
+        tag: Some(Tag::new(HypothesisStatus::TriggerOnly.label(), TagTone::Neutral)),
         ..Statement::new(state_hypothesis(state, hypothesis) + &cite([hypothesis.id]))
     };
     demoted.map(AsRef::as_ref).map(describe).collect()

@@ -9,9 +9,11 @@ use crate::model::state::{
     Action, Contradiction, Hypothesis, LifecycleChange, Retraction, Stamp, State,
 };
 use crate::rules::{
-    TestOutcome, evaluate_test, explain_ruling_out, find_dispute, find_reopening, is_candidate,
-    ruled_out_at,
+    CausalRole, TestOutcome, evaluate_test, explain_ruling_out, find_dispute, find_reopening,
+    is_candidate, ruled_out_at,
 };
+use crate::view::hypothesis_board::HypothesisStatus;
+use crate::view::item_title::name_items;
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;
@@ -78,15 +80,15 @@ fn announce_hypothesis(inbox: &Inbox<'_>, hypothesis: &Hypothesis) -> Option<Mes
 fn announce_new_role(inbox: &Inbox<'_>, hypothesis: &Hypothesis) -> Option<Message> {
     let item = Some(hypothesis.id.into());
     let (stamp, label, text) = if let Some((stamp, why)) = &hypothesis.demoted {
-        (stamp, "Only a trigger", why)
+        (stamp, HypothesisStatus::TriggerOnly.label(), why.clone())
     } else if let Some(successor) = inbox.state.authored_attribute(item, SupersededBy) {
-        (&successor.stamp, "Replaced by", &successor.text)
+        (&successor.stamp, "Superseded by", name_items(inbox.state, &successor.text))
     } else {
         let contribution = inbox.state.authored_attribute(item, ContributingFactor)?;
-        (&contribution.stamp, "A contributing factor", &contribution.text)
+        (&contribution.stamp, CausalRole::ContributingFactor.label(), contribution.text.clone())
     };
     let heading = "No longer the root cause".to_owned();
-    Some(inbox.announce(Kind::CauseUnmarked, item, stamp, heading)?.with_detail(label, text))
+    Some(inbox.announce(Kind::CauseUnmarked, item, stamp, heading)?.with_detail(label, &text))
 }
 
 fn find_refuting_test(state: &State, hypothesis: &Hypothesis) -> Option<QuestionId> {

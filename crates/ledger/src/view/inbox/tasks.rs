@@ -10,6 +10,7 @@ use crate::rules::action_status::pending_actions;
 use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
+use crate::view::item_title::quote_title;
 use crate::view::question_status::{StatusKind, find_results, find_status};
 
 /// Most urgent first, and then oldest first. A closed incident has only those of its post-mortem.
@@ -57,10 +58,11 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
     let mut tasks = Vec::new();
     for conflict in list_support_conflicts(inbox.state) {
         let item = Some(conflict.hypothesis.id.into());
-        let heading = format!("Contradiction: {}", conflict.describe());
+        let dismissal = conflict.dismissal.kind.label();
+        let heading = format!("Contradiction: a hypothesis that was {dismissal} has support");
         let mut task = inbox.address(Kind::Contradiction, item, conflict.stamp, heading);
         for finding in &conflict.findings {
-            task = task.with_detail(&finding.id.to_string(), &finding.text);
+            task = task.with_detail("Supported by", &finding.text);
         }
         tasks.push(task);
     }
@@ -82,7 +84,8 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
         |item: AnyId, heading| inbox.address(Kind::Contradiction, Some(item), noted, heading);
     for cause in root_causes(state).into_iter().filter(|cause| sides.contains(&cause.id.into())) {
         if cause.cause.as_ref().is_some_and(|(mark, _)| answers_for(mark)) {
-            let heading = format!("{objector} objects to the root cause {}", cause.id);
+            let title = quote_title(state, cause.id);
+            let heading = format!("{objector} objects to the root cause {title}");
             return Some(address((*id).into(), heading));
         }
     }
@@ -96,7 +99,8 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
         return Some(task.with_detail("Disputed because", text));
     }
     if contradiction.disputed_finding().is_none() {
-        let heading = format!("{objector} flagged a contradiction with {}", finding.id);
+        let title = quote_title(state, finding.id);
+        let heading = format!("{objector} flagged a contradiction with {title}");
         return Some(address((*id).into(), heading));
     }
     let whose = if finding.recorded.by == *inbox.me { "your" } else { "a" };
@@ -127,7 +131,7 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
             let asker = inbox.name(&question.asked.by);
             let heading = match question.refutes {
                 _ if may_take => format!("{asker} asks, and nobody has {}", stream.name),
-                Some(hypothesis) => format!("{asker} asks you to test {hypothesis}"),
+                Some(_) => format!("{asker} asks you to test a hypothesis"),
                 None => format!("{asker} asks you"),
             };
             inbox.address(Kind::Question, item, &question.asked, heading)
@@ -148,7 +152,7 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     };
     if let Some((hypothesis, _)) = tested {
         let claim = inbox.describe_item(hypothesis.id.into());
-        task.details.insert(0, format!("If so, it rules out {}: {claim}", hypothesis.id));
+        task.details.insert(0, format!("If so, it rules out: {claim}"));
     }
     if may_query {
         task.stream = Some(question.stream.clone());
