@@ -4,14 +4,15 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use api::results::ResultLinks;
+use evidence::query::Query;
 use evidence::query::mcp::ToolCall;
-use evidence::query::{Query, query_title};
 use evidence::time::Micros;
 use ledger::access::team::can_start_solo;
 use ledger::id::{ActorId, AnyId, CommandId, ContradictionId, EvidenceId, Slug, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::command::CommandResult;
-use ledger::model::state::{EvidenceKind, State};
+use ledger::model::state::State;
+use ledger::rules::evidence_title::title_evidence;
 use ledger::view::discussion::{Discussion, build_discussion};
 use ledger::view::evidence::{EvidencePage, evidence_card};
 use ledger::view::hypothesis_review::{HypothesisReview, review_hypothesis};
@@ -63,8 +64,8 @@ impl StreamData {
         let mut workspace =
             build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
         for row in &mut workspace.history {
-            if let Some(title) = row.id.and_then(|id| state.title(id)) {
-                title.clone_into(&mut row.title);
+            if let Some(record) = row.id.and_then(|id| state.evidence.get(&id)) {
+                row.title = title_evidence(state, record);
             }
         }
         let expanded = (selection.evidence.into_iter().chain(workspace.latest))
@@ -118,15 +119,14 @@ impl ItemData {
 /// The title that a user gave the item. Evidence without one gets one derived from its content.
 pub(crate) fn choose_title(state: &State, id: AnyId) -> String {
     let AnyId::EvidenceId(id) = id else { return state.title(id).unwrap_or_default().to_owned() };
-    match (state.title(id), state.evidence.get(&id).map(|record| &record.what)) {
-        (Some(title), _) => title.to_owned(),
-        (None, Some(EvidenceKind::Run(run))) if run.query.ask.is_tool_call() => {
-            let (name, _) = ToolCall::split(run.query.ask.text());
+    let Some(record) = state.evidence.get(&id) else { return String::new() };
+    match record.run().map(|run| &run.query.ask) {
+        // The card shows the whole call beneath its result.
+        Some(spec) if spec.is_tool_call() && state.title(id).is_none() => {
+            let (name, _) = ToolCall::split(spec.text());
             format!("Reply of the tool “{name}”")
         }
-        (None, Some(EvidenceKind::Run(run))) => query_title(&run.query.ask),
-        (None, Some(EvidenceKind::Material { title, .. })) => title.clone(),
-        (None, None) => String::new(),
+        _ => title_evidence(state, record),
     }
 }
 
@@ -161,7 +161,8 @@ fn pick_examples(mut queries: Vec<Query>) -> Vec<Query> {
     let mut titles = std::collections::BTreeSet::new();
     queries.sort_by_key(|query| (query.ask.is_instant(), query.ask.entered_text().len()));
     queries.retain(|Query { ask: spec, .. }| {
-        spec.entered_text().len() <= MAX_TEXT_BYTES && titles.insert(query_title(spec))
+        spec.entered_text().len() <= MAX_TEXT_BYTES
+            && titles.insert(evidence::query::query_title(spec))
     });
     queries.truncate(MAX_EXAMPLES);
     queries

@@ -5,10 +5,11 @@ use super::field::{TextField, use_hydrated};
 use super::icon::{Icon, icon};
 use super::list::CollectView;
 use crate::live::Live;
-use evidence::query::{Query, query_title};
+use evidence::query::Query;
 use ledger::id::AnyId;
 use ledger::model::state::State;
 use ledger::view::chip::{Chip, find_items};
+use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 
 const MAX_OPTIONS: usize = 30;
@@ -136,7 +137,7 @@ fn describe(state: &State, item: Chip) -> (Chip, String) {
         let time = item.at.short();
         return (item, time);
     };
-    let title = state.title(item.id).map_or_else(|| query_title(spec), str::to_owned);
+    let title = item_title(state, item.id).unwrap_or_default();
     let result = item.shown.as_ref().map(|shown| shown.headline.rounded().phrase());
     let result = result.filter(|result| !result.is_empty()).map(|result| format!(" ({result})"));
     let time = if spec.is_timeless() {

@@ -46,7 +46,9 @@ pub use fetch::report::{Report, read_response};
 pub use fetch::request::{ScanRequest, suggest_matchers};
 pub use find::deployment::find_deployment;
 pub use find::events::sort_events;
-pub use interpret::catalog::{CatalogError, CustomEntries, find_catalog_title, find_metric_title};
+pub use interpret::catalog::{
+    CatalogError, CustomEntries, describe_metric, find_catalog_title, find_metric_title,
+};
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};

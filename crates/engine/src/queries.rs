@@ -6,6 +6,7 @@ mod cited_rows;
 mod code;
 pub(crate) mod comparison;
 pub(crate) mod completion;
+mod descriptions;
 pub(crate) mod diagnosis;
 pub(crate) mod effects;
 pub(crate) mod feeds;

@@ -24,7 +24,10 @@ mod statement;
 pub(crate) mod title;
 pub mod zero_fill;
 
-pub use crate::query::title::{query_title, title_line, title_line_with};
+pub use crate::query::title::{
+    MetricDescription, MetricUse, Statistic, query_title, title_described_query, title_line,
+    title_line_with,
+};
 pub use kind::{DslOrigin, DslQuery, QueryKind, StatementRef};
 pub use statement::{SCAN, SettingError, Statement};
 

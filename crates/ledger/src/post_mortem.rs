@@ -22,7 +22,6 @@ mod customer;
 mod diff;
 pub mod draft;
 mod evidence_list;
-pub mod evidence_title;
 mod excerpt;
 mod figures;
 mod findings;
@@ -50,6 +49,8 @@ mod verdicts;
 mod wording;
 
 pub use crate::model::publication::Appendix;
+#[doc(hidden)]
+pub use crate::rules::evidence_title;
 pub use brief::{brief_as_of, brief_with_names};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};

@@ -22,6 +22,7 @@ mod duplicates;
 mod effect;
 mod effect_windows;
 pub mod episodes;
+pub mod evidence_title;
 mod feed;
 mod finding_links;
 mod fixes;

@@ -3,6 +3,7 @@
 use super::Source;
 use crate::browse::has_words;
 use crate::clock::{Clock, is_recent};
+use crate::metadata::Declarations;
 use crate::offload::offload_response;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
 use evidence::responses::transport;
@@ -61,6 +62,8 @@ pub(super) type CacheKey = (CompletionRequest, Scope);
 pub(super) struct CacheEntry {
     at: Micros,
     items: Vec<CompletionItem>,
+    /// Only the list of metadata has any.
+    pub declarations: Declarations,
 }
 
 pub(super) async fn complete(
@@ -155,12 +158,16 @@ pub(super) async fn complete_within(
     if reading.outcome == Outcome::CouldNotAsk {
         return Err(into_reason(reading));
     }
+    let declarations = match (&kind, &reading.data) {
+        (CompletionRequest::Metadata, Data::Table(table)) => Declarations::read(table),
+        _ => Declarations::default(),
+    };
     let items = to_items(&kind, reading.data, &scope.words);
     target.with_completions(|cache| {
         if cache.len() >= MAX_CACHED {
             cache.clear();
         }
-        cache.insert(key, CacheEntry { at: clock.now(), items: items.clone() });
+        cache.insert(key, CacheEntry { at: clock.now(), items: items.clone(), declarations });
     });
     Ok(items)
 }

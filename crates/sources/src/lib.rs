@@ -12,7 +12,7 @@
 //! | `queue`, `admission`, `initiator` | When they are sent |
 //! | `execute`, `pieces`, `scan`, `lookup` | Running queries |
 //! | `reading`, `offload`, `memory` | Parsing responses within limits |
-//! | `completion`, `browse`, `tools`, `alert_history` | A source's names, tools and past alerts |
+//! | `completion`, `metadata`, `browse`, `tools`, `alert_history` | A source's names, tools and past alerts |
 //! | `health`, `progress`, `outcomes` | A source's health and activity |
 //! | `request` | A query as a curl command or a link |
 //! | `clock` | The system time |
@@ -33,6 +33,7 @@ mod health;
 mod initiator;
 mod lookup;
 pub mod memory;
+mod metadata;
 mod offload;
 mod outcomes;
 mod pieces;

@@ -369,6 +369,30 @@ fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
     assert!(report.leads.is_empty());
 }
 
+#[test]
+fn a_unit_is_given_only_where_the_query_keeps_it() {
+    use analysis::changes::{CustomEntries, describe_metric};
+    use evidence::query::MetricUse;
+
+    let name = "http_server_duration";
+    for (query, expected) in [
+        (r#"max(nodejs_eventloop_delay_max{job="web"})"#.to_owned(), "s"),
+        ("avg(nodejs_eventloop_utilization)".to_owned(), "ratio"),
+        (format!("histogram_quantile(0.5, sum by (le) (rate({name}_bucket[1m])))"), "ms"),
+        ("sum(nodejs_eventloop_utilization)".to_owned(), ""),
+        ("nodejs_eventloop_delay_max * 1000".to_owned(), ""),
+        ("count(nodejs_eventloop_delay_max)".to_owned(), ""),
+        ("rate(nodejs_eventloop_delay_max[1m])".to_owned(), ""),
+        (format!("rate({name}_count[1m])"), ""),
+        (format!("rate({name}_sum[1m])"), ""),
+        (format!("{name}_bucket"), ""),
+    ] {
+        let describe = |used| describe_metric(&used, &CustomEntries::default()).unit;
+        let unit = MetricUse::find(&query).map(describe).unwrap_or_default();
+        assert_eq!(unit, expected, "{query}");
+    }
+}
+
 /// The catalog describes public software, and the code leaves even that to the catalog.
 #[test]
 fn the_code_names_nothing_from_the_recordings() {

@@ -109,8 +109,11 @@ impl Engine {
         let mut summary = summarize(alert, points, onset, lookback.as_ref(), chart.unit());
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         let labels = alert.labels.as_deref().unwrap_or_default();
-        summary.title =
-            title_line_with(&query.ask, labels, |metric| find_metric_title(metric, &custom));
+        let described = state.find_description(id).map(|description| description.title);
+        let described = described.filter(|title| !title.is_empty());
+        summary.title = title_line_with(&query.ask, labels, |metric| {
+            find_metric_title(metric, &custom).or_else(|| described.clone())
+        });
         summary.evidence = Some(id);
         Ok(summary)
     }

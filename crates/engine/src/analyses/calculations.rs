@@ -9,7 +9,6 @@ mod tally;
 pub(crate) use lane::Turn;
 
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
-use crate::queries::results::title_of;
 use crate::queries::runs::find_evidence;
 use crate::queries::views::to_answer;
 use crate::requests::actors::signed_in;
@@ -39,6 +38,7 @@ use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::event::Event;
 use ledger::model::state::State;
+use ledger::rules::evidence_title::title_evidence;
 use std::time::Duration;
 
 const FAILED: &str = "could not calculate";
@@ -89,7 +89,7 @@ impl Calculations for Engine {
                         state
                             .evidence
                             .get(&id)
-                            .map(|input| title_of(&state, input))
+                            .map(|input| title_evidence(&state, input))
                             .unwrap_or_default()
                     });
                     let (label, statistic) = (label.clone(), *statistic);

@@ -3,40 +3,41 @@
 
 use super::proofs::ProofOptions;
 use crate::Engine;
-use crate::queries::results::title_of;
 use analysis::changes::find_catalog_title;
 use evidence::query::promql::metric_names;
+use evidence::query::title_described_query;
 use evidence::query::zero_fill::strip_zero_fill;
-use evidence::query::{QueryKind, query_title};
 use evidence::secrets::mask;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::{Evidence, State};
-use ledger::post_mortem::evidence_title::{
-    find_given_title, is_named_by_response, title_evidence, title_without_query,
-};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
+use ledger::rules::evidence_title::{
+    find_given_title, is_named_by_response, title_evidence, title_without_query,
+};
 
 impl Engine {
-    /// The given title, or else the catalog's, or else the one on its card if `options` allow that.
+    /// The title on the result's card, unless `options` hide the parts of the query that it may have.
     pub(super) fn title_proof(
         &self,
         state: &State,
         record: &Evidence,
         options: ProofOptions,
     ) -> String {
-        let title = match self.title_from_catalog(state, record.id) {
-            Some(title) => title,
-            None if options.hides_queries => title_without_query(state, record),
-            None if find_given_title(state, record.id).is_some() => title_evidence(state, record),
-            None => find_card_title(record).unwrap_or_else(|| title_evidence(state, record)),
+        let title = if options.hides_queries {
+            let listed = self.title_from_catalog(state, record.id);
+            listed.unwrap_or_else(|| title_without_query(state, record))
+        } else {
+            self.title_card(state, record)
         };
         mask(&title).into_owned()
     }
 
-    /// The given title, or else the catalog's, or else the name of the metric.
+    /// An earlier release recorded no description with a query, so the catalog is asked now.
     pub(super) fn title_card(&self, state: &State, record: &Evidence) -> String {
-        self.title_from_catalog(state, record.id).unwrap_or_else(|| title_of(state, record))
+        let is_described = state.find_description(record.id).is_some();
+        let listed = (!is_described).then(|| self.title_from_catalog(state, record.id)).flatten();
+        listed.unwrap_or_else(|| title_evidence(state, record))
     }
 
     fn title_from_catalog(&self, state: &State, id: EvidenceId) -> Option<String> {
@@ -67,7 +68,7 @@ impl Engine {
         let query = strip_zero_fill(run.query.ask.text());
         let name = match self.look_up_title(query) {
             Some(title) => Some(title),
-            None if !options.hides_queries => find_card_title(record),
+            None if !options.hides_queries => name_metrics(state, record),
             None if state.list_alert_charts().contains(&record.id) => name_lone_metric(query),
             None => None,
         };
@@ -106,13 +107,11 @@ impl Engine {
     }
 }
 
-/// `None` where the report has a better title, and for a query with a likely secret, which could no
-/// longer be recognized once it is reworded.
-fn find_card_title(record: &Evidence) -> Option<String> {
+/// `None` for a query with a likely secret, which could no longer be recognized in a title.
+fn name_metrics(state: &State, record: &Evidence) -> Option<String> {
     let spec = &record.run()?.query.ask;
-    let is_reworded = spec.is_promql() || matches!(spec.kind(), QueryKind::Dsl(_));
-    let text = spec.entered_text();
-    (is_reworded && mask(&text) == text).then(|| query_title(spec))
+    let description = state.find_description(record.id).unwrap_or_default();
+    (mask(spec.text()) == spec.text()).then(|| title_described_query(spec, &description))
 }
 
 /// The metric's name, if the query does nothing but select it.

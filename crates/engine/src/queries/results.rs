@@ -15,7 +15,7 @@ use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::query::{Query, SCAN, query_title};
+use evidence::query::{Query, SCAN};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
 use evidence::responses::tool_reply::fit_query;
 use evidence::telemetry::Roles;
@@ -255,15 +255,6 @@ fn text_head(bytes: &[u8], limit: usize) -> String {
     let text = String::from_utf8_lossy(head);
     let whole = if bytes.len() > limit { text.trim_end_matches('\u{fffd}') } else { &text };
     whole.to_owned()
-}
-
-/// The user's short title, or else one derived from the query.
-pub(crate) fn title_of(state: &State, record: &Evidence) -> String {
-    match (state.title(record.id), &record.what) {
-        (Some(title), _) => title.to_owned(),
-        (None, EvidenceKind::Material { title, .. }) => title.clone(),
-        (None, EvidenceKind::Run(run)) => query_title(&run.query.ask),
-    }
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ mod orphans;
 mod shared;
 
 use super::backoff::Backoff;
+use super::descriptions::record_description;
 use super::redacted::reject_redacted;
 use crate::commands::execute::Executed;
 use crate::incidents::incident_cache::PendingRuns;
@@ -237,6 +238,9 @@ impl Engine {
             query = Box::pin(self.fit_step(actor, &source, query)).await;
             recorded.clone_from(&query);
         }
+        // No list shows a probe.
+        let is_probe = matches!(link, Some(RunLink::ProbeOf(_)));
+        let description = (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
         let incident = self.load_incident_through(ledger, state.seq).await?;
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.
@@ -248,6 +252,8 @@ impl Engine {
                     events.insert(0, Event::QueryLinked { evidence, link });
                 }
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
+                events
+                    .extend(description.as_ref().map(|found| record_description(evidence, found)));
             };
             let Executed { made: result, repeated } =
                 engine.execute_all(&actor, &incident, &command_id, &[command], &add_links).await?;

@@ -1,24 +1,49 @@
-//! Titles a query with its own words, because a paraphrase that misses one operator describes another
-//! measurement. The browser needs titles too, so this scans the text instead of parsing it.
+//! Titles a query. A query of metrics is named after its metric, and is never put into words, because
+//! a paraphrase that misses one operator describes another measurement.
 
+mod outline;
 mod search;
 
 use crate::display::shorten;
-use crate::query::scanner::{self, Token, TokenKind};
-use crate::query::zero_fill::strip_zero_fill;
 use crate::query::{DslOrigin, QueryKind, QuerySpec, calculation};
 use crate::telemetry::{LabelRole, POD_SUFFIX, name_subject, workload_of_pod};
+use outline::Outline;
+use serde::{Deserialize, Serialize};
 
-/// A ratio of two metrics with long names fits.
+pub use outline::{MetricUse, Statistic};
+
+/// Two metrics with long names fit.
 const MAX_TITLE_CHARS: usize = 120;
 
-/// Keywords that are followed by a list of labels.
-const LABEL_LISTS: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
-/// Functions whose result is still the quantity that the metric names. A rate shows in the unit.
-const PLAIN_FUNCTIONS: [&str; 7] = ["sum", "avg", "min", "max", "rate", "irate", "last_over_time"];
+/// What the catalog or a source's metadata says about the values of a query. A part that is not
+/// known is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct MetricDescription {
+    /// Takes the place of the metric's name.
+    pub title: String,
+    /// The library or exporter, such as `Redis`.
+    pub family: String,
+    /// As [`format_value`](crate::display::format_value) names it.
+    pub unit: String,
+}
 
-/// A title such as `http_requests_total by code`.
+impl MetricDescription {
+    /// The unit, if it is one that charts can scale.
+    pub fn find_unit(&self) -> Option<&'static str> {
+        let units = ["s", "ms", "µs", "ns", "bytes", "bytes/s", "ratio", "%"];
+        units.into_iter().find(|unit| *unit == self.unit)
+    }
+}
+
+/// A title such as `http_requests_total by code (job=web)`.
 pub fn query_title(spec: &QuerySpec) -> String {
+    title_described_query(spec, &MetricDescription::default())
+}
+
+/// Like [`query_title`], with the title of `description` in place of the metric's name.
+pub fn title_described_query(spec: &QuerySpec, description: &MetricDescription) -> String {
     let title = match spec.kind() {
         QueryKind::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
             "Successful scrapes per broker".to_owned()
@@ -32,7 +57,7 @@ pub fn query_title(spec: &QuerySpec) -> String {
             "Partitions led per broker".to_owned()
         }
         QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text } => {
-            abridge(text, |_| true) + &name_groups(text)
+            title_metrics(text, description)
         }
         QueryKind::Lucene { text, .. } => format!("Logs matching {text}"),
         QueryKind::Dsl(dsl) => match dsl.origin() {
@@ -48,6 +73,35 @@ pub fn query_title(spec: &QuerySpec) -> String {
         QueryKind::Statement(_) | QueryKind::Esql { .. } => spec.text().to_owned(),
     };
     shorten(&title.split_whitespace().collect::<Vec<_>>().join(" "), MAX_TITLE_CHARS)
+}
+
+fn title_metrics(query: &str, description: &MetricDescription) -> String {
+    let Some(outline) = Outline::read(query) else { return query.to_owned() };
+    let known = outline.find_use().filter(|_| !description.title.is_empty());
+    let mut title = outline.name(known.is_some().then_some(description.title.as_str()));
+    let mut details = Vec::new();
+    if let Some(used) = known {
+        // A metric's own name says that it is a counter, whereas a title could pass for a level.
+        if used.statistic == Statistic::Rate {
+            title += ", per second";
+        }
+        if used.is_summed {
+            title += ", summed";
+        }
+        if !description.family.is_empty() {
+            details.push(format!("{} metric", description.family));
+        }
+    }
+    if !outline.groups.is_empty() {
+        title += &format!(" by {}", outline.groups.join(", "));
+    }
+    details.extend(outline.list_choices().map(str::to_owned));
+    details.extend(outline.list_filters(|_| true));
+    add_details(title, &details)
+}
+
+fn add_details(title: String, details: &[String]) -> String {
+    if details.is_empty() { title } else { format!("{title} ({})", details.join(", ")) }
 }
 
 /// The title of one line of a query, such as `free_bytes (mount point /data, node db-1)`. `labels`
@@ -70,31 +124,17 @@ pub fn title_line_with(
             *value = format!("{}-*", workload_of_pod(value));
         }
     }
+    let mut details = Vec::from_iter(name_subject(&labels));
+    let Some(outline) = Outline::read(text) else {
+        return add_details(shorten(text, MAX_TITLE_CHARS), &details);
+    };
     let is_telling = |label: &str| {
         !LabelRole::AlertPlace.includes(label) && labels.iter().all(|(own, _)| own != label)
     };
-    let mut title = abridge(text, is_telling);
-    let mut metric = abridge(text, |_| false);
-    if let Some((own, bare)) = strip_default(&title).zip(strip_default(&metric))
-        && find_title(bare).is_some()
-    {
-        (title, metric) = (own.to_owned(), bare.to_owned());
-    }
-    if let Some(known) = find_title(&metric) {
-        title = title.replacen(&metric, &known, 1).replacen('{', " {", 1);
-    }
-    title = shorten(&title, MAX_TITLE_CHARS);
-    title.extend(name_subject(&labels).map(|subject| format!(" ({subject})")));
-    title
-}
-
-/// The start of an abridged query such as `leaders or 0 * count(up)`, whose rest only fills gaps with zero.
-fn strip_default(abridged: &str) -> Option<&str> {
-    let enclosed = abridged.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
-    let (measurement, default) = enclosed.unwrap_or(abridged).split_once(" or ")?;
-    let is_one_term = |term: &str| !term.replace(", ", ",").contains(' ');
-    (default == "vector(0)" || default.strip_prefix("0 * ").is_some_and(is_one_term))
-        .then_some(measurement)
+    let filters = outline.list_filters(is_telling).join(", ");
+    details.extend((!filters.is_empty()).then(|| shorten(&filters, MAX_TITLE_CHARS)));
+    let known = outline.find_use().and_then(|used| find_title(&used.metric));
+    add_details(shorten(&outline.name(known.as_deref()), MAX_TITLE_CHARS), &details)
 }
 
 fn covers_request_path(query: &str) -> bool {
@@ -110,89 +150,6 @@ fn lists_broker_scrapes(query: &str) -> bool {
         && query.contains("request=~\"")
 }
 
-/// The query without its ranges, its lists of labels and its plain functions. Of its matchers, those
-/// remain whose label `is_telling`.
-fn abridge(query: &str, is_telling: impl Fn(&str) -> bool) -> String {
-    let mut tokens = tokenize(strip_zero_fill(query)).peekable();
-    let mut group = Group::default();
-    let mut outer_groups = Vec::new();
-    while let Some(token) = tokens.next() {
-        let next = tokens.peek().copied().unwrap_or_default();
-        let mut take_until =
-            |end| Vec::from_iter(tokens.by_ref().take_while(|token| *token != end));
-        match token {
-            "[" => drop(take_until("]")),
-            "{" => group.text += &quote_matchers(&take_until("}"), &is_telling),
-            "(" => outer_groups.push(std::mem::take(&mut group)),
-            ")" => group = outer_groups.pop().unwrap_or_default().enclose(&group),
-            _ if LABEL_LISTS.contains(&token) && next == "(" => drop(take_until(")")),
-            _ if PLAIN_FUNCTIONS.contains(&token) && ["(", "by", "without"].contains(&next) => {}
-            _ => group.push(token),
-        }
-    }
-    if outer_groups.is_empty() { group.text } else { query.to_owned() }
-}
-
-/// The abridged text between two parentheses.
-#[derive(Default)]
-struct Group {
-    text: String,
-    has_operator: bool,
-}
-
-impl Group {
-    fn push(&mut self, token: &str) {
-        let is_operator = token.starts_with(|first| "+-*/%^<>=!".contains(first))
-            || ["and", "or", "unless", "offset", "bool", "atan2", "group_left", "group_right"]
-                .contains(&token);
-        self.has_operator |= is_operator;
-        if token == "=" {
-            // The scanner splits `>=` in two.
-            self.text.pop();
-        } else if is_operator && !self.text.is_empty() && !self.text.ends_with(' ') {
-            self.text.push(' ');
-        }
-        self.text += token;
-        if is_operator || token == "," {
-            self.text.push(' ');
-        }
-    }
-
-    /// Parentheses stay after the name of a function, and around an operation.
-    fn enclose(mut self, inner: &Self) -> Self {
-        if inner.has_operator || self.text.ends_with(char::is_alphanumeric) {
-            self.text += &format!("({})", inner.text);
-        } else {
-            self.text += &inner.text;
-        }
-        self
-    }
-}
-
-/// Inquest's own patterns for a workload's pods and for an optional label are shortened.
-fn quote_matchers(tokens: &[&str], is_telling: impl Fn(&str) -> bool) -> String {
-    let matchers = tokens.split(|token| *token == ",");
-    let telling = matchers.filter(|matcher| matcher.first().is_some_and(|label| is_telling(label)));
-    let text = Vec::from_iter(telling.map(<[&str]>::concat)).join(", ");
-    if text.is_empty() {
-        return text;
-    }
-    format!("{{{}}}", text.replace(POD_SUFFIX, ".*").replace("|\"", "\""))
-}
-
-/// Such as ` by code`, from the query's first grouping. Empty without one.
-fn name_groups(query: &str) -> String {
-    let list = tokenize(query).skip_while(|token| *token != "by").take_while(|token| *token != ")");
-    let labels = Vec::from_iter(list.filter(|token| !["by", "(", ",", "le"].contains(token)));
-    if labels.is_empty() { String::new() } else { format!(" by {}", labels.join(", ")) }
-}
-
-/// Splits PromQL into words, strings and punctuation, and drops comments.
-fn tokenize(text: &str) -> impl Iterator<Item = &str> {
-    let is_code = |token: &Token<'_>| !matches!(token.kind, TokenKind::Space | TokenKind::Comment);
-    scanner::promql(text).filter(is_code).map(|token| token.text)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -206,30 +163,60 @@ mod tests {
         for (query, expected) in [
             ("sum by (code) (rate(calls_total[1m]))", "calls_total by code"),
             (
-                r#"sum(rate(calls{code=~"5.."}[1m])) / sum(rate(calls[1m]))"#,
-                r#"calls{code=~"5.."} / calls"#,
+                "# a comment\nmax(depth{job='web', code=~\"5..\"})",
+                r#"depth (max, job=web, code=~"5..")"#,
             ),
-            (
-                "histogram_quantile(0.9, sum(rate(wait[5m])) by (le))",
-                "histogram_quantile(0.9, wait)",
-            ),
-            ("# a comment\nsum(a + b) / on (job) c", "(a + b) / c"),
-            (r#"calls{cluster=~"eu|"}"#, r#"calls{cluster=~"eu"}"#),
+            ("histogram_quantile(0.9, sum(rate(wait_bucket[5m])) by (le))", "wait, p90"),
+            ("histogram_quantile(0.999, rate(wait_bucket[5m]))", "wait, p99.9"),
+            ("sum(rate(wait_sum[1m])) / sum(rate(wait_count[1m]))", "wait, mean"),
+            (r#"calls{cluster=~"eu|"}"#, r#"calls (cluster=~"eu")"#),
+            (r#"{"http.calls", job="web"}"#, "http.calls (job=web)"),
+            (r#"{__name__="up"} == 0"#, "up (== 0)"),
+            (r#"calls{route=~"/(cart|search)"}"#, "calls (filtered by route)"),
+            ("up offset 5m", "up (offset 5m)"),
+            ("sum(leaders) or vector(0)", "leaders"),
+            ("(sum(leaders) or 0 * count(up))", "leaders"),
         ] {
             assert_eq!(title(query), expected);
         }
     }
 
     #[test]
-    fn whatever_changes_the_meaning_of_a_metric_stays_as_written() {
-        for query in [
-            "absent(up)",
-            "1 - free / size",
-            "time() - started",
-            "count(depth >= 5)",
-            "up offset 5m",
-            "sum(é",
+    fn a_result_of_arithmetic_does_not_pass_for_its_metric() {
+        let described = MetricDescription { title: "Known".into(), ..MetricDescription::default() };
+        for (query, expected) in [
+            ("absent(up)", "up, absent"),
+            ("-depth", "Calculated from depth"),
+            ("depth / 1024", "Calculated from depth"),
+            ("depth > bool 5", "Calculated from depth"),
+            ("1 - free / size", "Calculated from free and size"),
+            ("sum(a + b) / on (job) c", "Calculated from a, b and 1 more"),
+            ("time() - started", "Calculated from started"),
+            ("count(depth >= 5)", "depth, count (>= 5)"),
+            ("predict_linear(free[1h], 600)", "free, predict_linear"),
+            ("increase(calls[1h]) / 60", "Calculated from calls"),
+            ("rate(rate(calls[1m])[5m:])", "Calculated from calls"),
+            ("sum(histogram_quantile(0.9, rate(wait_bucket[5m])))", "Calculated from wait_bucket"),
+            (
+                "rate(wait_sum[1m]) / rate(wait_count[5m])",
+                "Calculated from wait_sum and wait_count",
+            ),
+            ("wait_count / wait_sum", "Calculated from wait_count and wait_sum"),
+            ("a or b", "a and b"),
+            (
+                r#"sum(rate(calls{code=~"5.."}[1m])) / sum(rate(calls[1m]))"#,
+                r#"Calculated from calls (code=~"5..")"#,
+            ),
         ] {
+            let spec = QuerySpec::promql_instant(query);
+            assert_eq!(title_described_query(&spec, &described), expected);
+            assert_eq!(MetricUse::find(query), None, "{query}");
+        }
+    }
+
+    #[test]
+    fn a_query_without_a_named_metric_is_its_own_title() {
+        for query in ["vector(1)", r#"{job="web"}"#, "sum(é"] {
             assert_eq!(title(query), query);
         }
     }

@@ -6,10 +6,11 @@ use crate::model::actor::Names;
 use crate::model::event::{IncidentState, Role};
 use crate::model::state::{Problem, State, Watch, WatchReading};
 use crate::rules::action_status::pending_actions;
+use crate::rules::evidence_title::title_evidence;
 use crate::rules::retraction_impact::needs_no_review;
 use crate::rules::{milestone_times, state_since};
 use crate::view::chip::newest_head;
-use crate::view::context::{ViewContext, evidence_title};
+use crate::view::context::ViewContext;
 use crate::view::parts::{Attribution, Person};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -150,7 +151,7 @@ fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
         is_metric: record
             .and_then(|record| record.run())
             .is_some_and(|run| run.query.ask.is_promql()),
-        reads: record.map_or_else(String::new, |record| evidence_title(record)),
+        reads: record.map_or_else(String::new, |record| title_evidence(context.state, record)),
         every_secs: watch.every_secs,
         pinned: context.attribution(&watch.pinned),
         may_end: watch.pinned.by == *context.viewer

@@ -8,9 +8,9 @@ use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId};
 use crate::model::event::{CitationKind, Cite, Observed, Rating};
 use crate::model::state::{Hypothesis, State};
 use crate::replay::ratings::Ratings;
+use crate::rules::evidence_title::title_evidence;
 use crate::rules::{self, HypothesisState, TestOutcome};
 use crate::text::one_line;
-use crate::view::context::evidence_title;
 use crate::view::parts::count;
 use evidence::values::statistics::{self, standard_deviation};
 use serde::{Deserialize, Serialize};
@@ -159,7 +159,7 @@ fn build_column(
     let title = state
         .title(id)
         .or_else(|| supported_finding_text(state, id))
-        .map_or_else(|| evidence_title(found), str::to_owned);
+        .map_or_else(|| title_evidence(state, found), str::to_owned);
     Some(Column {
         evidence: id,
         title: one_line(&title, MAX_TITLE_CHARS),

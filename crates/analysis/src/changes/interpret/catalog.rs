@@ -28,7 +28,7 @@ pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;
 pub(in crate::changes) use normal::{Expectation, Figure, Normal};
-pub use title::{find_catalog_title, find_metric_title};
+pub use title::{describe_metric, find_catalog_title, find_metric_title};
 
 use crate::changes::fetch::labels::Labels;
 use guess::Guesser;

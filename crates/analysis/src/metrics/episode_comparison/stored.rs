@@ -62,7 +62,9 @@ pub fn describe_query(tally: &Tally) -> String {
     let typed = tally.rows.iter().filter(|row| row.is_level_set);
     let levels = BTreeSet::from_iter(typed.map(|row| row.level.to_string()));
     if !levels.is_empty() {
-        text.push_str(&format!(", at the level {}", Vec::from_iter(levels).join(" or ")));
+        let side = if tally.criteria.is_lowered { "below" } else { "above" };
+        let (direction, levels) = (tally.criteria.name_direction(), Vec::from_iter(levels));
+        text.push_str(&format!(", counting values {side} {} as {direction}", levels.join(" or ")));
     }
     text
 }

@@ -42,7 +42,7 @@ table! {
         fix(r#"100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20"#)
             .with(gauge(r#"up{job="franker",instance="a:80"}"#, phases(1.0, 0.0, 1.0)))
             .with(gauge(r#"up{job="franker",instance="b:80"}"#, |_| 1.0))
-            .read(NOW, [Says(Worst, "^50%"), Says(Measures, r"count\(up.* == 0\) / count\(up")]),
+            .read(NOW, [Says(Worst, "^50%"), Says(Measures, r"^Calculated from up \(.*== 0")]),
     a_counter_without_changes: fix("changes(belt_parcels_total[10m]) == 0")
         .with(counter(r#"belt_parcels_total{instance="dock-2"}"#, phases(5.0, 0.0, 5.0))),
     a_pod_that_returns_at_a_new_address: fix("spool_broken_folders > 0")

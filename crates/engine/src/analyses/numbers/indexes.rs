@@ -162,11 +162,18 @@ impl Checker<'_> {
         let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
         let stored = StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
         let payload = views::load(&stored, View::find(state, id)).await?;
+        // The index is cached, so it takes only the unit that cannot change.
+        let unit = state.find_description(id).and_then(|description| description.find_unit());
         let index = parse_blob(stored.blobs, ledger, blob, move |bytes| {
-            let (query, reading) = parse_measurement(&record, bytes)?;
+            let (query, mut reading) = parse_measurement(&record, bytes)?;
+            let mut headline = record.summary()?.headline.clone();
+            if let Some(unit) = unit {
+                reading.headline.unit = unit.replace("/s", " per second");
+                headline.set_chart_unit(unit);
+            }
             let numbers = payload.map(|payload| payload.list_numbers());
             let index = Index::of_result(id, query, &reading, numbers);
-            Some(index.with_stored_headline(&record.summary()?.headline))
+            Some(index.with_stored_headline(&headline))
         });
         index.await?.ok_or(ApiError::Missing)
     }

@@ -17,6 +17,7 @@ use ledger::model::event::{Material, Pin};
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::proof::Proof;
 use ledger::rules::action_status::{ActionStatus, judge_action};
+use ledger::rules::evidence_title::find_given_title;
 use ledger::rules::{
     Verdict, absence_of, current_verdict, find_newest_run, other_results, supporting_results,
     symptom_results,
@@ -140,7 +141,7 @@ impl CardBuilder<'_> {
             let mut card = self.build(&Pin { evidence: newest, view: String::new() }).await;
             if let Some(card) = &mut card
                 && newest != id
-                && self.state.title(newest).is_none()
+                && find_given_title(self.state, newest).is_none()
             {
                 card.title = title;
             }
@@ -165,7 +166,7 @@ impl CardBuilder<'_> {
             None => self.draw(record, action.map_or(record.id.into(), AnyId::from), pin).await,
         };
         card.links.pin = pin.clone();
-        if let Some(title) = self.state.title(record.id) {
+        if let Some(title) = find_given_title(self.state, record.id) {
             title.clone_into(&mut card.title);
         }
         if self.state.is_retracted(record.id) {

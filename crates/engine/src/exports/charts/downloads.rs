@@ -6,7 +6,6 @@ use crate::Engine;
 use crate::exports::drawing::{Size, add_title_and_caption};
 use crate::files::ByteStream;
 use crate::parsing::StoredEvidence;
-use crate::queries::results::title_of;
 use api::backend::Session;
 use api::charts::ChartRequest;
 use api::error::ApiError;
@@ -17,6 +16,7 @@ use ledger::model::actor::Names;
 use ledger::model::state::{EvidenceKind, State};
 use ledger::rules::action_status::judge_action;
 use ledger::rules::effect_title;
+use ledger::rules::evidence_title::title_evidence;
 use ledger::text::one_line;
 
 const MAX_TITLE_CHARS: usize = 200;
@@ -155,7 +155,7 @@ pub(crate) fn to_window(from_millis: Option<i64>, to_millis: Option<i64>) -> Opt
 
 fn find_title(state: &State, id: AnyId) -> Option<String> {
     match id {
-        AnyId::EvidenceId(id) => Some(title_of(state, state.evidence.get(&id)?)),
+        AnyId::EvidenceId(id) => Some(title_evidence(state, state.evidence.get(&id)?)),
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
             Some(one_line(

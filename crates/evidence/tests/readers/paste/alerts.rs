@@ -203,9 +203,9 @@ fn the_title_of_a_line_has_its_subject_in_place_of_its_labels() {
         (
             r#"sum by (job) (rate(calls_total{code=~"5..",job="desk"}[1m]))"#,
             "job=desk",
-            r#"calls_total{code=~"5.."} (job desk)"#,
+            r#"calls_total (job desk, code=~"5..")"#,
         ),
-        (r#"sum by (zone) (calls{code="200"})"#, "", r#"calls{code="200"}"#),
+        (r#"sum by (zone) (calls{code="200"})"#, "", "calls (code=200)"),
     ] {
         assert_eq!(title_line(&QuerySpec::promql_instant(query), &parse_labels(labels)), expected);
     }
@@ -218,7 +218,7 @@ fn a_title_names_a_workload_and_a_cluster_without_their_patterns() {
             r#"depth{{pod=~"{workload}{POD_SUFFIX}",cluster=~"eu|"}}"#
         ))
     };
-    assert_eq!(query_title(&select("desk")), r#"depth{pod=~"desk.*", cluster=~"eu"}"#);
+    assert_eq!(query_title(&select("desk")), r#"depth (pod=~"desk.*", cluster=~"eu")"#);
     for (workload, labels, expected) in [
         ("desk", "pod=desk-0", "depth (pod desk-*)"),
         ("mq-exporter", "pod=mq-exporter-0 queue=mail", "depth (queue mail)"),

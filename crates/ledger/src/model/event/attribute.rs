@@ -170,6 +170,9 @@ pub enum Attribute {
     CurrentVersion,
     /// A verdict as a status or summary quoted it. The fold derives it too.
     QuotedVerdict,
+    /// The [`MetricDescription`](evidence::query::MetricDescription) of a query, from the time when it
+    /// was asked.
+    MetricDescription,
 }
 
 impl Attribute {
@@ -262,6 +265,7 @@ impl Attribute {
             Self::ReviewRequest => "request for a review",
             Self::CurrentVersion => "current version",
             Self::QuotedVerdict => "quoted verdict",
+            Self::MetricDescription => "description of a metric",
             Self::Conclusion => "conclusion",
             Self::DraftConclusion => "draft of the conclusion",
         }
@@ -350,6 +354,7 @@ impl Attribute {
             | Self::FileView
             | Self::Supply
             | Self::PlaybookCheck
+            | Self::MetricDescription
             | Self::AnalysisRun => matches!(item, Some(AnyId::EvidenceId(_))),
         }
     }
@@ -373,7 +378,7 @@ impl Attribute {
             || matches!(self, Self::StandIn | Self::CoordinatorActive)
             || matches!(self, Self::StoredVersion | Self::AgentAmendment | Self::AgentRecovery)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
-            || matches!(self, Self::AlertGaps | Self::ReportedStart)
+            || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::MetricDescription)
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
             || matches!(self, Self::ReportEdit | Self::ReportOutline)

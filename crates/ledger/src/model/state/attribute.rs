@@ -7,6 +7,7 @@ use crate::id::{
 use crate::model::event::{Attribute, EntryType, Milestone, StatedOutcome};
 use crate::text::{one_line, summarize_log_line};
 use evidence::display::shorten;
+use evidence::query::MetricDescription;
 use evidence::reading::Headline;
 use evidence::time::{Micros, parse_timestamp};
 use std::borrow::Cow;
@@ -51,8 +52,9 @@ impl State {
         })
     }
 
-    /// The unit that someone set for a result, or else for the latest run of the same query. Empty
-    /// if they chose to have none.
+    /// The unit that someone set for a result or for the latest run of the same query, or else the
+    /// [described](Self::find_description) one. Empty if they chose to have none. `None` leaves the
+    /// unit to the names in the query.
     pub fn find_unit(&self, id: EvidenceId) -> Option<&str> {
         let text_of = |id: EvidenceId| Some(self.find_run(id)?.query.ask.text());
         let text = text_of(id)?;
@@ -61,12 +63,20 @@ impl State {
             self.attribute(Some(item), Attribute::Unit).filter(|_| text_of(id) == Some(text))
         };
         let others = self.item_attributes.keys().rev().copied();
-        let unit = std::iter::once(id.into()).chain(others).find_map(unit_of)?;
-        Some(if unit == "none" { "" } else { unit })
+        match std::iter::once(id.into()).chain(others).find_map(unit_of) {
+            Some("none") => Some(""),
+            Some(unit) => Some(unit),
+            None => self.find_description(id)?.find_unit(),
+        }
     }
 
-    /// Gives a headline of a result the unit that was set for its chart. Only the headline of series
-    /// quotes the charted values.
+    /// What the catalog or the source said about the metric of a query.
+    pub fn find_description(&self, id: EvidenceId) -> Option<MetricDescription> {
+        self.read_attribute(id, Attribute::MetricDescription)
+    }
+
+    /// Gives a headline of a result the unit of its chart. Only the headline of series quotes the
+    /// charted values.
     pub(crate) fn apply_unit(&self, id: EvidenceId, mut headline: Headline) -> Headline {
         let summary = self.evidence.get(&id).and_then(|record| record.summary());
         if summary.is_some_and(|summary| summary.series > 0)

@@ -127,7 +127,10 @@ fn is_measurement(event: &Event) -> bool {
         | Event::EffectMeasured { .. } => true,
         Event::AttributeSet { attribute, .. } => matches!(
             attribute,
-            Attribute::Assessment | Attribute::AnalysisRun | Attribute::PlaybookCheck
+            Attribute::Assessment
+                | Attribute::AnalysisRun
+                | Attribute::PlaybookCheck
+                | Attribute::MetricDescription
         ),
         _ => false,
     }

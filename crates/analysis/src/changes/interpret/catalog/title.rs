@@ -1,53 +1,69 @@
-//! Finds the catalog's title for a query that reads one listed gauge, or the rate of one listed
-//! counter. The query may sum its series and select labels by equality, since the title repeats both.
+//! Finds the catalog's title and unit for a query that reads one listed metric.
 
-use super::{Catalog, CustomEntries, Entry, Figure, Meaning, MetricType};
+use super::{Catalog, CustomEntries, Entry, Figure, Meaning, MetricType, Unit};
+use crate::changes::fetch::labels::Labels;
 use evidence::query::promql::parse;
-use promql_parser::label::MatchOp;
-use promql_parser::parser::token::T_SUM;
-use promql_parser::parser::{Expr, LabelModifier};
+use evidence::query::{MetricDescription, MetricUse, QuerySpec, Statistic, title_described_query};
+use promql_parser::parser::Expr;
 
-/// `None` unless the title says all that the PromQL `query` does, apart from the range of a rate.
-pub fn find_catalog_title(query: &str, custom: &CustomEntries) -> Option<String> {
-    let whole = parse(query).ok()?;
-    let (operand, summing) = match &whole {
-        Expr::Aggregate(sum) if sum.op.id() == T_SUM => match &sum.modifier {
-            Some(LabelModifier::Exclude(_)) => return None,
-            Some(LabelModifier::Include(by)) if !by.labels.is_empty() => {
-                (&*sum.expr, format!(", summed by {}", by.labels.join(" and ")))
-            }
-            _ => (&*sum.expr, ", summed".to_owned()),
-        },
-        other => (other, String::new()),
-    };
-    let (selector, metric_type) = match operand {
-        Expr::VectorSelector(selector) => (selector, MetricType::Gauge),
-        Expr::Call(call) if call.func.name == "rate" => {
-            let Expr::MatrixSelector(range) = &**call.args.args.first()? else { return None };
-            (&range.vs, MetricType::Counter)
-        }
-        _ => return None,
-    };
-    let catalog = Catalog::built_in().ok()?.with_custom(custom);
-    let metric = catalog.describe(selector.name.as_deref()?, None);
-    let entry = &metric.fallback;
-    let matchers = &selector.matchers.matchers;
-    let is_described = metric.entries.is_empty()
-        && entry.metric_type == Some(metric_type)
-        && titles_own_values(entry)
-        && selector.offset.is_none()
-        && selector.at.is_none()
-        && selector.matchers.or_matchers.is_empty()
-        && matchers.iter().all(|matcher| matcher.op == MatchOp::Equal && !matcher.value.is_empty());
-    if !is_described {
-        return None;
+/// What the catalog says about the values of a query. It says nothing about a metric that is used
+/// against its type, such as the rate of a gauge.
+pub fn describe_metric(used: &MetricUse, custom: &CustomEntries) -> MetricDescription {
+    let mut description = MetricDescription::default();
+    let Ok(catalog) = Catalog::built_in() else { return description };
+    let catalog = catalog.with_custom(custom);
+    if let Some(entry) = find_listed_entry(&catalog, used) {
+        description.title = title_values(&entry, used.statistic).unwrap_or_default().to_owned();
+        description.family.clone_from(&entry.family);
+        let unit = entry.find_unit(&used.metric).map(Unit::symbol).unwrap_or_default();
+        used.convert_unit(unit).clone_into(&mut description.unit);
     }
-    let rate = if metric_type == MetricType::Counter { ", per second" } else { "" };
-    let family = (!entry.family.is_empty()).then(|| format!("{} metric", entry.family));
-    let labels = matchers.iter().map(|matcher| format!("{}={}", matcher.name, matcher.value));
-    let scope = family.into_iter().chain(labels).collect::<Vec<_>>().join(", ");
-    let title = format!("{}{rate}{summing}", entry.title);
-    Some(if scope.is_empty() { title } else { format!("{title} ({scope})") })
+    if description.title.is_empty() && used.statistic == Statistic::Value {
+        description.title = find_health_title(&catalog, &used.metric).unwrap_or_default();
+    }
+    description
+}
+
+/// The one entry that covers every series which the query can select.
+fn find_listed_entry(catalog: &Catalog, used: &MetricUse) -> Option<Entry> {
+    let (name, expected) = match used.statistic {
+        Statistic::Value => (used.metric.clone(), MetricType::Gauge),
+        Statistic::Rate => (used.metric.clone(), MetricType::Counter),
+        _ => (format!("{}_sum", used.metric), MetricType::Histogram),
+    };
+    let metric = catalog.describe(&name, None);
+    let labels = Labels::from_iter(used.labels.iter().cloned());
+    let is_decided = metric.list_deciding_labels().all(|label| labels.contains_key(label));
+    let entry = metric.find_entry(&labels);
+    let counts_traffic = expected == MetricType::Counter
+        && entry.meaning.is_traffic()
+        && entry.is_histogram_count(&name);
+    let has_type = entry.metric_type == Some(expected) || counts_traffic;
+    (is_decided && has_type && !entry.is_guess).then(|| Entry::clone(entry))
+}
+
+/// The catalog gives traffic no titles, because its meaning says what it is.
+fn title_values(entry: &Entry, statistic: Statistic) -> Option<&str> {
+    let is_time = entry.unit.and_then(Unit::units_in_one_second).is_some();
+    let (count, duration) = match entry.meaning {
+        Meaning::Requests => ("Requests", "Latency"),
+        Meaning::Calls => ("Calls", "Latency of calls"),
+        _ => return titles_own_values(entry).then_some(entry.title.as_str()),
+    };
+    match statistic {
+        Statistic::Rate => Some(count),
+        Statistic::Percentile | Statistic::Mean => is_time.then_some(duration),
+        _ => None,
+    }
+}
+
+/// The catalog's title for the PromQL `query`, for readers who do not see queries. `None` if the query
+/// does more than read a listed metric and select labels by equality.
+pub fn find_catalog_title(query: &str, custom: &CustomEntries) -> Option<String> {
+    let used = MetricUse::find(query).filter(|used| !used.has_other_filters)?;
+    let description = describe_metric(&used, custom);
+    let spec = QuerySpec::promql_instant(query);
+    (!description.title.is_empty()).then(|| title_described_query(&spec, &description))
 }
 
 /// The catalog's title for the values of the gauge or counter with this name.
@@ -99,6 +115,18 @@ mod tests {
             find("sum by (pod) (rate(mysql_global_status_slow_queries[1m]))").as_deref(),
             Some("Slow queries, per second, summed by pod (MySQL metric)")
         );
+    }
+
+    #[test]
+    fn a_histogram_of_requests_has_a_latency_and_a_rate() {
+        let name = "http_server_request_duration";
+        for (query, expected) in [
+            (format!("histogram_quantile(0.95, rate({name}_bucket[1m]))"), "Latency, p95"),
+            (format!("rate({name}_sum[1m]) / rate({name}_count[1m])"), "Latency, mean"),
+            (format!("rate({name}_count[1m])"), "Requests, per second"),
+        ] {
+            assert_eq!(find(&query), Some(format!("{expected} (OpenTelemetry metric)")));
+        }
     }
 
     #[test]

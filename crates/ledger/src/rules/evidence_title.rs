@@ -1,7 +1,7 @@
-//! Titles evidence in a report with the title that someone gave it, or else with its query.
+//! Names evidence on every page and in every report.
 //!
-//! No query is put into words here, because words that miss one operator describe another
-//! measurement. The engine prefers the catalog's title for a query that the catalog fully describes.
+//! The title that someone gave it comes first. A query of metrics then has the title from the catalog
+//! or from its source's metadata, which is recorded with the query, and otherwise its metric's name.
 
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::SYSTEM_ACTOR;
@@ -10,7 +10,7 @@ use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::proof::is_same_query;
 use evidence::display::shorten;
-use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN};
+use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN, query_title, title_described_query};
 use evidence::secrets::mask;
 
 /// This many characters fill two lines of a caption.
@@ -18,7 +18,7 @@ const MAX_QUERY_CHARS: usize = 200;
 /// Stands for a query of metrics in a report that hides queries.
 pub(crate) const UNTITLED: &str = "The measured metric";
 
-/// Plain text that may be a query. A report that hides queries needs [`title_without_query`].
+/// Plain text that may have parts of a query. A report that hides queries needs [`title_without_query`].
 pub fn title_evidence(state: &State, record: &Evidence) -> String {
     if let Some(title) = find_given_title(state, record.id) {
         // The title of an alert's chart quotes the alert's labels.
@@ -32,8 +32,33 @@ pub fn title_evidence(state: &State, record: &Evidence) -> String {
         return title_evidence(state, result);
     }
     match &record.what {
-        EvidenceKind::Run(run) => title_query(&run.query.ask),
+        EvidenceKind::Run(run) if run.query.ask.is_tally() => title_comparison(state, record),
+        EvidenceKind::Run(run) => title_run(state, record.id, &run.query.ask),
         EvidenceKind::Material { title, .. } => title.clone(),
+    }
+}
+
+fn title_run(state: &State, id: EvidenceId, spec: &QuerySpec) -> String {
+    let text = spec.entered_text();
+    let has_name =
+        spec.is_promql() || spec.is_calculation() || matches!(spec.kind(), QueryKind::Dsl(_));
+    // A secret could no longer be recognized once the query is taken apart.
+    if !has_name || mask(&text) != text {
+        return title_query(spec);
+    }
+    match state.find_description(id) {
+        Some(description) => mask(&title_described_query(spec, &description)).into_owned(),
+        None => query_title(spec),
+    }
+}
+
+/// A comparison with the episodes is named after the result that it compares.
+fn title_comparison(state: &State, record: &Evidence) -> String {
+    // An input precedes its calculation. An imported log need not keep to that.
+    let input = record.inputs().into_iter().find(|input| *input < record.id);
+    match input.and_then(|input| state.evidence.get(&input)) {
+        Some(input) => format!("{}, compared with episodes", title_evidence(state, input)),
+        None => "Comparison with episodes".to_owned(),
     }
 }
 
