@@ -8,7 +8,7 @@ use crate::api::queue_map::TakeQueueMap;
 use crate::api::write::{AddDatedPaste, SaveDraftedFinding};
 use crate::features::charts::run_status::{RunStatus, prepare_run, run_status};
 use crate::features::charts::time_range::{Range, TimeRangePicker};
-use crate::features::findings::answer::render_answer_and_meaning;
+use crate::features::findings::form::render_drafted_finding;
 use crate::live::Live;
 use crate::ui::analysis_links::SETTING_PREFIX;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
@@ -16,7 +16,6 @@ use crate::ui::field::{
     Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
 };
 use crate::ui::page::PageContext;
-use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
@@ -184,14 +183,10 @@ fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
             fields.push(hidden(&format!("settings[{name}]"), value));
         }
     }
-    let proof = render_finding_proof(&text);
-    let meaning = render_answer_and_meaning(request.state);
+    let finding = render_drafted_finding(request.state, &text, None);
     let form = view! {
         <DialogForm action name="kafka-finding" submit="Record finding">
-            {fields}
-            <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
-            <p class="meta">{format!("Cites {cites}")}</p>
-            {meaning} {proof}
+            {fields} {finding} <p class="meta">{format!("The finding will cite {cites}.")}</p>
         </DialogForm>
     };
     Some(Dialog::new("Record finding", form))

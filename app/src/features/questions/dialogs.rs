@@ -3,16 +3,17 @@
 use super::row::{render_status, resolution_label};
 use crate::api::hypotheses::{AnnotateItem, LookFor};
 use crate::api::write::{AnswerQuestion, AskQuestion, CloseQuestion, ReassignQuestion};
+use crate::features::findings::test_result::render_test_result;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden};
 use crate::ui::icon::Icon;
 use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
-use ledger::id::{HypothesisId, QuestionId};
+use ledger::id::QuestionId;
 use ledger::model::event::QuestionEnd;
-use ledger::model::state::{Hypothesis, Question};
+use ledger::model::state::Question;
 use ledger::text::one_line;
 use ledger::view::question_status::find_status;
 use leptos::prelude::*;
@@ -79,10 +80,8 @@ fn render_subject(question: &Question) -> AnyView {
 
 fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     let (id, state, subject) = (question.id, request.state, render_subject(question));
-    let verdict = question
-        .refutes
-        .and_then(|id| state.hypotheses.get(&id))
-        .map(|tested| render_verdict_with_claim(tested));
+    let condition = one_line(&question.text, usize::MAX);
+    let verdict = question.refutes.map(|tested| render_test_result("observed", tested, &condition));
     let action = if verdict.is_some() {
         Submission::to::<LookFor>()
     } else {
@@ -115,25 +114,6 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
         </DialogForm>
     };
     Dialog::new(format!("Answer {id}"), form)
-}
-
-fn render_verdict_with_claim(hypothesis: &Hypothesis) -> AnyView {
-    let claim = format!("{}: {}", hypothesis.id, one_line(&hypothesis.text, usize::MAX));
-    view! { {render_verdict("observed", hypothesis.id)} <p class="meta">{claim}</p> }.into_any()
-}
-
-/// The result of a question that tests a hypothesis.
-pub(crate) fn render_verdict(name: &'static str, hypothesis: HypothesisId) -> AnyView {
-    let label = format!("Result of the test of {hypothesis}");
-    let options = options(&[
-        ("yes", &format!("It rules out {hypothesis}")),
-        ("no", &format!("It agrees with {hypothesis}")),
-        ("cant_tell", "Inconclusive"),
-    ]);
-    let rule = format!(
-        "Evidence from before {hypothesis} was written can support it, but only newer evidence can pass its test."
-    );
-    view! { <RadioGroup name label options/> <p class="meta verdict-rule">{rule}</p> }.into_any()
 }
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {

@@ -1,11 +1,10 @@
 //! Records a finding that cites a series of dumps.
 
 use crate::api::write::SaveFinding;
-use crate::features::findings::answer::render_answer_and_meaning;
+use crate::features::findings::form::render_drafted_finding;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
-use crate::ui::field::{SelectField, TextAreaField, stream_choices};
+use crate::ui::field::{SelectField, stream_choices};
 use crate::ui::picker::ItemPicker;
-use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::submission::Submission;
 use leptos::prelude::*;
 
@@ -20,13 +19,14 @@ fn record_finding(request: &DialogRequest<'_>) -> Dialog {
         .map(|name| request.param(name).unwrap_or_default().to_owned());
     let name = format!("{FINDING}-{}", evidence.split(',').next().unwrap_or_default());
     let streams = stream_choices(request.page);
-    let meaning = render_answer_and_meaning(request.state);
+    let extras = view! {
+        <SelectField name="stream" label="Stream" options=streams value=stream/>
+        <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
+    };
+    let fields = render_drafted_finding(request.state, &text, Some(extras.into_any()));
     let form = view! {
         <DialogForm action={Submission::to::<SaveFinding>()} name submit="Record finding">
-            <TextAreaField name="text" label="Finding" value=text required=true/>
-            <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
-            <SelectField name="stream" label="Stream" options=streams value=stream/>
-            {meaning} {render_finding_proof("")}
+            {fields}
         </DialogForm>
     };
     Dialog::new("Record finding", form)

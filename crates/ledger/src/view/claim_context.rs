@@ -45,8 +45,11 @@ pub struct Author {
 #[non_exhaustive]
 pub struct HypothesisChoice {
     pub id: HypothesisId,
-    /// Such as `H-2 (Ruled out): The disks are slow`.
+    /// Such as `The disks are slow (Ruled out, H-2)`.
     pub label: String,
+    /// The title alone, for use in a sentence.
+    #[serde(default)]
+    pub title: String,
     /// The label of its [`DismissalKind`], if it is dismissed.
     pub dismissal: Option<String>,
     /// The members whose steps join it unless they choose another.
@@ -181,7 +184,8 @@ fn list_choices(state: &State) -> Vec<HypothesisChoice> {
         let title = evidence::display::shorten(&summary.title, MAX_CHOICE_CHARS);
         choices.push(HypothesisChoice {
             id: summary.id,
-            label: format!("{} ({}): {title}", summary.id, summary.label(state)),
+            label: format!("{title} ({}, {})", summary.label(state), summary.id),
+            title,
             dismissal: dismissal.map(|dismissal| dismissal.kind.label().to_owned()),
             default_for: members.remove(&Some(summary.id)).unwrap_or_default(),
         });
