@@ -2,7 +2,7 @@
 //!
 //! The style sheet shows only the fields of the chosen status.
 
-use super::metric::render_metric_fields;
+use super::metric::{has_default_metric, render_metric_fields};
 use crate::api::actions::forms::AddAction;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
@@ -14,7 +14,7 @@ use ledger::rules::{find_retraction_warning, is_candidate, root_cause};
 use ledger::text::one_line;
 use leptos::prelude::*;
 
-/// About the width of the dialog. The ID before it tells similar hypotheses apart.
+/// About the width of the dialog. The ID after it tells similar hypotheses apart.
 const MAX_OPTION_CHARS: usize = 70;
 
 pub(super) fn build(request: &DialogRequest<'_>, is_done: bool) -> Dialog {
@@ -39,16 +39,28 @@ pub(super) fn build(request: &DialogRequest<'_>, is_done: bool) -> Dialog {
     let assignee = render_assignee_field(request, None);
     let hypothesis = render_hypothesis_field(request);
     let metric = render_metric_fields(request, None, false);
+    // Without a metric there is no verdict, so its fields are folded only if they have a default.
+    let (asked_metric, folded_metric) =
+        if has_default_metric(request.state) { (None, metric) } else { (metric, None) };
+    let is_flagged = choose_hypothesis(request)
+        .is_some_and(|id| find_retraction_warning(request.state, id.into()).is_some());
     let placeholder = "For example: roll back the last release";
     let form = view! {
         <DialogForm action={Submission::to::<AddAction>()} name="add-action" submit="Add action">
             <TextAreaField name="text" label="Describe the action" placeholder rows=2 required=true/>
             <RadioGroup name="status" label="Status" options=statuses value=status/>
             <div class="action-assignee">{assignee}</div>
-            <div class="action-done">{render_done_fields(String::new())}</div>
-            {hypothesis}
-            <TextAreaField name="how" label="Command or change (optional)" rows=1/>
-            {metric}
+            <div class="action-done"><TextField name="at" label="Time (UTC)" placeholder="Now"/></div>
+            {asked_metric}
+            <details class="more-options" open=is_flagged>
+                <summary>"More options"</summary>
+                <div class="stack">
+                    <div class="columns action-done">{render_report_fields(String::new())}</div>
+                    {hypothesis}
+                    <TextAreaField name="how" label="Command or change (optional)" rows=1/>
+                    {folded_metric}
+                </div>
+            </details>
         </DialogForm>
     };
     Dialog::new("Add action", form)
@@ -59,9 +71,16 @@ pub(super) fn render_done_fields(by: String) -> AnyView {
     view! {
         <div class="columns">
             <TextField name="at" label="Time (UTC)" placeholder="Now"/>
-            <TextField name="by" label="Done by" placeholder="You" value=by/>
-            <SelectField name="outcome" label="Outcome" options=list_outcomes()/>
+            {render_report_fields(by)}
         </div>
+    }
+    .into_any()
+}
+
+fn render_report_fields(by: String) -> AnyView {
+    view! {
+        <TextField name="by" label="Done by" placeholder="You" value=by/>
+        <SelectField name="outcome" label="Outcome" options=list_outcomes()/>
     }
     .into_any()
 }
@@ -92,17 +111,22 @@ pub(super) fn render_assignee_field(
     view! { <SelectField name="assignee" label="Assignee" options=choices value/> }.into_any()
 }
 
-/// Starts as the hypothesis that the link names, or else the root cause. `None` without candidates.
+/// The hypothesis that the link names, or else the root cause.
+fn choose_hypothesis(request: &DialogRequest<'_>) -> Option<HypothesisId> {
+    request.parse("item").or_else(|| Some(root_cause(request.state)?.id))
+}
+
+/// `None` without candidates.
 fn render_hypothesis_field(request: &DialogRequest<'_>) -> Option<AnyView> {
     let state = request.state;
-    let chosen = request.parse::<HypothesisId>("item").or_else(|| Some(root_cause(state)?.id));
+    let chosen = choose_hypothesis(request);
     let mut choices = Vec::new();
     for hypothesis in state.hypotheses.values() {
         if chosen == Some(hypothesis.id) || is_candidate(state, hypothesis) {
             let title = one_line(&explanation_title(state, hypothesis), MAX_OPTION_CHARS);
             let is_flagged = find_retraction_warning(state, hypothesis.id.into()).is_some();
-            let warning = if is_flagged { " (depends on a retracted claim)" } else { "" };
-            let label = format!("{}{warning} {title}", hypothesis.id);
+            let warning = if is_flagged { "(depends on a retracted claim) " } else { "" };
+            let label = format!("{warning}{title} ({})", hypothesis.id);
             choices.push((hypothesis.id.to_string(), label));
         }
     }

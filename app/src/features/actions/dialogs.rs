@@ -213,7 +213,7 @@ fn compare_metric(request: &DialogRequest<'_>, id: ActionId) -> Option<Dialog> {
         <DialogForm action name=format!("compare-{id}") submit="Run">
             {hidden("stream", stream)} {hidden("language", "promql")} {hidden("step", step_secs)}
             {hidden("from", before.start.rfc3339())} {hidden("to", after.end.rfc3339())}
-            <TextField name="text" label="Metric" placeholder="PromQL" required=true/>
+            <TextField name="text" label="Metric" placeholder="PromQL" required=true is_query=true/>
             <p class="meta" role="status">{response}</p>
         </DialogForm>
     };

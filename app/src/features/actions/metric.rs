@@ -6,11 +6,11 @@
 use crate::api::actions::forms::{ALERT_CHART, TYPED_QUERY};
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{SelectField, TextField, hidden, options};
-use evidence::query::query_title;
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::event::{Direction, Effect};
 use ledger::model::state::State;
+use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 
 /// A longer list is slower to read than the query is to paste.
@@ -69,7 +69,7 @@ pub(super) fn render_metric_fields(
         <div class="stack metric-fields">
             <SelectField name="chart" label="Metric to watch" options=choices value=chosen/>
             <div class="stack metric-query">
-                <TextField name="metric" label="PromQL" value=query/> {stream_field}
+                <TextField name="metric" label="PromQL" value=query is_query=true/> {stream_field}
             </div>
             <div class="metric-goal">
                 <SelectField name="direction" label="It should" options=goals value=goal/>
@@ -85,6 +85,11 @@ pub(super) fn render_metric_fields(
         </div>
     };
     Some(fields.into_any())
+}
+
+/// Whether a new action is measured without any input.
+pub(super) fn has_default_metric(state: &State) -> bool {
+    !choose_default(&list_charts(state), None, false).is_empty()
 }
 
 /// An optional metric starts as the alert's chart only if that leaves nothing more to fill in.
@@ -130,7 +135,7 @@ fn describe_chart(state: &State, id: EvidenceId) -> Option<Chart<'_>> {
     if !spec.is_promql() || !has_data || state.is_retracted(id) {
         return None;
     }
-    let title = state.title(id).map_or_else(|| query_title(spec), str::to_owned);
+    let title = item_title(state, id)?;
     let alert = state.alert().filter(|alert| alert.chart == Some(id));
     let direction = alert.as_ref().and_then(|alert| alert.recovery);
     let label = match direction {
