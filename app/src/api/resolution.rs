@@ -1,56 +1,86 @@
-//! Resolving an incident together with its fixes and its periods of impact.
+//! Resolving an incident together with its cause, its fixes and its impact.
 
 use api::error::ApiError;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, incident_times, parse_event_time};
-#[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
-#[cfg(feature = "ssr")]
-use ledger::rules::resolution::NO_FIX;
+mod commands;
 
+/// The choice of a cause that is no hypothesis.
+pub(crate) const OWN_CAUSE: &str = "own";
+pub(crate) const UNKNOWN_CAUSE: &str = "unknown";
+/// The label of [`UNKNOWN_CAUSE`], which becomes the summary unless the person writes one.
+pub(crate) const UNKNOWN_CAUSE_TEXT: &str = "The cause is not known.";
+
+/// The fixes and the periods of impact.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Answers {
     /// Whether the form listed any action. Only then does an empty `fixes` say that none was the fix.
     lists_actions: bool,
     fixes: Vec<String>,
+    /// A further fix that is not on record, and when it was done.
+    new_fix: String,
+    new_fix_at: String,
     /// Without it, the timeline gives the periods.
     records_periods: bool,
     periods: Vec<String>,
 }
 
-#[cfg(feature = "ssr")]
-impl Answers {
-    fn into_command(self) -> Command {
-        let periods = if self.records_periods { self.periods.join(" ") } else { String::new() };
-        let mut values = vec![(Attribute::ImpactPeriods, periods)];
-        if !self.fixes.is_empty() {
-            values.push((Attribute::Fixes, self.fixes.join(" ")));
-        } else if self.lists_actions {
-            values.push((Attribute::Fixes, NO_FIX.to_owned()));
-        }
-        Command::SetAttributes { item: None, values }
-    }
+/// The cause and the impact. A part that is blank stays as it is.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Ending {
+    /// The IDs of the root causes, or else [`OWN_CAUSE`] or [`UNKNOWN_CAUSE`].
+    causes: Vec<String>,
+    /// By the ID of their hypothesis. Only those of `causes` are saved.
+    conclusions: BTreeMap<String, String>,
+    own_cause: String,
+    /// The hypothesis for which the form offered a trigger.
+    trigger_of: String,
+    impact: String,
+    opens_report: bool,
 }
 
-/// Does what `resolve-incident` and `name-fixes` do, in one write.
+/// Does what `mark-root-cause`, `write-impact`, `resolve-incident` and `name-fixes` do, in one write.
+/// `summary` may be blank if there is a cause. `trigger` is blank, or a value from `trigger-choices`.
 #[server(prefix = "/rpc", endpoint = "resolve-with-fixes")]
 pub async fn resolve_with_fixes(
     slug: Slug,
     command_id: CommandId,
-    summary: String,
+    #[server(default)] summary: String,
     #[server(default)] at: String,
     #[server(default)] answers: Answers,
+    #[server(default)] ending: Ending,
+    #[server(default)] trigger: String,
 ) -> Result<CommandResult, ApiError> {
-    let at = parse_event_time("at", &at, &incident_times(&slug).await?)?;
-    execute(slug, command_id, vec![Command::Resolve { summary, at }, answers.into_command()]).await
+    use super::request::{incident_times, parse_event_time, redirect_locally};
+    use super::root_cause::trigger::add_trigger;
+    use ledger::model::command::Command;
+
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let times = incident_times(&slug).await?;
+    let at = parse_event_time("at", &at, &times)?;
+    let new_fix = answers.read_new_fix(&times, ending.find_only_hypothesis())?;
+    let mut first = ending.list_cause_commands(&state)?;
+    first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
+    let mut last = Vec::from_iter(ending.write_impact(&state));
+    last.push(Command::Resolve { summary: ending.complete_summary(summary), at });
+
+    let into_batch = move |first| answers.into_batch(first, last);
+    let batch = match ending.find_triggered_hypothesis() {
+        Some(id) => add_trigger(first, into_batch, &slug, id, None, &trigger).await?,
+        None => into_batch(first),
+    };
+    let saved = commands::save(&slug, &command_id, &state, batch, new_fix).await?;
+    if ending.opens_report {
+        redirect_locally(&format!("/i/{slug}/post-mortem"));
+    }
+    Ok(saved)
 }
 
 #[server(prefix = "/rpc", endpoint = "name-fixes")]
@@ -59,5 +89,9 @@ pub async fn name_fixes(
     command_id: CommandId,
     #[server(default)] answers: Answers,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, answers.into_command()).await
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let new_fix = answers.read_new_fix(&super::request::incident_times(&slug).await?, None)?;
+    let first = Vec::from_iter(new_fix.as_ref().map(commands::NewFix::to_command));
+    let batch = answers.into_batch(first, Vec::new());
+    commands::save(&slug, &command_id, &state, batch, new_fix).await
 }

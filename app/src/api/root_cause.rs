@@ -23,7 +23,7 @@ use ledger::rules::root_causes;
 #[cfg(feature = "ssr")]
 mod times;
 #[cfg(feature = "ssr")]
-mod trigger;
+pub(super) mod trigger;
 
 /// What the record says about the time of the first undated Cause step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,7 +85,9 @@ pub async fn mark_root_cause(
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
         None => non_blank(text).map(|text| Command::WriteParagraph { text }),
     });
-    let batch = self::trigger::add_trigger(commands, &slug, hypothesis, dated, &trigger).await?;
+    let batch =
+        self::trigger::add_trigger(commands, Into::into, &slug, hypothesis, dated, &trigger)
+            .await?;
     execute(slug, command_id, batch).await
 }
 

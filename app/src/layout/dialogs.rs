@@ -68,7 +68,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
                 fields.into_any(),
             )
         }
-        "resolve" => resolution::resolve(request.state),
+        "resolve" => resolution::resolve(request),
         "name-fixes" => resolution::name_fixes(request.state),
         "update-due" => schedule_update(page.header.read_untracked().update_due),
         "close-incident" => {

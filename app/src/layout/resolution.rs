@@ -1,9 +1,12 @@
-//! The dialogs that ask which actions fixed the incident, and which episodes were its impact.
+//! The dialog that ends an incident by asking for its cause, its fix and its impact, and the one that
+//! corrects the fixes and the periods of impact later.
+
+mod cause;
 
 use super::dialogs::form;
 use crate::api::resolution::{NameFixes, ResolveWithFixes};
 use crate::ui::appearance;
-use crate::ui::dialog::Dialog;
+use crate::ui::dialog::{Dialog, DialogRequest};
 use crate::ui::field::{TextAreaField, TextField, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice, status};
@@ -13,15 +16,17 @@ use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
-use ledger::rules::drafts::draft_resolution;
+use ledger::rules::drafts::draft_final_impact;
 use ledger::rules::length::Length;
 use ledger::rules::resolution::encode_period;
+use ledger::view::item_title::describe_stale_summary;
 use ledger::view::resolution::{
     FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
 };
 use leptos::prelude::*;
 
-pub(super) fn resolve(state: &State) -> Dialog {
+pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
+    let state = request.state;
     let pending = describe_pending_actions(state).map(|text| notice(Tone::Warning, text));
     let firing = state.describe_firing_alerts().map(|text| notice(Tone::Warning, text));
     let unconfirmed = state.list_lanes().find_unconfirmed().map(|found| {
@@ -30,49 +35,100 @@ pub(super) fn resolve(state: &State) -> Dialog {
     let next_step = state.attribute(None, Attribute::NextStep);
     let cleared =
         next_step.map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
-    let questions = (render_fixes(state), render_periods(state));
+    // Whoever stands in for the coordinator may resolve the incident, but may not write its impact.
+    let impact = request.page.can_decide().then(|| render_impact(state));
+    let (cause, fixes, periods) =
+        (cause::render(request), render_fixes(state), render_periods(state));
     let fields = view! {
-        {firing}
-        {unconfirmed}
-        {pending}
-        <TextAreaField
-            name="summary"
-            label="Summary"
-            value=draft_resolution(state).unwrap_or_default()
-            placeholder="What happened, and what fixed it?"
-            hint="The post-mortem starts with this."
-            required=true
-        />
-        {questions}
-        <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
+        {firing} {unconfirmed} {pending} {hidden("ending[opens_report]", true)}
+        {cause} {fixes} {impact} {periods}
+        <details class="more-options">
+            <summary>"More options"</summary>
+            <div class="stack">
+                <TextAreaField
+                    name="summary"
+                    label="Summary"
+                    hint="The report starts with this. Without one, the status quotes the cause."
+                    rows=2
+                />
+                <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
+            </div>
+        </details>
         {cleared}
     };
-    form("Resolve incident", "Resolve", Submission::to::<ResolveWithFixes>(), fields.into_any())
+    let action = Submission::to::<ResolveWithFixes>();
+    let dialog = form("Resolve incident", "Resolve and open the report", action, fields.into_any());
+    Dialog { class: "dialog resolution", ..dialog }
 }
 
 pub(super) fn name_fixes(state: &State) -> Dialog {
-    const TITLE: &str = "Actions and periods";
-    match (render_fixes(state), render_periods(state)) {
-        (None, None) => {
-            let text =
-                "There is nothing to choose until an action is done or all episodes have ended.";
-            Dialog::new(TITLE, view! { <p class="card-body">{text}</p> })
-        }
-        questions => form(TITLE, "Save", Submission::to::<NameFixes>(), questions.into_any()),
-    }
+    let questions = (render_fixes(state), render_periods(state)).into_any();
+    let dialog = form("Actions and periods", "Save", Submission::to::<NameFixes>(), questions);
+    Dialog { class: "dialog resolution", ..dialog }
 }
 
-fn render_fixes(state: &State) -> Option<AnyView> {
-    let choices = Some(list_fix_choices(state)).filter(|choices| !choices.is_empty())?;
+/// What a person wrote, or else the findings about the impact.
+fn render_impact(state: &State) -> AnyView {
+    let written = state.impact.last().map(|impact| impact.text.clone());
+    let value = written.unwrap_or_else(|| draft_final_impact(state));
+    let warning = describe_stale_summary(state)
+        .impact
+        .map(|reason| notice(Tone::Warning, format!("The impact is out of date: {reason}")));
+    let placeholder = "Who was affected, and how";
+    view! {
+        <TextAreaField name="ending[impact]" label="What was the impact?" value placeholder rows=2/>
+        {warning}
+    }
+    .into_any()
+}
+
+/// The actions that are done, and a field for one that nobody has recorded.
+fn render_fixes(state: &State) -> AnyView {
+    let choices = list_fix_choices(state);
+    let has_actions = !choices.is_empty();
+    let listed = has_actions.then(|| hidden("answers[lists_actions]", "true"));
     let rows = choices.into_iter().map(render_fix).collect_view();
-    let question = view! {
-        <fieldset class="field">
-            <legend><b>"Which actions fixed it?"</b></legend>
-            {hidden("answers[lists_actions]", "true")}
-            <div class="resolve-choices">{rows}</div>
-        </fieldset>
+    let (label, placeholder) = if has_actions {
+        ("Another fix", "Add a fix that is not listed")
+    } else {
+        ("Fix", "For example: rolled back the last release")
     };
-    Some(question.into_any())
+    // The time of resolving is no default, because it would put the fix after the recovery.
+    let is_typed = RwSignal::new(false);
+    let cleared =
+        state.find_all_resolved().map(|at| format!("The alerts cleared at {}.", at.short()));
+    view! {
+        <fieldset class="field fixes">
+            <legend><b>"What fixed it?"</b></legend>
+            {listed}
+            <div class="resolve-choices">
+                {rows}
+                <div class="new-fix">
+                    <input
+                        class="input"
+                        name="answers[new_fix]"
+                        aria-label=label
+                        placeholder=placeholder
+                        autocomplete="off"
+                        on:input=move |event| is_typed.set(!event_target_value(&event).trim().is_empty())
+                    />
+                    <label class="cluster">
+                        "Done at (UTC)"
+                        <input
+                            class="input"
+                            name="answers[new_fix_at]"
+                            placeholder="HH:MM"
+                            autocomplete="off"
+                            required=move || is_typed.get()
+                        />
+                        <span class="meta">{cleared}</span>
+                    </label>
+                </div>
+            </div>
+            <p class="meta without-fix">"Unless you name one, the report will have no fix."</p>
+        </fieldset>
+    }
+    .into_any()
 }
 
 fn render_fix(choice: FixChoice) -> AnyView {
@@ -97,7 +153,7 @@ fn render_periods(state: &State) -> Option<AnyView> {
     let checked = prefers_episodes(state);
     let question = view! {
         <fieldset class="field">
-            <legend><b>"Impact"</b></legend>
+            <legend class="sr-only">"Periods of impact"</legend>
             <div class="resolve-choices">
                 <label class="choice">
                     <input type="checkbox" name="answers[records_periods]" value="true" checked=checked/>

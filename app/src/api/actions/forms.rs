@@ -21,7 +21,7 @@ use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Direction};
+use ledger::model::event::{Attribute, Direction, Effect};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 
@@ -150,6 +150,14 @@ pub async fn choose_chart(
         Watched { metric, stream, direction }.resolve(&state, &chart)?;
     let [before, settle, after] = [before_mins, settle_mins, after_mins];
     choose_metric(slug, command_id, action, metric, stream, direction, before, settle, after).await
+}
+
+/// The effect by which the dialog “Add action” would measure an action, if it needs no further input.
+#[cfg(feature = "ssr")]
+pub(crate) async fn find_alert_effect(slug: &Slug, state: &State) -> Option<Effect> {
+    let Watched { metric, stream, direction } =
+        Watched::default().resolve(state, ALERT_CHART).ok()?;
+    parse_effect(slug, &stream, metric, &direction, Default::default()).await.ok()
 }
 
 /// Leaves the assignee alone if it equals the one `shown` at first, since someone

@@ -98,9 +98,10 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
 }
 
 /// Saves the choice with this `key` together with `mark`, and with the `dated` steps if there are
-/// any. A blank key adds no trigger.
-pub(super) async fn add_trigger(
+/// any. A blank key adds no trigger. `into_batch` adds whatever depends on the created items.
+pub(in crate::api) async fn add_trigger(
     mut mark: Vec<Command>,
+    into_batch: impl FnOnce(Vec<Command>) -> Batch + Send,
     slug: &Slug,
     hypothesis: HypothesisId,
     dated: Option<Vec<Step>>,
@@ -109,7 +110,7 @@ pub(super) async fn add_trigger(
     let write_dated = dated.as_ref().map(|steps| Command::write_steps(hypothesis, steps));
     if key.is_empty() {
         mark.splice(..0, write_dated);
-        return Ok(mark.into());
+        return Ok(into_batch(mark));
     }
     let state = load_snapshot(slug, None).await?.state;
     let choices = list_choices(slug, &state).await?;
@@ -122,7 +123,7 @@ pub(super) async fn add_trigger(
             let mut steps = dated.unwrap_or_else(|| state.steps(hypothesis));
             steps.insert(0, Step::new(StepRole::Trigger, Some(choice.at), None, &text));
             mark.insert(0, Command::write_steps(hypothesis, &steps));
-            Ok(mark.into())
+            Ok(into_batch(mark))
         }
         Origin::Scan { stream, evidence, finding } => {
             let record = Command::RecordFinding {
@@ -138,7 +139,7 @@ pub(super) async fn add_trigger(
             let times = state.anchor_times(time_context(now()?));
             let meaning = Meaning::new(StepRole::Trigger.as_str(), &name, &at);
             mark.splice(..0, std::iter::once(record).chain(write_dated));
-            meaning.add_to(mark.into(), (None, &finding), &state, &times)
+            meaning.add_to(into_batch(mark), (None, &finding), &state, &times)
         }
     }
 }

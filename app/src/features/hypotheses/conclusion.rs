@@ -15,6 +15,7 @@ use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use ledger::rules::{
     HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
 };
+use ledger::view::item_title::quote_title;
 use leptos::prelude::*;
 
 /// Whether the hypothesis is a root cause whose text is a person's conclusion.
@@ -85,6 +86,11 @@ fn render_form(
     .into_any()
 }
 
+/// The list of known changes, for a hypothesis that has no trigger.
+pub(crate) fn offer_trigger(request: &DialogRequest<'_>, id: HypothesisId) -> Option<AnyView> {
+    trigger::render_choices(request, id, || None)
+}
+
 /// Asks for the time of the first undated Cause step. The time of a commit is not filled in, because
 /// the commit may have taken effect much later.
 fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<AnyView> {
@@ -109,23 +115,29 @@ fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<An
 }
 
 /// None of these prevents the mark.
-fn render_cautions(state: &State, hypothesis: &Hypothesis) -> Option<AnyView> {
+pub(crate) fn list_cautions(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
     let id = hypothesis.id;
     let others = root_causes(state).into_iter().filter(|cause| cause.id != id);
-    let mut sentences: Vec<String> =
-        others.map(|cause| format!("{} is a root cause too.", cause.id)).collect();
+    let mut sentences: Vec<String> = others
+        .map(|cause| format!("{} is a root cause too.", quote_title(state, cause.id)))
+        .collect();
     if passed_tests(state, hypothesis) == 0 {
-        sentences.push(format!("{id} has not passed a test that could have proved it wrong."));
+        sentences.push("It has not passed a test that could have proved it wrong.".to_owned());
     }
     if let Some(finding) = find_dispute(state, id.into()).and_then(|open| open.disputed_finding()) {
-        sentences.push(format!("{finding} is disputed, and the report will say so."));
+        let title = quote_title(state, finding);
+        sentences.push(format!("{title} ({finding}) is disputed, and the report will say so."));
     }
-    let mut offer = None;
     if !has_tested_rival(state, id) {
         sentences.push("No other cause was tested, and the report will say so.".to_owned());
-        offer = Some(dialog_button("Add another hypothesis", "link", "new-hypothesis", &[]));
     }
-    let text = sentences.join(" ");
+    sentences
+}
+
+fn render_cautions(state: &State, hypothesis: &Hypothesis) -> Option<AnyView> {
+    let text = list_cautions(state, hypothesis).join(" ");
+    let offer = (!has_tested_rival(state, hypothesis.id))
+        .then(|| dialog_button("Add another hypothesis", "link", "new-hypothesis", &[]));
     (!text.is_empty()).then(|| notice(Tone::Info, view! { {text} " " {offer} }))
 }
 

@@ -18,6 +18,18 @@ pub(super) fn render_field(request: &DialogRequest<'_>, id: HypothesisId) -> Opt
         let field = view! { <TextField name="trigger_at" label="Time of the trigger (UTC)" hint/> };
         return Some(field.into_any());
     }
+    render_choices(request, id, || {
+        Some(notice(Tone::Info, "No trigger is recorded. You can add one to the steps later."))
+    })
+}
+
+/// The known changes, or the `fallback` if there are none. `None` if the hypothesis has a trigger.
+pub(super) fn render_choices(
+    request: &DialogRequest<'_>,
+    id: HypothesisId,
+    fallback: fn() -> Option<AnyView>,
+) -> Option<AnyView> {
+    let (state, steps) = (request.state, request.state.steps(id));
     if steps.iter().any(|step| step.role == StepRole::Trigger && !step.is_retracted(state)) {
         return None;
     }
@@ -30,9 +42,7 @@ pub(super) fn render_field(request: &DialogRequest<'_>, id: HypothesisId) -> Opt
                 view! { <SelectField name="trigger" label="Trigger (optional)" options/> }
                     .into_any()
             }
-            Ok(_) => {
-                notice(Tone::Info, "No trigger is recorded. You can add one to the steps later.")
-            }
+            Ok(_) => fallback().into_any(),
             Err(error) => notice(Tone::Warning, describe(&error)),
         })
     };

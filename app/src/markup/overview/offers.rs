@@ -142,6 +142,17 @@ pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Op
     (can_scan && !is_scanned).then(|| label.to_owned())
 }
 
+/// A repair usually follows the first hypothesis, or another repair that was not enough.
+pub(super) fn offer_new_fix(state: &State) -> Option<Offer> {
+    let is_investigating = state.incident.as_ref()?.state == IncidentState::Investigating;
+    let has_begun = !state.hypotheses.is_empty() || !state.actions.is_empty();
+    (is_investigating && has_begun && state.may_alerts_fire()).then(|| Offer {
+        label: "Record a fix".to_owned(),
+        dialog: dialog_url("log-action", &[]),
+        ..Offer::default()
+    })
+}
+
 /// The fix of a recorded incident, until an action has its time.
 pub(super) fn offer_known_fix(state: &State, fix: &KnownFix) -> Option<Offer> {
     let mut done = state.actions.values().filter_map(|action| action.done.as_ref());
@@ -167,17 +178,19 @@ pub(super) fn offer_status(
     // enough.
     let may_be_over = match present.filter(|present| present.problem.is_none()) {
         Some(present) => present.find_recovery().is_some(),
+        None if incident.state == IncidentState::Mitigated => !state.may_alerts_fire(),
         None => may_be_mitigated(state),
     };
-    let status = match incident.state {
-        IncidentState::Investigating if may_be_over && lanes.obstacle.is_none() => "mitigated",
-        IncidentState::Mitigated if has_relapsed => "investigating",
+    let (label, dialog) = match incident.state {
+        IncidentState::Mitigated if has_relapsed => {
+            ("Mark as investigating", dialog_url("change-status", &[("state", "investigating")]))
+        }
+        IncidentState::Investigating | IncidentState::Mitigated
+            if may_be_over && lanes.obstacle.is_none() =>
+        {
+            ("Resolve incident", dialog_url("resolve", &[]))
+        }
         _ => return None,
     };
-    Some(Offer {
-        label: format!("Mark as {status}"),
-        dialog: dialog_url("change-status", &[("state", status)]),
-        needs_coordinator: true,
-        ..Offer::default()
-    })
+    Some(Offer { label: label.to_owned(), dialog, needs_coordinator: true, ..Offer::default() })
 }

@@ -9,6 +9,7 @@ use crate::model::command::{NewIncident, NewStream};
 use crate::model::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::model::refusal::Refusal;
 use crate::rules::action_status::describe_pending_actions;
+use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;
 use evidence::time::Micros;
 
@@ -96,18 +97,42 @@ pub(super) fn edit_details(
     Ok(decision)
 }
 
-/// The summary replaces the status summary and starts the post-mortem.
+/// The summary replaces the status summary and starts the post-mortem. It may be empty once a person
+/// has given the root cause, which the status then quotes.
 pub(super) fn resolve(
     context: &Context<'_>,
     summary: &str,
     at: Option<Micros>,
 ) -> Result<Decision, Refusal> {
     let state = context.state;
-    let text = context.text("the summary", summary, MAX_PARAGRAPH_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
+    let texts = match quote_given_cause(state).filter(|_| summary.trim().is_empty()) {
+        Some(cause) => Vec::from_iter(announce_cause(context, cause)?),
+        None => write_summary(context, summary)?,
+    };
     check_resolution_time(context, at)?;
     let mut events = change_state(context, IncidentState::Resolved, "")?.events;
     events.extend(at.map(|at| Event::StatusBackdated { at }));
+    events.extend(texts);
+    events.extend(edit::set_attribute(context, None, Attribute::NextStep, "")?);
+    events.extend(set_update_due(context, None)?.events);
+    Ok(Decision { events, hint: describe_pending_actions(state) })
+}
+
+/// `None` if a conclusion in the same write has just written this status.
+fn announce_cause(context: &Context<'_>, text: String) -> Result<Option<Event>, Refusal> {
+    let status = context.state.stand.last();
+    if status.is_some_and(|status| status.text == text && status.stamp.at == context.now) {
+        return Ok(None);
+    }
+    let cites = context.resolve_citations(&text)?;
+    Ok(Some(Event::StandWritten { text, cites }))
+}
+
+fn write_summary(context: &Context<'_>, summary: &str) -> Result<Vec<Event>, Refusal> {
+    let state = context.state;
+    let text = context.text("the summary", summary, MAX_PARAGRAPH_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
+    let mut events = Vec::new();
     // A summary from an earlier resolution is replaced, but one written in the editor is kept.
     let is_copy = |text: &str| state.stand.iter().any(|status| status.text == text);
     if state.parts.get(&Part::Summary).is_none_or(|summary| is_copy(&summary.text)) {
@@ -118,9 +143,7 @@ pub(super) fn resolve(
         });
     }
     events.push(Event::StandWritten { text, cites });
-    events.extend(edit::set_attribute(context, None, Attribute::NextStep, "")?);
-    events.extend(set_update_due(context, None)?.events);
-    Ok(Decision { events, hint: describe_pending_actions(state) })
+    Ok(events)
 }
 
 fn check_resolution_time(context: &Context<'_>, at: Option<Micros>) -> Result<(), Refusal> {

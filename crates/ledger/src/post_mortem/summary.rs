@@ -18,7 +18,7 @@ use crate::model::actor::Names;
 use crate::model::authoring::SectionKey;
 use crate::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::model::state::{AuthoredText, Incident, State};
-use crate::rules::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
+use crate::rules::drafts::{is_unedited_draft, quote_given_cause, quote_impact_findings};
 use crate::rules::impact::has_held;
 use crate::rules::stale::check_summary;
 use crate::rules::steps::StepRole;
@@ -243,7 +243,8 @@ fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
         _ => ("Status", format!("As of {time}.")),
     };
     // The root cause has its own row.
-    let news = status.text.strip_prefix(&quote_root_causes(state)).unwrap_or(&status.text).trim();
+    let cause = quote_given_cause(state).unwrap_or_default();
+    let news = status.text.strip_prefix(&cause).unwrap_or(&status.text).trim();
     if news.is_empty() {
         return None;
     }

@@ -92,7 +92,20 @@ pub(crate) fn draft_impact_statement(state: &State) -> Option<String> {
     Some(draft_impact(state, &RetractionImpact::of(state))?.text)
 }
 
-/// The summary with which an incident is resolved, once it has a root cause.
+/// The impact with which an incident is resolved, unless somebody has written one. It has every finding
+/// about the impact, because a written statement takes their place in the report.
+pub fn draft_final_impact(state: &State) -> String {
+    let first = draft_impact_statement(state).unwrap_or_default();
+    let cited = citations(&first);
+    let others = state
+        .list_impact_findings()
+        .filter(|finding| cited.iter().all(|(id, _)| *id != AnyId::from(finding.id)))
+        .map(|finding| cite(skip_cited_lines(&finding.text), finding.id.into()));
+    let sentences: Vec<String> = std::iter::once(first.clone()).chain(others).collect();
+    sentences.join(" ").trim_start().to_owned()
+}
+
+/// The root causes and the latest action, once the incident has a root cause.
 pub fn draft_resolution(state: &State) -> Option<String> {
     if root_causes(state).is_empty() {
         return None;
@@ -131,6 +144,15 @@ pub fn draft_root_cause_note(state: &State, hypothesis: &Hypothesis) -> String {
 pub(crate) fn quote_root_causes(state: &State) -> String {
     let causes = root_causes(state).into_iter();
     causes.map(|cause| draft_root_cause_note(state, cause)).collect::<Vec<_>>().join(" ")
+}
+
+/// Like [`quote_root_causes`], or else the cause that a person wrote without a hypothesis.
+pub(crate) fn quote_given_cause(state: &State) -> Option<String> {
+    if root_causes(state).is_empty() {
+        let written = state.attribute(None, Attribute::RootCause)?;
+        return Some(format!("{ROOT_CAUSE}: {written}"));
+    }
+    Some(quote_root_causes(state))
 }
 
 /// What the dialog "Mark as root cause" starts with.

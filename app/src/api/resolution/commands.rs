@@ -1,0 +1,163 @@
+//! Turns the answers of the dialog that resolves an incident into one write.
+
+use super::{Answers, Ending, OWN_CAUSE, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT};
+use crate::api::actions::forms::find_alert_effect;
+use crate::api::request::{execute, invalid, parse_event_time, parse_id, request_context};
+use api::actions::{MeasurementSteps, cite_hypothesis};
+use api::batch::Batch;
+use api::error::ApiError;
+use evidence::time::{Micros, TimeContext};
+use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
+use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::model::event::Attribute;
+use ledger::model::state::State;
+use ledger::rules::resolution::NO_FIX;
+
+/// An action that is first recorded when it is named as a fix.
+pub(super) struct NewFix {
+    text: String,
+    at: Micros,
+}
+
+impl NewFix {
+    pub(super) fn to_command(&self) -> Command {
+        Command::Action(ActionCommand::Done {
+            action: None,
+            text: self.text.clone(),
+            by: String::new(),
+            at: self.at,
+            how: String::new(),
+        })
+    }
+}
+
+impl Answers {
+    /// The fix cites the `cause` that it addressed.
+    pub(super) fn read_new_fix(
+        &self,
+        times: &TimeContext,
+        cause: Option<HypothesisId>,
+    ) -> Result<Option<NewFix>, ApiError> {
+        if self.new_fix.trim().is_empty() {
+            return Ok(None);
+        }
+        let at = parse_event_time("Done at", &self.new_fix_at, times)?;
+        let at = at.ok_or_else(|| invalid("record the fix", "the time of the fix is missing"))?;
+        Ok(Some(NewFix { text: cite_hypothesis(self.new_fix.clone(), cause), at }))
+    }
+
+    /// Runs `first`, `last` and then these answers. An action that `first` records is one of the fixes.
+    pub(super) fn into_batch(self, mut first: Vec<Command>, mut last: Vec<Command>) -> Batch {
+        if self.new_fix.trim().is_empty() {
+            first.append(&mut last);
+            first.push(self.to_command(None));
+            return first.into();
+        }
+        Batch::with_dependents(first, move |created| {
+            last.iter().cloned().chain([self.to_command(find_action(created))]).collect()
+        })
+    }
+
+    fn to_command(&self, new_fix: Option<ActionId>) -> Command {
+        let periods = if self.records_periods { self.periods.join(" ") } else { String::new() };
+        let mut values = vec![(Attribute::ImpactPeriods, periods)];
+        let mut fixes = self.fixes.clone();
+        fixes.extend(new_fix.map(|id| id.to_string()));
+        if !fixes.is_empty() {
+            values.push((Attribute::Fixes, fixes.join(" ")));
+        } else if self.lists_actions {
+            values.push((Attribute::Fixes, NO_FIX.to_owned()));
+        }
+        Command::SetAttributes { item: None, values }
+    }
+}
+
+impl Ending {
+    /// A text that is already on record is not saved again, so that it keeps its author.
+    pub(super) fn list_cause_commands(&self, state: &State) -> Result<Vec<Command>, ApiError> {
+        let mut commands = Vec::new();
+        for cause in self.causes.iter().filter(|cause| *cause != UNKNOWN_CAUSE) {
+            if cause == OWN_CAUSE {
+                commands.extend(self.write_own_cause(state)?);
+            } else if let Some(id) = parse_id::<HypothesisId>(cause)? {
+                let text = self.conclusions.get(cause).map_or("", String::as_str);
+                let concluded = state.find_conclusion(id).and(state.hypotheses.get(&id));
+                if concluded.is_none_or(|concluded| !is_same_text(&concluded.text, text)) {
+                    let item = Some(id.into());
+                    commands.push(Command::set_attribute(item, Attribute::Conclusion, text));
+                }
+            }
+        }
+        Ok(commands)
+    }
+
+    fn write_own_cause(&self, state: &State) -> Result<Option<Command>, ApiError> {
+        let text = self.own_cause.as_str();
+        if text.trim().is_empty() {
+            let why = "the cause is empty. Describe it, or choose that it is not known";
+            return Err(invalid("resolve the incident", why));
+        }
+        let written = state.attribute(None, Attribute::RootCause).unwrap_or_default();
+        let is_new = !is_same_text(written, text);
+        Ok(is_new.then(|| Command::set_attribute(None, Attribute::RootCause, text)))
+    }
+
+    /// Saving an unchanged impact would give it a new author, and clear the warning that it is stale.
+    pub(super) fn write_impact(&self, state: &State) -> Option<Command> {
+        let written = state.impact.last().map_or("", |impact| impact.text.as_str());
+        let is_new = !self.impact.trim().is_empty() && !is_same_text(written, &self.impact);
+        is_new.then(|| Command::WriteImpact { text: self.impact.clone() })
+    }
+
+    pub(super) fn complete_summary(&self, summary: String) -> String {
+        let is_unknown = self.causes.iter().any(|cause| cause == UNKNOWN_CAUSE);
+        if is_unknown && summary.trim().is_empty() {
+            UNKNOWN_CAUSE_TEXT.to_owned()
+        } else {
+            summary
+        }
+    }
+
+    pub(super) fn find_only_hypothesis(&self) -> Option<HypothesisId> {
+        let [cause] = self.causes.as_slice() else { return None };
+        cause.parse().ok()
+    }
+
+    /// `None` if the form's trigger belongs to a hypothesis that was not chosen.
+    pub(super) fn find_triggered_hypothesis(&self) -> Option<HypothesisId> {
+        self.trigger_of.parse().ok().filter(|_| self.causes.contains(&self.trigger_of))
+    }
+}
+
+/// A form without scripts sends its line breaks as CRLF.
+fn is_same_text(recorded: &str, sent: &str) -> bool {
+    recorded.trim().lines().eq(sent.trim().lines())
+}
+
+fn find_action(created: &[AnyId]) -> Option<ActionId> {
+    created.iter().find_map(|id| match *id {
+        AnyId::ActionId(id) => Some(id),
+        _ => None,
+    })
+}
+
+/// Saves `batch`, and then measures a new fix as if it had been added as an action.
+pub(super) async fn save(
+    slug: &Slug,
+    command_id: &CommandId,
+    state: &State,
+    batch: Batch,
+    new_fix: Option<NewFix>,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let effect = if new_fix.is_some() { find_alert_effect(slug, state).await } else { None };
+    let mut saved = execute(slug.clone(), command_id.clone(), batch).await?;
+    if let Some((action, fix)) = find_action(&saved.ids).zip(new_fix) {
+        let steps = MeasurementSteps::new(backend.as_ref(), &session, slug, command_id);
+        if effect.is_some() {
+            steps.measure(action, effect, &mut saved).await;
+        }
+        steps.update_neighbours(action, fix.at, &mut saved).await;
+    }
+    Ok(saved)
+}
