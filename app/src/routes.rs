@@ -104,18 +104,18 @@ pages! {
     Changes: path!("/i/:slug/changes") => changes::page::ChangesPageView in analyses, Main Diff "What changed";
     Hypotheses: path!("/i/:slug/hypotheses") => explanation::page::HypothesesPage in investigation, Main Flask "Hypotheses";
     Timeline: path!("/i/:slug/timeline") => timeline::page::TimelinePageView in analyses, Main Clock "Timeline";
-    PostMortem: path!("/i/:slug/post-mortem") => post_mortem::page::PostMortemPageView in reports, Main Doc "Post-mortem";
+    PostMortem: path!("/i/:slug/post-mortem") => post_mortem::page::PostMortemPageView in reports, Outputs Doc "Post-mortem";
+    Wall: path!("/i/:slug/wall") => wall::page::WallPage in reports, Outputs Wall "Wall display";
     Leadership: path!("/i/:slug/leadership") => analyses::page::LeadershipPageView in analyses, Kafka Bars "Leadership";
     QueueMap: path!("/i/:slug/queue-map") => analyses::page::QueueMapPageView in analyses, Kafka Path "Request path";
     ConsumerGroups: path!("/i/:slug/consumer-groups") => analyses::page::ConsumerGroupsView in analyses, Kafka Groups "Consumer groups";
     Analysis: path!("/i/:slug/analyses/:name") => analyses::page::AnalysisPageView in analyses;
     ThreadDumps: path!("/i/:slug/thread-dumps") => thread_dumps::page::ThreadDumpsPage in investigation, Tools Threads "Thread dumps";
-    Calculate: path!("/i/:slug/calculate") => calculations::page::CalculatePage in investigation;
+    Calculate: path!("/i/:slug/calculate") => calculations::page::CalculatePage in investigation, Tools Hash "Calculate";
     Playbooks: path!("/i/:slug/playbooks") => playbooks::page::PlaybooksPage in reports, Tools Checks "Playbook checks";
     Traps: path!("/i/:slug/traps") => traps::page::TrapsPage in reports, Tools Warn "Traps";
     People: path!("/i/:slug/people") => people::page::PeoplePage in site, Footer People "People";
     Brief: path!("/i/:slug/brief") => post_mortem::brief::BriefPageView in reports;
-    Wall: path!("/i/:slug/wall") => wall::page::WallPage in reports;
     Steps: path!("/i/:slug/steps/:hypothesis") => explanation::page::HypothesesPage in investigation;
     Stream: path!("/i/:slug/s/:stream") => streams::page::StreamPageView in investigation;
     Item: path!("/i/:slug/:id") => items::page::ItemPageView in investigation;
@@ -151,13 +151,17 @@ pub(crate) fn current_page() -> impl IntoView {
     Routes(RoutesProps::builder().fallback(NotFoundPage).children(children).build())
 }
 
-/// A group of links in a sidebar. `Site` and `Admin` appear outside incidents.
+/// A group of links. `Site` and `Admin` appear outside incidents. The palette lists all the others.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Menu {
     Site,
     Admin,
     Main,
+    /// The tabs of the Kafka page, which has one link in the sidebar.
     Kafka,
+    /// The pages that present the incident to others.
+    Outputs,
+    /// The pages that other pages link to, and the sidebar leaves out.
     Tools,
     Footer,
 }

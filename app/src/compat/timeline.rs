@@ -44,7 +44,8 @@ pub mod panels {
         pub use crate::features::timeline::zoom::MIN_WINDOW_SECS as CLOSEST_SECS;
     }
     pub mod timeline_side {
-        pub use crate::features::timeline::rail::{Feeds, FeedsProps, Gaps, GapsProps};
+        pub use crate::features::timeline::gaps::{Gaps, GapsProps};
+        pub use crate::features::timeline::rail::{Feeds, FeedsProps};
     }
     pub mod take_over {
         pub use crate::compat::timeline::{TakeOverForm, TakeOverFormProps};

@@ -6,6 +6,7 @@ mod default_ranges;
 pub mod dialogs;
 mod followed;
 mod generic;
+mod kafka_header;
 mod leadership;
 pub mod page;
 mod panels;

@@ -2,3 +2,5 @@
 
 mod cards;
 pub(crate) mod page;
+mod ruled_out;
+mod views;

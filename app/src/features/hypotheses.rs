@@ -7,6 +7,7 @@ pub(crate) mod matrix;
 mod matrix_scores;
 pub(crate) mod predictions;
 mod rating;
+pub(crate) mod related;
 mod reopening;
 pub(crate) mod summary;
 mod test_results;

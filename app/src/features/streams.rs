@@ -1,6 +1,7 @@
 //! The page of one evidence source.
 
 pub(crate) mod access;
+mod attach;
 pub(crate) mod dialogs;
 pub(crate) mod explorer;
 pub(crate) mod header;

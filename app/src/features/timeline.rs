@@ -5,6 +5,8 @@ mod category;
 mod chart;
 pub(crate) mod detected;
 pub(crate) mod dialogs;
+mod episodes;
+pub(crate) mod gaps;
 mod import;
 pub(crate) mod item;
 mod level;

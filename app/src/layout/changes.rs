@@ -2,7 +2,7 @@
 
 use crate::features::hypotheses::list::render_state_badge;
 use crate::live::Live;
-use crate::ui::chip::Chip;
+use crate::ui::chip::{Chip, named_item};
 use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::reactive::effect;
@@ -69,16 +69,20 @@ fn render_changes(changes: Changes) -> AnyView {
 
 fn render_state_change(change: StateChange, chips: Signal<Chips>) -> impl IntoView {
     let before = change.before.map(|before| (render_state_badge(before), " → "));
-    view! { <li class="row"><Chip id=change.id chips/> {before} {render_state_badge(change.after)}</li> }
+    view! {
+        <li class="row">
+            <div class="grow">{named_item(change.id, chips)}</div>
+            {before} {render_state_badge(change.after)}
+        </li>
+    }
 }
 
 fn render_row(row: ChangeRow, chips: Signal<Chips>) -> impl IntoView {
     view! {
         <li class="row multiline">
-            {row.id.map(|id| view! { <Chip id chips/> })}
             <div class="grow">
                 <p class="meta">{short_time(row.at)} {format!(" · {} · {}", row.by.name, row.did)}</p>
-                <InlineProse text=row.text chips/>
+                <InlineProse text=row.text chips/> " " {row.id.map(|id| view! { <Chip id chips/> })}
             </div>
         </li>
     }

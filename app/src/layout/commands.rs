@@ -43,7 +43,6 @@ pub(super) fn status_items(page: PageContext) -> Vec<MenuItem> {
 
 pub(super) fn incident_items(page: PageContext) -> Vec<MenuItem> {
     let mut items = vec![
-        MenuItem::link("Wall display", page.path("wall")),
         MenuItem::dialog("Incident details", "incident-details", &[]),
         MenuItem::link("Handover brief", page.path("brief")),
     ];

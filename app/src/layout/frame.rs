@@ -190,12 +190,10 @@ fn follow_wall_parameter(page: PageContext) {
 }
 
 fn provide_navigation(navigation: Navigation) {
-    let analyses = navigation.analyses.clone();
+    let loaded = navigation.clone();
     let navigation = live_view(navigation, move |incident| {
-        Some(
-            (incident.views.navigation)(&incident.state, &incident.names)
-                .with_analyses(analyses.clone()),
-        )
+        let current = (incident.views.navigation)(&incident.state, &incident.names);
+        Some(current.with_configuration(&loaded))
     });
     provide_context(navigation);
     provide_absence();

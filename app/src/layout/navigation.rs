@@ -1,6 +1,7 @@
 //! The data that the sidebar, the header and citations need beyond the page's frame.
 
 use crate::api::codec::Text;
+use crate::ui::icon::Icon;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::access::absence::{find_stand_in_time, is_open_to_takeover};
@@ -19,12 +20,15 @@ use server_fn::codec::GetUrl;
 pub struct Navigation {
     pub(super) streams: Vec<StreamEntry>,
     pub(super) shows_kafka: bool,
-    /// The paths of the tools that have nothing to show yet.
+    /// The paths of the tools that have nothing to show yet. Only released clients read it.
     #[serde(default)]
-    pub(super) empty_tools: Vec<String>,
+    empty_tools: Vec<String>,
     /// The title and path of each analysis that has no menu entry of its own.
     #[serde(default)]
     pub(super) analyses: Vec<(String, String)>,
+    /// The name of each source, and the CSS classes of its icon.
+    #[serde(default)]
+    source_icons: Vec<(String, String)>,
     pub(super) private: bool,
     #[serde(default)]
     pub(super) is_open_to_takeover: bool,
@@ -51,8 +55,11 @@ pub struct Navigation {
 pub(super) struct StreamEntry {
     pub(super) key: StreamKey,
     pub(super) name: String,
-    pub(super) owner: Option<Name>,
-    pub(super) open_questions: usize,
+    #[serde(default)]
+    source: Option<String>,
+    owner: Option<Name>,
+    /// Only released clients read it.
+    open_questions: usize,
 }
 
 impl Navigation {
@@ -80,8 +87,37 @@ impl Navigation {
         }
     }
 
-    pub(super) fn with_analyses(self, analyses: Vec<(String, String)>) -> Self {
-        Self { analyses, ..self }
+    /// Copies what depends on the server's configuration, and so cannot be computed from the state.
+    pub(super) fn with_configuration(self, loaded: &Self) -> Self {
+        Self {
+            analyses: loaded.analyses.clone(),
+            source_icons: loaded.source_icons.clone(),
+            ..self
+        }
+    }
+
+    /// Whether an agent owns the stream.
+    pub(crate) fn has_agent(&self, key: &StreamKey) -> bool {
+        let stream = self.streams.iter().find(|stream| stream.key == *key);
+        stream.and_then(|stream| stream.owner.as_ref()).is_some_and(|owner| owner.agent)
+    }
+
+    /// The CSS classes of a stream's icon. A stream without a source holds only attachments.
+    pub(super) fn find_icon(&self, stream: &StreamEntry) -> String {
+        let found = self.source_icons.iter().find(|(name, _)| stream.source.as_ref() == Some(name));
+        found.map_or_else(|| Icon::Clip.class(), |(_, class)| class.clone())
+    }
+}
+
+#[cfg(feature = "ssr")]
+fn choose_icon(source: &api::records::SourceCard) -> Icon {
+    let source = source.describe();
+    match source.descriptor() {
+        connector if connector.has_metrics() => Icon::Metric,
+        connector if connector.has_documents() => Icon::Lines,
+        connector if connector.has_code() => Icon::Code,
+        connector if connector.find_language("traces").is_some() => Icon::Path,
+        _ => Icon::Search,
     }
 }
 
@@ -105,13 +141,14 @@ impl StreamEntry {
         Self {
             key: stream.key.clone(),
             name: stream.name.clone(),
+            source: stream.source.clone(),
             owner: stream.owner.as_ref().and_then(|owner| names.0.get(owner).cloned()),
             open_questions: questions.filter(|question| state.is_open(question)).count(),
         }
     }
 }
 
-pub(super) fn use_navigation() -> Memo<Navigation> {
+pub(crate) fn use_navigation() -> Memo<Navigation> {
     use_context().unwrap_or_else(|| Memo::new(|_| Navigation::default()))
 }
 
@@ -127,7 +164,9 @@ pub async fn load_navigation(
 ) -> Result<Navigation, ApiError> {
     let snapshot = crate::api::load_snapshot(&slug, at).await?;
     let (state, names) = (&snapshot.state, &snapshot.names);
+    let sources = snapshot.frame.sources.iter();
     Ok(Navigation {
+        source_icons: sources.map(|card| (card.name.clone(), choose_icon(card).class())).collect(),
         analyses: crate::api::analyses::list_links().await?,
         messages: ledger::view::inbox::list_current(state, names, &snapshot.frame.me.actor.id),
         ..Navigation::new(state, names)

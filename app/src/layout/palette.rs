@@ -2,6 +2,7 @@
 
 use super::account_menu::theme_items;
 use super::commands::{add_items, incident_items, status_items};
+use super::folded::list_folded;
 use super::navigation::use_navigation;
 use crate::live::Live;
 use crate::routes::Menu;
@@ -44,6 +45,10 @@ pub(super) fn Palette(page: PageContext) -> impl IntoView {
 fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
     let words = query.to_lowercase();
     let mut matches = list_commands(page);
+    // These would double the length of the list that the palette opens with.
+    if !query.is_empty() {
+        matches.extend(list_folded(page));
+    }
     matches.retain(|item| {
         words.split_whitespace().all(|word| item.text().to_lowercase().contains(word))
     });
@@ -65,10 +70,13 @@ fn item_link(page: PageContext, item: &Chip) -> MenuItem {
 }
 
 fn list_commands(page: PageContext) -> Vec<MenuItem> {
-    let pages = [Menu::Main, Menu::Kafka, Menu::Tools, Menu::Footer]
-        .into_iter()
-        .flat_map(|menu| menu.links(&page.slug().to_string()));
-    let mut items: Vec<_> = pages.map(|(_, label, href)| MenuItem::link(label, href)).collect();
+    let mut items = Vec::new();
+    for menu in [Menu::Main, Menu::Kafka, Menu::Outputs, Menu::Tools, Menu::Footer] {
+        let prefix = if menu == Menu::Kafka { "Kafka: " } else { "" };
+        for (_, label, href) in menu.links(&page.slug().to_string()) {
+            items.push(MenuItem::link(&format!("{prefix}{label}"), href));
+        }
+    }
     for (title, path) in &use_navigation().read().analyses {
         items.push(MenuItem::link(title, page.path(path)));
     }

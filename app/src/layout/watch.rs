@@ -2,6 +2,7 @@
 
 use crate::api::document::{EndWatch, PinWatch};
 use crate::format::age;
+use crate::ui::absence::UNVERIFIED_ZERO;
 use crate::ui::dialog::DialogForm;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::icon::Icon;
@@ -28,7 +29,7 @@ pub fn WatchLine(page: PageContext) -> impl IntoView {
         Some(view! {
             <div class="notice neutral watch" role="group" aria-label="Watch">
                 {status(Tone::Success, Icon::Dot, "Watching")}
-                <a class="grow truncate" href=href><code>{watch.reads}</code></a>
+                <a class="grow truncate" href=href>{watch.reads}</a>
                 {watch.last.map(|reading| render_reading(&reading, watch.every_secs))}
                 {menu("Watch actions", stop.into_iter().collect())}
             </div>
@@ -42,7 +43,7 @@ fn render_reading(reading: &WatchReading, every_secs: u32) -> AnyView {
             let headline = reading.headline.rounded();
             view! { <strong>{format!("{} {}", headline.text, headline.unit)}</strong> }.into_any()
         }
-        Outcome::Zero => status(Tone::Unknown, Icon::Ask, "Unverified zero"),
+        Outcome::Zero => status(Tone::Unknown, Icon::Ask, UNVERIFIED_ZERO),
         Outcome::NoData => status(Tone::Neutral, Icon::None, "No data"),
         Outcome::CouldNotAsk => status(Tone::Danger, Icon::Stop, "Query failed"),
     };

@@ -12,8 +12,11 @@ pub(crate) enum Icon {
     Change,
     Check,
     Checks,
+    Clip,
     Clock,
     Close,
+    #[cfg(feature = "ssr")]
+    Code,
     Columns,
     Copy,
     Diff,
@@ -29,8 +32,12 @@ pub(crate) enum Icon {
     Groups,
     Hash,
     Left,
+    #[cfg(feature = "ssr")]
+    Lines,
     Lock,
     Menu,
+    #[cfg(feature = "ssr")]
+    Metric,
     Minus,
     More,
     No,
@@ -54,6 +61,7 @@ pub(crate) enum Icon {
     Undo,
     Up,
     Upload,
+    Wall,
     Warn,
 }
 

@@ -1,9 +1,10 @@
-//! The Consumer groups page: lag, members and commits.
+//! Kafka's tab Consumer groups: lag, members and commits.
 
 use super::controls::{
     choice_field, query_button, select_field, select_part, selection_form, write_button,
 };
 use super::followed::Followed;
+use super::kafka_header::render_kafka_header;
 use super::page::{Loaded, follow, read_details};
 use super::panels::{card, chart_columns, finding_button, table_card};
 use crate::features::charts::chart::{Chart, chart_url};
@@ -41,16 +42,14 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         }
         .into_any()
     };
+    let buttons = view! {
+        {move || snapshot.read().as_ref().filter(|_| followed.shows_stored.get()).map(suggest_finding)}
+        {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
+        {query_button(page, "query-consumer-groups", QUESTION)}
+    };
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
-            <header class="page-header">
-                <h1>"Consumer groups"</h1>
-                <div class="cluster push">
-                    {move || snapshot.read().as_ref().filter(|_| followed.shows_stored.get()).map(suggest_finding)}
-                    {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
-                    {query_button(page, "query-consumer-groups", QUESTION)}
-                </div>
-            </header>
+            {render_kafka_header(page, "Consumer groups", buttons.into_any())}
             {followed.render()}
             {move || followed.shows_stored.get().then(|| untrack(stored))}
         </main>
@@ -76,8 +75,8 @@ fn form(data: RwSignal<ConsumerGroupsPage>) -> AnyView {
         select_field("group", "Group", groups, select_part(data, |data| data.params.group.clone())),
     ];
     let summary = select_part(data, |data| match data.params.group.as_str() {
-        "" => format!("Data from {}", data.params.of),
-        group => format!("Group {group}, from {}", data.params.of),
+        "" => "Choose a group or other evidence".to_owned(),
+        group => format!("{group}: change group or evidence"),
     });
     selection_form(summary, false, fields.into_any())
 }

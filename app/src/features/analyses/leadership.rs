@@ -1,4 +1,4 @@
-//! The Leadership page: how many partitions each broker leads, beside its stall signals.
+//! Kafka's tab Leadership: how many partitions each broker leads, beside its stall signals.
 
 mod sections;
 mod selection;
@@ -6,6 +6,7 @@ mod slider;
 
 use super::controls::{query_button, select_part, write_button};
 use super::followed::Followed;
+use super::kafka_header::render_kafka_header;
 use super::page::{Current, Loaded, follow, read_details};
 use super::panels::banner;
 use crate::features::charts::cards::offer_leadership;
@@ -46,15 +47,13 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         }
         .into_any()
     };
+    let buttons = view! {
+        {write_button("Import CLI output", "kafka-import", &[("page", "leadership")])}
+        {query_button(page, "query-leadership", QUESTION)}
+    };
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
-            <header class="page-header">
-                <h1>"Leadership"</h1>
-                <div class="cluster push">
-                    {write_button("Import CLI output", "kafka-import", &[("page", "leadership")])}
-                    {query_button(page, "query-leadership", QUESTION)}
-                </div>
-            </header>
+            {render_kafka_header(page, "Leadership", buttons.into_any())}
             {followed.render()}
             {move || followed.shows_stored.get().then(|| untrack(stored))}
         </main>

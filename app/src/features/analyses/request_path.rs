@@ -1,4 +1,4 @@
-//! The Request path page: where one broker's requests spend their time, against a baseline.
+//! Kafka's tab Request path: where one broker's requests spend their time, against a baseline.
 
 mod labels;
 mod stages;
@@ -7,8 +7,10 @@ mod tables;
 use super::controls::{
     choice_field, query_button, select_field, select_part, selection_form, to_options,
 };
+use super::kafka_header::render_kafka_header;
 use super::page::{Loaded, follow, read_details};
 use super::panels::{banner, disclosure, finding_button, note_list};
+use crate::ui::chip::chip_list;
 use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
@@ -41,15 +43,13 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
             None => empty_card(&data.about),
         })
     };
+    let buttons = view! {
+        {move || shown.with(suggest_finding)}
+        {query_button(page, "query-request-path", QUESTION)}
+    };
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
-            <header class="page-header">
-                <h1>"Request path"</h1>
-                <div class="cluster push">
-                    {move || shown.with(suggest_finding)}
-                    {query_button(page, "query-request-path", QUESTION)}
-                </div>
-            </header>
+            {render_kafka_header(page, "Request path", buttons.into_any())}
             <Show when=move || !data.read().readings.is_empty()>{form(data)}</Show>
             {content}
         </main>
@@ -67,8 +67,11 @@ pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> An
     };
     let assumption = data.assumed.map(|id| {
         let swap = format!("?of={id}&healthy={}", data.ask.of);
-        let text = format!("{id} is assumed to be a healthy baseline. ");
-        notice(Tone::Warning, view! { {text} <a href=swap>"Swap windows"</a> })
+        let text = view! {
+            "The baseline is assumed to be healthy. " {chip_list([id], chips)}
+            <a href=swap>"Swap windows"</a>
+        };
+        notice(Tone::Warning, text)
     });
     let rests_on_peers = matches!(map.conclusion, Conclusion::SlowFollower(_));
     view! {

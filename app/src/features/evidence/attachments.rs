@@ -9,7 +9,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use ledger::id::QuestionId;
+use ledger::id::{QuestionId, StreamKey};
 use leptos::prelude::*;
 
 const KINDS: [(&str, &str); 4] = [
@@ -23,19 +23,24 @@ const KINDS: [(&str, &str); 4] = [
 pub(crate) fn AddEvidence(#[prop(into)] question: Signal<Option<QuestionId>>) -> impl IntoView {
     let stream = expect_context::<StreamContext>().stream;
     let menu = move || {
-        let (stream, question) =
-            (stream.get_value(), question.get().map(|id| id.to_string()).unwrap_or_default());
-        let items = KINDS.map(|(kind, label)| {
-            MenuItem::dialog(
-                label,
-                "attach",
-                &[("kind", kind), ("stream", &stream.0), ("q", &question)],
-            )
-        });
+        let items = list_attach_items(&stream.get_value(), question.get());
         let label = "Text, link or code";
-        button_menu(label, "button", (label, icon(Icon::Down)).into_any(), items.into())
+        button_menu(label, "button", (label, icon(Icon::Down)).into_any(), items)
     };
     view! { <DropZone stream=stream.get_value()>{menu}</DropZone> }
+}
+
+/// One item for each kind of evidence that is typed. It is added as evidence for `question`.
+pub(crate) fn list_attach_items(stream: &StreamKey, question: Option<QuestionId>) -> Vec<MenuItem> {
+    let question = question.map(|id| id.to_string()).unwrap_or_default();
+    let items = KINDS.map(|(kind, label)| {
+        MenuItem::dialog(
+            label,
+            "attach",
+            &[("kind", kind), ("stream", &stream.0), ("q", &question)],
+        )
+    });
+    items.into()
 }
 
 pub(super) fn build_dialog(request: &DialogRequest<'_>) -> Option<Dialog> {

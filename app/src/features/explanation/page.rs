@@ -1,38 +1,33 @@
 //! The hypotheses page and its tabs.
 
 use super::cards::{Explanation, Featured};
+use super::ruled_out::RuledOut;
+use super::views::{View, list_menu_views, render_views};
 use crate::api::hypotheses::{load_other_findings, read_reviewed_board};
 use crate::api::steps::load_steps;
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::findings::contradictions::ContradictionList;
-use crate::features::findings::retractions::RetractionTable;
-use crate::features::hypotheses::list::HypothesisList;
 use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::Predictions;
+use crate::features::hypotheses::related::Related;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
-use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, resource};
-use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
-use crate::ui::tabs::{TabPanel, Tabs};
 use api::error::ApiError;
 use api::records::Page;
 use ledger::id::StreamKey;
 use ledger::view::finding_uses::OtherFinding;
-use ledger::view::hypothesis::HypothesesPage as PageData;
-use ledger::view::hypothesis_board::{
-    HypothesisBoard, HypothesisCard, HypothesisStatus, hypothesis_board,
-};
+use ledger::view::hypothesis_board::{HypothesisBoard, hypothesis_board};
 use ledger::view::hypothesis_review::{HypothesisReviews, review_hypotheses};
 use ledger::view::matrix::Matrix;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
-use leptos_router::hooks::{use_params_map, use_query_map};
+use leptos_router::hooks::{use_location, use_params_map, use_query_map};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -74,9 +69,27 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
     provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
     let reviews = live_view(reviews, |live| Some(review_hypotheses(&live.state)));
     let featured = Featured::new(context, requested, steps);
-    let panels = build_panels(context, board, featured, matrix, reviews.into(), others);
+    let reviews = Signal::from(reviews);
+    let page = Memo::new(move |_| board.read().page.clone());
+    let cards = Memo::new(move |_| board.read().cards.clone());
+    let next = Memo::new(move |_| page.read().next.clone());
+    Related::provide(page, chips);
+    let ruled_out = RuledOut::new(cards, reviews, page);
+    let render_view = Callback::new(move |shown: View| match shown {
+        View::Explanation => {
+            let others = others.clone();
+            view! { <Explanation page=context featured cards reviews next others/> }.into_any()
+        }
+        View::RuledOut => ruled_out.render(),
+        View::Matrix => {
+            view! { <EvidenceMatrix context cards reviews initial=matrix.clone()/> }.into_any()
+        }
+        View::Predictions => view! { <Predictions page/> }.into_any(),
+        View::Contradictions => view! { <ContradictionList page/> }.into_any(),
+    });
+    let search = use_location().search;
     let more = move || {
-        let mut items = vec![MenuItem::link("Evidence matrix", "?view=matrix")];
+        let mut items = list_menu_views(&search.read());
         let dialogs = [
             ("Ask a question", "ask"),
             ("Add hunch", "new-hunch"),
@@ -91,6 +104,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
             <header class="page-header">
                 <h1>"Hypotheses"</h1>
                 <div class="cluster push">
+                    <a class="button" href=context.path("playbooks")>"Playbook checks"</a>
                     <Show when=move || context.can_write()>
                         {dialog_button("New hypothesis", "button primary", "new-hypothesis", &[])}
                     </Show>
@@ -98,62 +112,8 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
                 </div>
             </header>
             {render_conflicts()}
-            <div class="hypothesis-views"><Tabs label="Views" param="view" panels/></div>
+            {render_views(ruled_out.count, render_view)}
         </main>
-    }
-    .into_any()
-}
-
-/// CSS hides the tabs that have no count, except the first and the selected one.
-fn build_panels(
-    context: PageContext,
-    board: Memo<HypothesisBoard>,
-    featured: Featured,
-    matrix: Matrix,
-    reviews: Signal<HypothesisReviews>,
-    others: Vec<OtherFinding>,
-) -> Vec<TabPanel> {
-    let page = Memo::new(move |_| board.read().page.clone());
-    let count = |of: fn(&PageData) -> usize| Signal::derive(move || page.with(of));
-    let [cards, hunches] = [false, true].map(|is_hunch| {
-        Memo::new(move |_| {
-            let mut cards = board.read().cards.clone();
-            cards.retain(|card| (card.status == HypothesisStatus::Hunch) == is_hunch);
-            cards
-        })
-    });
-    let next = Memo::new(move |_| page.read().next.clone());
-    let explanation = move || {
-        let others = others.clone();
-        view! { <Explanation page=context featured cards reviews next others/> }.into_any()
-    };
-    let columns = Signal::stored(matrix.columns.len());
-    let matrix =
-        move || view! { <EvidenceMatrix context cards reviews initial=matrix.clone()/> }.into_any();
-    let predictions = move || view! { <Predictions page/> }.into_any();
-    let contradictions = move || view! { <ContradictionList page/> }.into_any();
-    let retractions = move || view! { <RetractionTable page/> }.into_any();
-    vec![
-        TabPanel::new("state", "Explanation", explanation),
-        TabPanel::new("matrix", "Evidence matrix", matrix).count(columns),
-        TabPanel::new("retractions", "Retractions", retractions)
-            .count(count(|page| page.retractions.len())),
-        TabPanel::new("predictions", "Predictions", predictions)
-            .count(count(|page| page.predictions.rows.len())),
-        TabPanel::new("contradictions", "Contradictions", contradictions)
-            .count(count(|page| page.contradictions.len())),
-        TabPanel::new("hunches", "Hunches", move || render_hunches(context, hunches))
-            .count(count(|page| page.hunches.len())),
-    ]
-}
-
-fn render_hunches(context: PageContext, cards: Memo<Vec<HypothesisCard>>) -> AnyView {
-    let empty = || empty_state(Icon::Ring, "No hunches", "Save ideas that have no test yet.", None);
-    view! {
-        <Show when=move || !cards.read().is_empty() fallback=empty><HypothesisList cards/></Show>
-        <Show when=move || context.can_write()>
-            <div class="card-footer">{dialog_button("Add hunch", "button", "new-hunch", &[])}</div>
-        </Show>
     }
     .into_any()
 }

@@ -5,11 +5,12 @@ use super::transfer::{list_files, read_clipboard};
 use crate::ui::dom::find;
 use crate::ui::field::use_hydrated;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::MenuItem;
 use crate::ui::reactive::effect;
 use ledger::id::{EvidenceId, StreamKey};
-use leptos::ev;
 use leptos::prelude::*;
-use web_sys::{DragEvent, HtmlInputElement};
+use leptos::{ev, html};
+use web_sys::{DragEvent, Event, HtmlInputElement};
 
 #[component]
 pub(crate) fn DropZone(
@@ -20,7 +21,7 @@ pub(crate) fn DropZone(
     children: Option<Children>,
 ) -> impl IntoView {
     let queue = UploadQueue::new(stream, on_added);
-    let is_dragging = accept_files(queue);
+    let is_dragging = accept_files(queue, DropArea::Zone);
     view! {
         <div class="drop-zone" class:dragging=is_dragging tabindex="-1">
             {icon(Icon::Upload)}
@@ -36,11 +37,7 @@ pub(crate) fn DropZone(
 
 pub(crate) fn file_button(queue: UploadQueue, label: &'static str) -> AnyView {
     let is_hydrated = use_hydrated();
-    let choose = move |event| {
-        let input: HtmlInputElement = event_target(&event);
-        queue.add(list_files(input.files()));
-        input.set_value("");
-    };
+    let choose = move |event: Event| take_files(queue, &event);
     let is_disabled = move || !is_hydrated.get();
     view! {
         <label class="button file-button needs-script">
@@ -51,14 +48,67 @@ pub(crate) fn file_button(queue: UploadQueue, label: &'static str) -> AnyView {
     .into_any()
 }
 
+fn take_files(queue: UploadQueue, change: &Event) {
+    let input: HtmlInputElement = event_target(change);
+    queue.add(list_files(input.files()));
+    input.set_value("");
+}
+
+/// A menu item that opens the browser's file dialog.
+pub(crate) struct FileChooser {
+    pub(crate) item: MenuItem,
+    /// Belongs outside the menu, which closes before the files are chosen.
+    pub(crate) input: AnyView,
+}
+
+pub(crate) fn create_file_chooser(queue: UploadQueue) -> FileChooser {
+    const LABEL: &str = "Choose files";
+    let (element, is_hydrated) = (NodeRef::<html::Input>::new(), use_hydrated());
+    let open = move || {
+        if let Some(input) = element.get_untracked() {
+            input.click();
+        }
+    };
+    let choose = move |event: Event| take_files(queue, &event);
+    let is_disabled = move || !is_hydrated.get();
+    let input = view! {
+        <input
+            type="file"
+            multiple
+            hidden
+            aria-label=LABEL
+            disabled=is_disabled
+            node_ref=element
+            on:change=choose
+        />
+    };
+    FileChooser { item: MenuItem::action(LABEL, open), input: input.into_any() }
+}
+
+/// What shows the user that files can be dropped.
+#[derive(Clone, Copy)]
+pub(crate) enum DropArea {
+    Page,
+    Zone,
+}
+
+impl DropArea {
+    /// An open dialog may want the files for a field or a zone of its own.
+    fn is_covered(self) -> bool {
+        let selector = match self {
+            Self::Page => "dialog.dialog[open]",
+            Self::Zone => "dialog.dialog[open]:not(:has(.drop-zone))",
+        };
+        find(selector).is_some()
+    }
+}
+
 /// Takes files dropped anywhere on the page, where the browser would otherwise open them. Returns
 /// whether files are being dragged.
-pub(crate) fn accept_files(queue: UploadQueue) -> ReadSignal<bool> {
+pub(crate) fn accept_files(queue: UploadQueue, area: DropArea) -> ReadSignal<bool> {
     let (is_dragging, set_dragging) = signal(false);
-    // Another handler, or a file field in a dialog, may want the files.
-    let claim = |event: &DragEvent| {
-        let is_taken = event.default_prevented()
-            || find("dialog.dialog[open]:not(:has(.drop-zone))").is_some();
+    let claim = move |event: &DragEvent| {
+        let is_taken = event.default_prevented() || area.is_covered();
         let data = event
             .data_transfer()
             .filter(|data| !is_taken && data.types().includes(&"Files".into(), 0))?;
@@ -79,7 +129,8 @@ pub(crate) fn accept_files(queue: UploadQueue) -> ReadSignal<bool> {
             }),
             window_event_listener(ev::paste, move |event| {
                 // Evidence is permanent, so a stray paste elsewhere must not add any.
-                let is_aimed = find(".drop-zone:focus-within, .file-button:focus-within").is_some();
+                let is_aimed = !area.is_covered()
+                    && find(":is(.drop-zone, .file-button, .attach):focus-within").is_some();
                 if let Some(clipboard) = event.clipboard_data().filter(|_| is_aimed) {
                     event.prevent_default();
                     queue.add(read_clipboard(&clipboard));

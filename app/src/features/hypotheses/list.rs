@@ -1,10 +1,11 @@
 //! A hypothesis as a list row and on its own page.
 
+use super::related::render_contradictions;
 use super::summary::{status_badge, status_label};
 use super::test_results::render_tests;
 use crate::api::hypotheses::AnnotateItem;
 use crate::live::live_view;
-use crate::ui::chip::{Chip, id_chip};
+use crate::ui::chip::{Chip, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::annotations::render_support;
@@ -32,6 +33,8 @@ use server_fn::ServerFn;
 
 /// A longer text is shortened for the heading and repeated in full below it.
 const MAX_HEADING_CHARS: usize = 120;
+/// About two lines of a menu item.
+const MAX_MENU_CHARS: usize = 40;
 
 pub fn render_state_badge(state: HypothesisState) -> impl IntoView {
     status_label(state.into())
@@ -43,13 +46,11 @@ pub fn next_view(next: NextQuestion, chips: Signal<Chips>) -> impl IntoView {
         NextQuestionReason::Splits { pairs, of } => {
             format!("Separates {pairs} of {of} pairs of hypotheses")
         }
-        NextQuestionReason::OldestRefuter { hypothesis } => {
-            format!("Oldest unanswered test for {hypothesis}")
-        }
+        NextQuestionReason::OldestRefuter { .. } => "The oldest unanswered test".to_owned(),
     };
     let prefix = if next.text.0.ends_with('?') { "" } else { "Check whether: " };
-    let text = format!(" {prefix}{}", one_line(&next.text.0, 80));
-    view! { <span class="meta" title=reason>"Next test: " <Chip id=next.question chips/> {text}</span> }
+    let text = format!("{prefix}{} ", one_line(&next.text.0, usize::MAX));
+    view! { <span class="meta" title=reason>"Next test: " {text} <Chip id=next.question chips/></span> }
 }
 
 /// A role replaces the status.
@@ -59,6 +60,12 @@ pub(crate) fn render_status(value: HypothesisStatus, role: Option<CausalRole>) -
         Some(role) => status(Tone::Neutral, Icon::Change, role.label()),
         None => status_label(value),
     }
+}
+
+/// Whether a hypothesis has no part in the explanation any more. A mere trigger still has one.
+pub(crate) fn is_ruled_out(status: HypothesisStatus, role: Option<CausalRole>) -> bool {
+    matches!(status, HypothesisStatus::RuledOut | HypothesisStatus::Retracted)
+        || matches!(role, Some(CausalRole::SupersededBy(_)))
 }
 
 /// Groups hypotheses by role or status. `cards` must be in display order.
@@ -126,9 +133,8 @@ pub(crate) fn render_row(
     can_write: bool,
 ) -> AnyView {
     let (id, status) = (card.row.id, card.status);
-    let class = match (status, review.role) {
-        (HypothesisStatus::RuledOut | HypothesisStatus::Retracted, _)
-        | (_, Some(CausalRole::SupersededBy(_))) => "row hypothesis ruled-out",
+    let class = match status {
+        _ if is_ruled_out(status, review.role) => "row hypothesis ruled-out",
         _ if status.is_best() => "row hypothesis leading",
         _ => "row hypothesis",
     };
@@ -139,9 +145,8 @@ pub(crate) fn render_row(
     });
     view! {
         <article class=class id=id.to_string() aria-label=id.to_string()>
-            {id_chip(id)}
             <div>
-                {render_statement(card, review, chips)}
+                {render_statement(card, review, chips, Some(id_chip(id)))}
                 {(can_write && has_buttons).then(|| render_buttons(card))}
                 <div class="cluster">{shortcuts.collect_view()}</div>
             </div>
@@ -168,34 +173,38 @@ fn list_shortcuts(
     }
 }
 
+/// `mark` follows the heading.
 fn render_statement(
     card: &HypothesisCard,
     review: &HypothesisReview,
     chips: Signal<Chips>,
+    mark: Option<AnyView>,
 ) -> AnyView {
     let row = card.row.clone();
-    let statement = match card.title.clone() {
-        Some(title) => view! { <h3>{title}</h3> <Prose text=row.text chips/> }.into_any(),
+    let (heading, body) = match card.title.clone() {
+        Some(title) => (title.into_any(), row.text),
         None => {
             let (start, rest) = split_heading(&row.text.0);
-            let (start, rest) = (text::Prose::from(start), text::Prose::from(rest));
-            let body = (!rest.0.is_empty()).then(|| view! { <Prose text=rest chips/> });
-            view! { <h3>{checked_inline(start, &[row.id.into()], chips)}</h3> {body} }.into_any()
+            (checked_inline(text::Prose::from(start), &[row.id.into()], chips), rest.into())
         }
     };
     let successor = match review.role {
-        Some(CausalRole::SupersededBy(id)) => Some(view! { <p>"Superseded by " {id_chip(id)}</p> }),
+        Some(CausalRole::SupersededBy(id)) => {
+            Some(view! { <p>"Superseded by: " {named_item(id, chips)}</p> })
+        }
         _ => None,
     };
     let warning = row.marked.filter(|_| card.status != HypothesisStatus::Retracted);
     let reason = row.demoted.or(review.contribution.clone());
     view! {
-        {statement}
+        <div class="hypothesis-title"><h3>{heading}</h3> " " {mark}</div>
+        {(!body.0.is_empty()).then(|| view! { <Prose text=body chips/> })}
         {successor}
         {reason.map(|text| view! { <p><InlineProse text chips/></p> })}
         {review.caveat.clone().map(|text| view! { <p class="meta">{text}</p> })}
         {row.fallen.map(|retraction| render_retraction(retraction, chips))}
         {warning.map(|warning| render_retraction_warning(row.id, warning, chips))}
+        {render_contradictions(row.id.into())}
     }
     .into_any()
 }
@@ -264,7 +273,8 @@ fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> AnyView {
         let (id, value) = (id.to_string(), finding.id.to_string());
         let fields =
             [("item", id.as_str()), ("attribute", "unlinked_finding"), ("value", value.as_str())];
-        items.push(MenuItem::command(&format!("Unlink {value}"), AnnotateItem::url(), &fields));
+        let text = format!("Unlink “{}” {value}", one_line(&finding.text.0, MAX_MENU_CHARS));
+        items.push(MenuItem::command(&text, AnnotateItem::url(), &fields));
     }
     items.push(item("Retract…", "retract").danger());
     menu(&format!("Actions for {id}"), items)
@@ -309,7 +319,7 @@ fn render_details(
         card.row.relations.iter().map(|(relation, id)| (relation_label(*relation), *id));
     let related = relations
         .chain(rival)
-        .map(|(label, id)| view! { <dt>{label}</dt> <dd><Chip id chips/></dd> });
+        .map(|(label, id)| view! { <dt>{label}</dt> <dd>{named_item(id, chips)}</dd> });
     let badge = match review.role {
         Some(_) => render_status(card.status, review.role),
         None => status_badge(card.status),
@@ -319,7 +329,7 @@ fn render_details(
             {badge} <span class="grow"></span>
             {can_write.then(|| [render_buttons(card), render_menu(card, review)])}
         </div>
-        <div class="stack tight prose">{render_statement(card, review, chips)}</div>
+        <div class="stack tight prose">{render_statement(card, review, chips, None)}</div>
         {render_tests(card, review, chips, can_write)}
         <dl class="properties">
             <dt>"Added"</dt> <dd>{short_time(card.row.noted)}</dd>

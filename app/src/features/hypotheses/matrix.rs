@@ -173,7 +173,7 @@ fn render_table(
 ) -> AnyView {
     refocus_after_render();
     let headers = matrix.columns.iter().map(|column| {
-        view! { <th scope="col">{id_chip(column.evidence)} <p>{one_line(&column.title, 50)}</p></th> }
+        view! { <th scope="col"><p>{one_line(&column.title, 50)} " " {id_chip(column.evidence)}</p></th> }
     });
     let rows = matrix.rows.iter().enumerate().map(|(index, row)| {
         let cells =
@@ -199,13 +199,16 @@ fn render_row_header(row: &Row, cards: &[HypothesisCard], reviews: &HypothesisRe
     let summary = cards.iter().find(|card| card.row.id == row.hypothesis).map(|card| {
         let title = card.title.clone().unwrap_or_else(|| one_line(&card.row.text.0, 80));
         let role = reviews.get(&card.row.id).and_then(|review| review.role);
-        view! { {title} <p>{render_status(card.status, role)}</p> {render_retraction_flag(card.row.id)} }
+        view! {
+            {title} " " {id_chip(card.row.id)}
+            <p>{render_status(card.status, role)}</p> {render_retraction_flag(card.row.id)}
+        }
     });
     let is_rated = row.cells.iter().any(|cell| cell.mean.is_some());
     let score = if is_rated { format_score(row.against) } else { "–".to_owned() };
     let progress = format!("{} of {} rated", row.rated, row.cells_in_all);
     view! {
-        <th scope="row">{id_chip(row.hypothesis)} " " {summary}</th>
+        <th scope="row">{summary}</th>
         <td class="number"><b>{score}</b> <p class="meta">{progress}</p></td>
     }
     .into_any()

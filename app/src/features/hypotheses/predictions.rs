@@ -1,6 +1,7 @@
 //! Predictions and their outcomes.
 
-use crate::ui::chip::{chip_list, id_chip};
+use crate::format::capitalize;
+use crate::ui::chip::{chip_list, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::details::render_cited_by;
@@ -10,7 +11,7 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use ledger::id::{EvidenceId, PredictionId};
+use ledger::id::{AnyId, EvidenceId, PredictionId};
 use ledger::model::event::Score;
 use ledger::rules::HitRate;
 use ledger::view::chip::Chips;
@@ -27,7 +28,7 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
         let (id, score) = (row.id, can_score.then(|| score_button(row.id, "")));
         view! {
             <li class="row multiline">
-                {id_chip(id)} {prediction_view(row, context.chips)} {score}
+                {prediction_view(row, context.chips)} {id_chip(id)} {score}
             </li>
         }
     };
@@ -44,7 +45,7 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
             <ul>{move || predictions.get().rows.into_iter().map(render_row).collect_view()}</ul>
         </Show>
         <div class="card-footer">
-            <span class="meta grow">{move || predictions.with(describe_hit_rates)}</span>
+            <span class="meta grow">{move || describe_hit_rates(&predictions.read(), &context.chips.read())}</span>
             <Show when=move || !context.reads_only.get()>
                 {dialog_button("Predict a result", "button", "new-prediction", &[])}
             </Show>
@@ -52,9 +53,12 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
     }
 }
 
-fn describe_hit_rates(predictions: &prediction::Predictions) -> String {
+fn describe_hit_rates(predictions: &prediction::Predictions, chips: &Chips) -> String {
     let streams = predictions.by_stream.iter().map(|(stream, rate)| (stream.name.clone(), *rate));
-    let hypotheses = predictions.by_hypothesis.iter().map(|(id, rate)| (id.to_string(), *rate));
+    let hypotheses = predictions.by_hypothesis.iter().map(|(id, rate)| {
+        let title = chips.get(&AnyId::from(*id)).map(|chip| format!("“{}”", chip.text));
+        (title.unwrap_or_else(|| id.to_string()), *rate)
+    });
     let rates =
         [("Matched".to_owned(), predictions.all)].into_iter().chain(streams).chain(hypotheses);
     let describe = |(name, HitRate { hits, misses })| {
@@ -65,9 +69,7 @@ fn describe_hit_rates(predictions: &prediction::Predictions) -> String {
 
 pub fn prediction_view(row: PredictionRow, chips: Signal<Chips>) -> AnyView {
     let outcome = score_badge(row.scored.as_ref().map(|scored| scored.score));
-    let already_seen = row.already_seen.map(|(id, _)| {
-        [status(Tone::Warning, Icon::Warn, "Not counted: result already known"), id_chip(id)]
-    });
+    let already_seen = render_already_seen(&row);
     let result = row.scored.map(|scored| {
         let evidence = chip_list(scored.evidence.iter().map(|line| line.id), chips);
         view! { <p><b>"Result: "</b> <InlineProse text=scored.why chips/> " " {evidence}</p> }
@@ -79,21 +81,56 @@ pub fn prediction_view(row: PredictionRow, chips: Signal<Chips>) -> AnyView {
             <p class="cluster meta">
                 {outcome} {already_seen}
                 <span>{row.stream.name} " · predicted " {short_time(row.sealed)}</span>
-                {chip_list(row.hypothesis, chips)}
+                {row.hypothesis.map(|id| named_item(id, chips))}
             </p>
         </div>
     }
     .into_any()
 }
 
+fn render_already_seen(row: &PredictionRow) -> Option<[AnyView; 2]> {
+    let (id, _) = row.already_seen?;
+    Some([status(Tone::Warning, Icon::Warn, "Not counted: result already known"), id_chip(id)])
+}
+
+/// A row for a list of tests.
+pub(crate) fn render_as_test(row: PredictionRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let (tone, symbol, word) = describe_score(row.scored.as_ref().map(|scored| scored.score));
+    let (id, already_seen) = (row.id, render_already_seen(&row));
+    let record = (can_write && row.scored.is_none())
+        .then(|| dialog_button("Record outcome", "link", "score", &[("item", &id.to_string())]));
+    let result = row.scored.map(|scored| {
+        let evidence = chip_list(scored.evidence.iter().map(|line| line.id), chips);
+        view! { <InlineProse text=scored.why chips/> " " {evidence} }
+    });
+    view! {
+        <li>
+            {status(tone, symbol, &capitalize(word))}
+            <div>
+                {result}
+                <div class="meta">
+                    "Predicted: " <InlineProse text=row.text chips/> " " {id_chip(id)} " " {already_seen}
+                </div>
+            </div>
+            {record}
+        </li>
+    }
+    .into_any()
+}
+
+fn describe_score(score: Option<Score>) -> (Tone, Icon, &'static str) {
+    match score {
+        None => (Tone::Unknown, Icon::Clock, "pending"),
+        Some(Score::Hit) => (Tone::Success, Icon::Ok, "matched"),
+        Some(Score::Miss) => (Tone::Danger, Icon::No, "missed"),
+        Some(Score::NotDecidable) => (Tone::Warning, Icon::Ask, "inconclusive"),
+    }
+}
+
 /// `None` means that no outcome is recorded yet.
 pub fn score_badge(score: Option<Score>) -> AnyView {
-    match score {
-        None => badge(Tone::Unknown, Icon::Clock, "Prediction pending"),
-        Some(Score::Hit) => badge(Tone::Success, Icon::Ok, "Prediction matched"),
-        Some(Score::Miss) => badge(Tone::Danger, Icon::No, "Prediction missed"),
-        Some(Score::NotDecidable) => badge(Tone::Neutral, Icon::Ask, "Prediction inconclusive"),
-    }
+    let (tone, symbol, word) = describe_score(score);
+    badge(tone, symbol, &format!("Prediction {word}"))
 }
 
 pub(crate) fn score_button(id: PredictionId, evidence: &str) -> AnyView {
@@ -117,8 +154,9 @@ pub fn Expected(
         let row = prediction.get()?;
         let score = (row.scored.is_none() && may_score.get())
             .then(|| score_button(row.id, &evidence.to_string()));
+        let mark = id_chip(row.id);
         Some(view! {
-            <div class="prediction">{id_chip(row.id)} {prediction_view(row, chips)} {score}</div>
+            <div class="prediction">{prediction_view(row, chips)} {mark} {score}</div>
         })
     }
 }

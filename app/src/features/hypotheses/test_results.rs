@@ -1,5 +1,6 @@
 //! The tests of a hypothesis and their results.
 
+use super::related::{render_contradictions, render_predictions};
 use crate::features::findings::list::render_row_menu;
 use crate::layout::claims::render_origin;
 use crate::ui::cautions::render_retraction_flag;
@@ -58,20 +59,19 @@ pub(super) fn render_tests(
             rows.push(render_pending(card, test, chips, can_write));
         }
     }
-    view! { <ul class="tests">{rows}</ul> }.into_any()
+    view! { <ul class="tests">{rows} {render_predictions(card.row.id, can_write)}</ul> }.into_any()
 }
 
 fn render_finding(linked: &LinkedFinding, chips: Signal<Chips>) -> AnyView {
     let label = match &linked.flaw {
         Some(_) => status(Tone::Warning, Icon::Warn, "Not counted"),
-        None if linked.rules_out => status(Tone::Danger, Icon::No, "Refuted"),
+        None if linked.rules_out => status(Tone::Neutral, Icon::No, "Rules it out"),
         None => status(Tone::Neutral, Icon::Equal, "Supports"),
     };
     let flaw = linked.flaw.clone().map(|text| view! { <div class="meta">{text}</div> });
     let text = render_claim(linked.text.clone(), Some(linked.id), linked.is_retracted, chips);
     let menu = (!linked.is_retracted).then(|| render_row_menu(linked.id));
-    view! { <li>{label} <div>{text} {flaw}</div> <div>{chip_list([linked.id], chips)} {menu}</div></li> }
-        .into_any()
+    view! { <li>{label} <div>{text} {flaw}</div> <div>{menu}</div></li> }.into_any()
 }
 
 fn render_step(step: &StepLine, chips: Signal<Chips>) -> AnyView {
@@ -82,11 +82,10 @@ fn render_step(step: &StepLine, chips: Signal<Chips>) -> AnyView {
     };
     let text = render_claim(step.text.clone(), step.finding, step.is_retracted, chips);
     let menu = step.finding.filter(|_| !step.is_retracted).map(render_row_menu);
-    view! { <li>{label} <div>{text}</div> <div>{chip_list(step.finding, chips)} {menu}</div></li> }
-        .into_any()
+    view! { <li>{label} <div>{text}</div> <div>{menu}</div></li> }.into_any()
 }
 
-/// The text of a finding or step, then its author.
+/// The text of a finding or step, then its ID and its author.
 fn render_claim(
     text: Prose,
     finding: Option<FindingId>,
@@ -97,8 +96,13 @@ fn render_claim(
     if is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
-    let dispute = finding.filter(|_| !is_retracted).map(render_retraction_flag);
-    view! { {text} " " {finding.map(render_origin)} " " {dispute} }.into_any()
+    let standing = finding.filter(|_| !is_retracted);
+    view! {
+        {text} " " {chip_list(finding, chips)} {finding.map(render_origin)} " "
+        {standing.map(render_retraction_flag)}
+        {standing.and_then(|id| render_contradictions(id.into()))}
+    }
+    .into_any()
 }
 
 /// A statement gets a prefix, so that it cannot be mistaken for something that was observed.
@@ -147,7 +151,7 @@ fn render_result(
     can_dispute: bool,
 ) -> AnyView {
     let (tone, symbol, label, caveat) = match result.look {
-        TestOutcome::Seen => (Tone::Danger, Icon::No, "Refuted", None),
+        TestOutcome::Seen => (Tone::Neutral, Icon::No, "Rules it out", None),
         TestOutcome::NotSeen => match worth {
             Some(TestResult::Passed) => (Tone::Success, Icon::Ok, "Passed", None),
             Some(_) => (
@@ -165,7 +169,7 @@ fn render_result(
         TestOutcome::Unproven => {
             (Tone::Warning, Icon::Warn, "Unverified", Some("Needs a control query. "))
         }
-        TestOutcome::Undecided => (Tone::Unknown, Icon::Ask, "Unclear", None),
+        TestOutcome::Undecided => (Tone::Warning, Icon::Ask, "Inconclusive", None),
         TestOutcome::Fallen => {
             (Tone::Neutral, Icon::Undo, "Void", Some("Its evidence was retracted. "))
         }
@@ -182,13 +186,11 @@ fn render_result(
             {status(tone, symbol, label)}
             <div>
                 {caveat} {answer.map(|(id, _, text)| checked_inline(text, &[id.into()], chips))}
+                " " {chip_list(result.evidence.iter().copied().take(MAX_EVIDENCE), chips)}
+                {(omitted > 0).then(|| view! { <span class="meta">{format!("+{omitted}")}</span> })}
                 {render_condition(test, chips)}
             </div>
-            <div class="meta">
-                {chip_list(result.evidence.iter().copied().take(MAX_EVIDENCE), chips)}
-                {(omitted > 0).then(|| format!("+{omitted}"))}
-                " " {dispute}
-            </div>
+            <div>{dispute}</div>
         </li>
     }
     .into_any()

@@ -5,7 +5,7 @@ use super::secret::reveal_once;
 use crate::api::team::{Invitation, Invitations, Invite};
 use crate::format::{capitalize, role_word};
 use crate::live::live_view;
-use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{CopyField, SelectField, hidden, options};
 use crate::ui::form::{FormResponse, form_error};
@@ -107,7 +107,6 @@ pub(super) fn invitation_list(
         <section class="card" aria-label="Invite links">
             <header class="card-header">
                 <h2 tabindex="-1" node_ref=heading>"Invite links"</h2>
-                {dialog_button("Create link", "link push", "invite", &[])}
             </header>
             <ul on:submit=move_focus>
                 <For

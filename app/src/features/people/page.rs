@@ -17,7 +17,7 @@ use crate::ui::field::SelectField;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu, render_command};
 use crate::ui::page::{PageContext, use_slug};
-use crate::ui::reactive::{Show, resource};
+use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -64,6 +64,13 @@ fn render(page: PageContext, initial: People) -> AnyView {
     let is_private = Memo::new(move |_| roster.read().private);
     let links = Memo::new(move |_| roster.read().links.clone());
     let is_adding = RwSignal::new(false);
+    let query = use_query_map();
+    // The palette links to this dialog, which needs the page's list of colleagues.
+    effect(move |_| {
+        if query.read().get_str("add").is_some() && can_manage.get_untracked() {
+            is_adding.set(true);
+        }
+    });
     view! {
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header">
@@ -106,7 +113,7 @@ fn count_members(roster: &Roster) -> String {
 }
 
 fn page_actions(page: PageContext, roster: Memo<Roster>, is_adding: RwSignal<bool>) -> AnyView {
-    let mut items = Vec::new();
+    let mut items = vec![MenuItem::dialog("Create invite links", "invite", &[])];
     if !roster.read().candidates.is_empty() {
         items.push(MenuItem::action("Add a person", move || is_adding.set(true)));
     }
@@ -116,11 +123,10 @@ fn page_actions(page: PageContext, roster: Memo<Roster>, is_adding: RwSignal<boo
     }
     let coordinates = page.header.read().me.coordinates;
     let handover = if coordinates { "Hand over coordination" } else { "Change coordinator" };
-    let face = view! { {icon(Icon::Plus)} "Add person or agent" }.into_any();
+    let face = view! { "Invite" {icon(Icon::Down)} }.into_any();
     view! {
         {dialog_button(handover, "button", "hand-over", &[])}
-        {button_menu("Add person or agent", "button", face, items)}
-        {dialog_button("Invite people", "button primary", "invite", &[])}
+        {button_menu("Invite", "button primary", face, items)}
     }
     .into_any()
 }
@@ -140,6 +146,10 @@ fn solo_notice(can_manage: Memo<bool>) -> AnyView {
 }
 
 fn add_member_form(candidates: Vec<Colleague>) -> AnyView {
+    if candidates.is_empty() {
+        return view! { <p class="card-body">"Everyone with an account is already a member."</p> }
+            .into_any();
+    }
     let options: Vec<_> = candidates.into_iter().map(|one| (one.id.0, one.name)).collect();
     view! {
         <DialogForm action={Submission::to::<SetRole>()} name="add-member" submit="Add person">

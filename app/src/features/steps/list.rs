@@ -2,6 +2,7 @@
 
 use crate::features::charts::inline::inline_chart;
 use crate::features::findings::list::render_row_menu;
+use crate::features::hypotheses::related::render_contradictions;
 use crate::features::hypotheses::summary::status_badge;
 use crate::features::timeline::strip::{format_day, format_time};
 use crate::layout::claims::render_origin;
@@ -86,11 +87,16 @@ fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>, is_detailed:
     }
     let credit = step.finding.filter(|_| is_detailed).map(render_origin);
     let menu = step.finding.filter(|_| is_detailed && !step.is_retracted).map(render_row_menu);
-    let dispute = step.finding.filter(|_| !step.is_retracted).map(render_retraction_flag);
+    let standing = step.finding.filter(|_| !step.is_retracted);
+    let dispute = standing.map(render_retraction_flag);
+    let contradictions = standing.and_then(|id| render_contradictions(id.into()));
     view! {
         <li class:unproven=is_unproven>
             <div class="chain-role"><b>{step.label}</b> " " {time} {menu}</div>
-            <p>{text} " " {chip_list(step.finding, chips)} {credit} " " {inferred} " " {dispute}</p>
+            <p>
+                {text} " " {chip_list(step.finding, chips)} {credit} " " {inferred} " " {dispute}
+                {contradictions}
+            </p>
             {proof}
         </li>
     }

@@ -18,6 +18,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "add-stream" => Some(add_stream(request.page)),
         "assign-stream" => Some(assign(request.page, stream()?)),
+        "attach-to-stream" => Some(super::attach::build_dialog(request.page, stream()?)),
         "source" => show_source(request.page, stream()?.source.clone()?),
         "source-mode" => Some(change_mode(request.state, stream()?.source.clone()?)),
         "upload-token" => {

@@ -1,11 +1,16 @@
-//! The stream's name, source health, owner and menu.
+//! The stream's name, source health, owner and menus.
 
+use super::attach::render_attach_menu;
 use super::source::render_health;
 use crate::api::write::OwnStream;
+use crate::features::files::queue::UploadQueue;
+use crate::features::findings::quick_form::CurrentQuestion;
+use crate::layout::navigation::use_navigation;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use api::records::SourceDescription;
 use ledger::view::stream::StreamCard;
 use leptos::prelude::*;
@@ -28,21 +33,34 @@ pub(super) fn StreamHeader(
         let label = if is_repeat { "Source details".to_owned() } else { source.name };
         Some(view! { {health} <a class="meta" href=url>{label}</a> })
     };
+    let stream = Signal::stored(card.read_untracked().key.clone());
+    let (queue, question) = (UploadQueue::new(stream, None), expect_context::<CurrentQuestion>().0);
     view! {
         <header class="page-header stream-header">
             <h1>{move || card.read().name.clone()}</h1>
             {health}
-            <a class="button quiet" href="#runs" rel="external" hidden=move || !shows_lines.get()>
-                {icon(Icon::Undo)} "History"
-            </a>
-            <StreamOwner card page/>
+            <div class="cluster push">
+                {render_owner(page, card.into())}
+                <a class="button quiet" href="#runs" rel="external" hidden=move || !shows_lines.get()>
+                    {icon(Icon::Undo)} "History"
+                </a>
+                <Show when=move || page.can_write()>
+                    {render_attach_menu(stream.get_untracked(), question, queue)}
+                </Show>
+                {render_menu(page, card.into())}
+            </div>
         </header>
+        {queue.render()}
     }
 }
 
 /// The owner's name and the stream's menu.
 #[component]
 pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) -> impl IntoView {
+    view! { <div class="cluster push">{render_owner(page, card)} {render_menu(page, card)}</div> }
+}
+
+fn render_owner(page: PageContext, card: Signal<StreamCard>) -> AnyView {
     let owner = move || match &card.read().owner {
         Some(owner) if owner.is_me => "You".to_owned(),
         Some(owner) => owner.name.clone(),
@@ -50,13 +68,23 @@ pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) ->
     };
     let is_obvious =
         move || page.is_alone() && card.read().owner.as_ref().is_none_or(|owner| owner.is_me);
+    let navigation = use_navigation();
+    let agent = move || navigation.read().has_agent(&card.read().key).then(render_agent);
     view! {
-        <div class="cluster push">
-            <span class="meta" hidden=is_obvious>"Owner"</span>
-            <span hidden=is_obvious>{owner}</span>
-            {move || menu("Stream actions", list_actions(page, &card.read()))}
-        </div>
+        <span class="stream-owner" hidden=is_obvious>
+            <span class="meta">"Owner"</span> " " {agent} " " <span>{owner}</span>
+        </span>
     }
+    .into_any()
+}
+
+fn render_agent() -> AnyView {
+    view! { <span role="img" aria-label="Agent" title="Agent">{icon(Icon::Agent)}</span> }
+        .into_any()
+}
+
+fn render_menu(page: PageContext, card: Signal<StreamCard>) -> AnyView {
+    (move || menu("Stream actions", list_actions(page, &card.read()))).into_any()
 }
 
 fn list_actions(page: PageContext, card: &StreamCard) -> Vec<MenuItem> {

@@ -1,13 +1,11 @@
-//! The side column of the stream page: findings, questions and the drop zone.
+//! The side column of the stream page: findings and questions.
 
-use crate::features::evidence::attachments::AddEvidence;
 use crate::features::findings::list::Findings;
 use crate::features::findings::quick_form::CurrentQuestion;
 use crate::features::query::history::ListFooter;
 use crate::features::questions::list::{QuestionList, mark_as_seen};
 use crate::ui::page::PageContext;
 use crate::ui::query_string::with_param;
-use crate::ui::reactive::Show;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::tabs::{TabPanel, Tabs};
 use ledger::view::workspace::Workspace;
@@ -66,7 +64,6 @@ pub(super) fn StreamRail(
             <section class="card" id="findings" aria-label="Findings and questions">
                 <Tabs label="Findings and questions" param="list" panels/>
             </section>
-            <Show when=move || page.can_write()><AddEvidence question/></Show>
         </div>
     }
 }

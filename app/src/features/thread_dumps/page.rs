@@ -5,7 +5,7 @@ use super::details::{Terms, render_changes, render_details};
 use super::dialogs::FINDING;
 use crate::api::files::read_thread_dumps;
 use crate::features::charts::refresh::keep_current;
-use crate::features::files::drop_zone::{accept_files, file_button};
+use crate::features::files::drop_zone::{DropArea, accept_files, file_button};
 use crate::features::files::queue::UploadQueue;
 use crate::features::files::upload::{stream_select, suggest_stream};
 use crate::features::files::view::load_links;
@@ -54,7 +54,7 @@ fn render_body(page: PageContext, initial: Option<DumpComparison>, dump: String)
     });
     let queue =
         UploadQueue::new(stream.into(), Some(Callback::new(move |_| select.run(String::new()))));
-    let is_dragging = accept_files(queue);
+    let is_dragging = accept_files(queue, DropArea::Page);
     let has_dumps = Memo::new(move |_| data.read().is_some());
     let content = move || match has_dumps.get() {
         true => render_series(page, data, select),

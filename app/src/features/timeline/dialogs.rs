@@ -43,6 +43,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "milestone" => set_milestone(request.parse("item")?),
         "milestone-time" => set_time(state, request.param("milestone")?)?,
         "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
+        "longest-gaps" => super::gaps::build_dialog(request),
         "import-file" => import_file(page),
         "set-level" => super::level::build_dialog(
             state,

@@ -2,9 +2,10 @@
 
 use super::chart::TimelineChart;
 use super::detected::render_detected_changes;
-use super::rail::{Feeds, Gaps, render_milestone_times};
+use super::episodes::render_episodes;
+use super::rail::{Feeds, render_milestone_times};
 use super::rows::{PinForms, QuickEntry, render_entries};
-use super::toolbar::{axis_switch, file_menu, lanes_menu, range_menu, stream_menu};
+use super::toolbar::{file_menu, range_menu, stream_menu, view_menu};
 use crate::api::timeline::read_timeline_view;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
@@ -16,7 +17,7 @@ use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use ledger::rules::shows_kafka_views;
-use ledger::timeline::is_from_stream;
+use ledger::timeline::{Axis, is_from_stream};
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
 use ledger::view::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 use leptos::prelude::*;
@@ -155,6 +156,8 @@ fn sync_with_url(slug: Slug, live: Live) -> (RwSignal<TimelineParams>, RwSignal<
 fn render(context: PageContext, model: Model, is_navigation: bool) -> AnyView {
     let Model { params, settled, stream, width, drawing, list, .. } = model;
     let has_brokers = live_view(false, |live| Some(shows_kafka_views(&live.state)));
+    let view_options =
+        move || view_menu(&context.slug(), settled.get(), stream.get().as_ref(), has_brokers.get());
     let is_painted = RwSignal::new(!is_navigation);
     effect(move |_| {
         request_animation_frame(move || {
@@ -167,17 +170,17 @@ fn render(context: PageContext, model: Model, is_navigation: bool) -> AnyView {
                 <h1>"Timeline"</h1>
                 <span class="meta">
                     {move || count(list.read().total, "entry", "entries")} " · UTC"
+                    {move || (settled.get().axis == Axis::Recorded).then_some(" · by time recorded")}
                 </span>
                 <div class="cluster push">
-                    {move || axis_switch(&context.slug(), settled.get())}
                     {move || stream_menu(context, stream)}
+                    {view_options}
                     {move || file_menu(context, settled.get(), list.read().page.whole)}
                 </div>
             </header>
             <Show when=move || drawing.read().is_some()>
                 <TimelineChart params drawing width>
                     {move || range_menu(&context.slug(), settled.get(), &list.read().page)}
-                    {move || lanes_menu(&context.slug(), settled.get(), has_brokers.get())}
                 </TimelineChart>
             </Show>
             <Show when=move || is_painted.get()><EntriesAndRail context model/></Show>
@@ -212,7 +215,7 @@ fn EntriesAndRail(context: PageContext, model: Model) -> impl IntoView {
             <div class="stack">
                 {render_detected_changes(context)}
                 {move || render_milestone_times(&page.read().turns, can_write.get())}
-                <Gaps slug=StoredValue::new(context.slug()) page ask=settled desk=viewer/>
+                {render_episodes(context)}
                 <Feeds feeds=Memo::new(move |_| page.read().feeds.clone()) desk=viewer/>
             </div>
         </div>

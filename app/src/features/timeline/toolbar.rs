@@ -1,5 +1,6 @@
-//! The menus and switches of the timeline page.
+//! The menus of the timeline page.
 
+use super::gaps::link_gaps;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu, menu};
 use crate::ui::page::PageContext;
@@ -8,17 +9,6 @@ use ledger::id::{Slug, StreamKey};
 use ledger::timeline::{Axis, Lanes};
 use ledger::view::timeline::{TimelinePage, TimelineParams};
 use leptos::prelude::*;
-
-pub(super) fn axis_switch(slug: &Slug, params: TimelineParams) -> AnyView {
-    let links = [("Time occurred", Axis::Occurred), ("Time recorded", Axis::Recorded)].map(
-        |(text, axis)| {
-            let url = TimelineParams { axis, from: None, to: None, ..params }.url(slug);
-            let current = (params.axis == axis).then_some("true");
-            view! { <a class="tab" href=url aria-current=current>{text}</a> }
-        },
-    );
-    view! { <div class="segmented" role="group" aria-label="Order by">{links}</div> }.into_any()
-}
 
 pub(super) fn stream_menu(page: PageContext, selected: RwSignal<Option<StreamKey>>) -> AnyView {
     let streams = page.streams.get().into_iter().map(|(key, name)| (Some(key), name));
@@ -32,19 +22,45 @@ pub(super) fn stream_menu(page: PageContext, selected: RwSignal<Option<StreamKey
     dropdown("Filter by stream", current, items.collect())
 }
 
-pub(super) fn lanes_menu(slug: &Slug, params: TimelineParams, has_brokers: bool) -> AnyView {
-    let label = |lanes| match lanes {
-        Lanes::Kind => "Group by type",
-        Lanes::Stream => "Group by stream",
-        Lanes::Person => "Group by person",
-        Lanes::Broker => "Group by broker",
+/// The order, the grouping and the longest gaps.
+pub(super) fn view_menu(
+    slug: &Slug,
+    params: TimelineParams,
+    stream: Option<&StreamKey>,
+    has_brokers: bool,
+) -> AnyView {
+    let render_choice = |text: &'static str, choice: TimelineParams, is_chosen: bool| {
+        view! {
+            <a class="menu-item" href=choice.url(slug) aria-current=is_chosen.then_some("true")>
+                {text} {is_chosen.then(|| icon(Icon::Check))}
+            </a>
+        }
+        .into_any()
     };
-    let choices = [Lanes::Kind, Lanes::Stream, Lanes::Person]
-        .into_iter()
-        .chain(has_brokers.then_some(Lanes::Broker));
-    let items = choices
-        .map(|lanes| MenuItem::link(label(lanes), TimelineParams { lanes, ..params }.url(slug)));
-    dropdown("Grouping", label(params.lanes), items.collect())
+    let orders =
+        [("Order by time occurred", Axis::Occurred), ("Order by time recorded", Axis::Recorded)];
+    let orders = orders.map(|(text, axis)| {
+        let choice = TimelineParams { axis, from: None, to: None, ..params };
+        render_choice(text, choice, params.axis == axis)
+    });
+    let mut groupings = vec![
+        ("Group by type", Lanes::Kind),
+        ("Group by stream", Lanes::Stream),
+        ("Group by person", Lanes::Person),
+    ];
+    groupings.extend(has_brokers.then_some(("Group by broker", Lanes::Broker)));
+    let groupings = groupings.into_iter().map(|(text, lanes)| {
+        render_choice(text, TimelineParams { lanes, ..params }, params.lanes == lanes)
+    });
+    let groupings: Vec<AnyView> = groupings.collect();
+    let gaps = MenuItem::link("Longest gaps", link_gaps(params, stream)).render();
+    view! {
+        <details class="menu-anchor" aria-label="View">
+            <summary class="button">"View" {icon(Icon::Down)}</summary>
+            <div class="menu view-menu">{orders} <hr/> {groupings} <hr/> {gaps}</div>
+        </details>
+    }
+    .into_any()
 }
 
 pub(super) fn range_menu(slug: &Slug, params: TimelineParams, page: &TimelinePage) -> AnyView {

@@ -31,9 +31,11 @@ pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
     let details = message.details.iter().map(|line| view! { <p class="meta">{line.clone()}</p> });
     view! {
         <div class="inbox-message" class:task=message.kind.is_task()>
-            {message.item.map(id_chip)}
             <div class="grow">
-                <p><b>{heading}</b> " " {message.text.clone()} " " {warning}</p>
+                <p>
+                    <b>{heading}</b> " " {message.text.clone()} " " {message.item.map(id_chip)} " "
+                    {warning}
+                </p>
                 {details.collect_view()}
             </div>
             <div class="cluster">{list_controls(page, message)}</div>

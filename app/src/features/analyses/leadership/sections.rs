@@ -200,8 +200,7 @@ impl Sections {
         let text = move || if text.is_empty() { own() } else { Some(text.clone()) };
         view! {
             <li class="row compact">
-                {chip_list([id], self.chips)}
-                <span class="grow truncate">{text}</span>
+                <span class="grow">{text} " " {chip_list([id], self.chips)}</span>
                 <span class="meta">{label.to_owned()}</span>
             </li>
         }

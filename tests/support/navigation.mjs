@@ -1,0 +1,51 @@
+// Reaches the pages and views that have no link in the sidebar.
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * Opens the menu that has the given label, and chooses one of its items.
+ * @param {Page | import("playwright-core").Locator} scope
+ * @param {string} label
+ * @param {string} item
+ */
+export async function chooseFromMenu(scope, label, item) {
+  const menu = scope.getByRole("group", { name: label, exact: true });
+  await menu.locator("summary").click();
+  await menu.locator(".menu-item").filter({ hasText: item }).click();
+}
+
+/**
+ * Opens the Kafka page from the sidebar, and then one of its tabs.
+ * @param {Page} page
+ * @param {"Leadership" | "Request path" | "Consumer groups"} name
+ */
+export async function openKafkaTab(page, name) {
+  await page.locator(".sidebar").getByRole("link", { name: "Kafka", exact: true }).click();
+  await page.getByRole("navigation", { name: "Kafka" }).getByRole("link", { name }).click();
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+}
+
+/**
+ * Shows a view of the Hypotheses page, which must be open.
+ * @param {Page} page
+ * @param {"Explanation" | "Ruled out" | "Evidence matrix" | "All predictions" | "All contradictions"} name
+ */
+export async function openHypothesesView(page, name) {
+  if (name === "Explanation" || name === "Ruled out") await page.getByRole("tab", { name }).click();
+  else await chooseFromMenu(page.getByRole("main"), "More tools", name);
+  const panel = page.getByRole("tabpanel", { name });
+  await panel.waitFor();
+  return panel;
+}
+
+/**
+ * Types into the palette, and chooses its first result.
+ * @param {Page} page
+ * @param {string} text
+ */
+export async function openFromPalette(page, text) {
+  await page.keyboard.press("Control+k");
+  const search = page.getByRole("searchbox", { name: "Page, command, ID or text" });
+  await search.fill(text);
+  await search.press("Enter");
+}
