@@ -9,15 +9,13 @@ use crate::layout::navigation::Navigation;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::rules::drafts;
 use ledger::rules::drafts::Drafts;
-use ledger::rules::steps::rows::explanation_with_steps;
 use ledger::view::chip::Chip;
 use ledger::view::header::Header;
 use ledger::view::inbox::{Message, list_current};
-use ledger::view::overview::Overview;
+use ledger::view::overview::{HypothesisDetails, Overview};
 use ledger::view::work::{Work, list_work};
-use ledger::view::{chat, chip, header, hypothesis_board, overview};
+use ledger::view::{chat, chip, header, overview};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
@@ -27,8 +25,7 @@ pub(crate) struct Views {
     pub(crate) verdicts: fn(&State, usize) -> Vec<(ledger::id::FindingId, String)>,
     pub(crate) finding_uses: fn(&State, ledger::id::FindingId) -> Vec<String>,
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
-    pub(crate) hypothesis_remarks: fn(&State) -> Vec<(HypothesisId, String)>,
-    pub(crate) explanation_with_steps: fn(&State) -> Option<HypothesisId>,
+    pub(crate) hypothesis_details: fn(&State) -> Vec<(HypothesisId, HypothesisDetails)>,
     pub(crate) drafts: fn(&State) -> Drafts,
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,
@@ -45,9 +42,8 @@ pub(crate) static VIEWS: Views = Views {
     verdicts: ledger::view::note_feed::list_verdicts,
     finding_uses: ledger::view::finding_uses::list_uses,
     overview: overview::build_overview,
-    hypothesis_remarks: hypothesis_board::hypothesis_remarks,
-    explanation_with_steps,
-    drafts: drafts::draft_summary,
+    hypothesis_details: overview::describe_hypotheses,
+    drafts: overview::offer_drafts,
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,
     has_alert_card,

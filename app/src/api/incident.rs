@@ -92,6 +92,40 @@ pub async fn accept_drafts(
     execute(slug, command_id, commands).await
 }
 
+/// Saves those texts of the summary that have changed, so that the others keep their author and time.
+/// An empty `next_step` clears it.
+#[server(prefix = "/rpc", endpoint = "update-summary")]
+pub async fn update_summary(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] status: String,
+    #[server(default)] impact: String,
+    #[server(default)] next_step: String,
+) -> Result<CommandResult, ApiError> {
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let stale = ledger::rules::stale::check_live_summary(&state);
+    // Saving an outdated text as it is confirms it. A form sends its line breaks as CRLF.
+    let needs_saving = |typed: &str, written: Option<&str>, warning: Option<String>| {
+        warning.is_some() || !typed.trim().lines().eq(written.unwrap_or_default().lines())
+    };
+    let mut commands = Vec::new();
+    if needs_saving(&impact, state.impact.last().map(|last| last.text.as_str()), stale.impact) {
+        commands.push(Command::WriteImpact { text: impact });
+    }
+    if needs_saving(&status, state.stand.last().map(|last| last.text.as_str()), stale.status) {
+        commands.push(Command::WriteStand { text: status });
+    }
+    let written = state.attribute(None, Attribute::NextStep);
+    if needs_saving(&next_step, written, stale.next_step) {
+        commands.push(Command::set_attribute(None, Attribute::NextStep, next_step));
+    } else if commands.is_empty() {
+        // This records nothing, but refuses somebody who may not send the form.
+        let unchanged = written.unwrap_or_default().to_owned();
+        commands.push(Command::set_attribute(None, Attribute::NextStep, unchanged));
+    }
+    execute(slug, command_id, commands).await
+}
+
 /// Adds a chart or image to the overview, or removes it.
 #[server(prefix = "/rpc", endpoint = "pin-chart")]
 pub async fn pin_chart(

@@ -4,7 +4,7 @@ use super::charts::ChartStatus;
 use super::codec::Text;
 use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
-use crate::markup::overview::leader_bars::draw_leaders_card;
+use crate::markup::overview::leaders::draw_leaders_card;
 use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
@@ -13,7 +13,7 @@ use evidence::time::Micros;
 use ledger::id::{FindingId, HypothesisId, Slug};
 use ledger::model::event::Pin;
 use ledger::rules::drafts::Drafts;
-use ledger::view::overview::Overview;
+use ledger::view::overview::{HypothesisDetails, Overview};
 use ledger::view::steps::StepsView;
 use ledger::view::work::Work;
 use leptos::prelude::*;
@@ -33,7 +33,13 @@ pub struct Dashboard {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct OverviewData {
     pub(crate) dashboard: Dashboard,
+    /// Kept for compatibility with earlier releases. The page uses `hypothesis_details` instead.
+    #[serde(skip_deserializing)]
     pub(crate) remarks: Vec<(HypothesisId, String)>,
+    #[serde(default)]
+    pub(crate) hypothesis_details: Vec<(HypothesisId, HypothesisDetails)>,
+    /// Kept for compatibility with earlier releases. The steps are on the Hypotheses page.
+    #[serde(skip_deserializing)]
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
@@ -89,11 +95,12 @@ pub async fn load_overview_page(
         alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
-        drafts: ledger::rules::drafts::draft_summary(state),
+        drafts: ledger::view::overview::offer_drafts(state),
         verdicts: ledger::view::note_feed::list_verdicts(state, notes),
         work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
         remarks: ledger::view::hypothesis_board::hypothesis_remarks(state),
+        hypothesis_details: ledger::view::overview::describe_hypotheses(state),
         steps: draw_steps(backend.as_ref(), &session, &slug, state).await,
     };
     Ok(Page { frame: snapshot.frame, view })
@@ -110,7 +117,7 @@ pub async fn load_overview(
     Ok(Page { frame, view: view.dashboard })
 }
 
-/// The written steps of the explanation, one line each.
+/// The written steps of the explanation, one line each. No page calls this released route.
 #[server(prefix = "/rpc", endpoint = "overview-steps", input = GetUrl, output = Text)]
 pub async fn load_overview_steps(
     slug: Slug,

@@ -63,8 +63,8 @@ mod wrappers {
             let InvestigationView { impact, stand, chips, .. } = room.get();
             StatusSummary { impact, status: stand, next_step: None, chips }
         });
-        Summary::new(page, summary, Drafts::default(), Memo::new(|_| false))
-            .render_card(String::new())
+        let never = Memo::new(|_| false);
+        Summary::new(page, summary, Drafts::default(), never, never).render_card(String::new())
     }
 
     #[component]

@@ -132,7 +132,7 @@ pub(crate) struct ScopeOption {
     pub is_member: bool,
 }
 
-/// The overview's card "Partitions led".
+/// The overview's card "Leadership per broker".
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LeadersCard {
     /// Empty if there is no card.
@@ -140,7 +140,7 @@ pub struct LeadersCard {
     /// The time of the counts, while they are live.
     pub(crate) live_at: Option<Micros>,
     pub(crate) is_followed: bool,
-    /// Whether it takes the place of a card of stored leadership, which nobody has pinned.
+    /// Whether it takes the place of the charts that Inquest would choose, because nobody has pinned one.
     pub(crate) replaces_stored: bool,
 }
 

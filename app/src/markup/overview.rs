@@ -4,7 +4,7 @@ mod episode_bars;
 pub(crate) mod first_screen;
 pub(crate) mod history;
 pub(crate) mod lanes;
-pub(crate) mod leader_bars;
+pub(crate) mod leaders;
 mod offers;
 mod order;
 pub(crate) mod present;

@@ -25,7 +25,7 @@ use ledger::view::chip::Chips;
 use leptos::prelude::*;
 
 /// Keeps the cards current.
-pub(crate) fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<ChartCards> {
+fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<ChartCards> {
     let seq = initial.seq;
     let data = RwSignal::new(initial);
     let is_stale = keep_current(data, seq, move |at| chart_cards(page.slug(), at));
@@ -41,38 +41,69 @@ pub(crate) fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<C
     data
 }
 
-/// `drawn` is a result that the page already draws. Its card is left out, unless it has more to show.
-#[component]
-pub(crate) fn ChartRow(
-    initial: ChartCards,
-    drawn: Signal<Option<EvidenceId>>,
-    omits_leadership: Memo<bool>,
-    follows_leadership: Memo<bool>,
-) -> impl IntoView {
-    let page = expect_context::<PageContext>();
+/// What the rest of the overview shows, which decides which charts it still needs.
+#[derive(Clone, Copy)]
+pub(crate) struct ChartChoice {
+    /// The result that the alert's card draws.
+    pub(crate) drawn: Signal<Option<EvidenceId>>,
+    pub(crate) has_pins: Memo<bool>,
+    /// Whether the card with the lanes of leadership is shown.
+    pub(crate) has_lanes: Memo<bool>,
+    pub(crate) follows_leadership: Memo<bool>,
+}
+
+/// The first chart goes above the hypotheses, and the others beneath them.
+pub(crate) struct Charts {
+    pub(crate) first: AnyView,
+    pub(crate) others: AnyView,
+}
+
+impl ChartChoice {
+    /// Pinned and watched charts stay. Of those that Inquest chose, the page takes at most one.
+    fn keeps(self, card: &ChartCard, is_first: bool, watched: Option<EvidenceId>) -> bool {
+        let (id, drawn) = (Some(card.links.pin.evidence), self.drawn.get());
+        if id == watched {
+            return true;
+        }
+        if self.has_pins.get() {
+            return id != drawn || !card.actions.is_empty();
+        }
+        let is_leadership = card.links.page.starts_with("leadership");
+        is_first && !self.has_lanes.get() && (drawn.is_none() || is_leadership)
+    }
+}
+
+pub(crate) fn render_charts(page: PageContext, initial: ChartCards, choice: ChartChoice) -> Charts {
     let data = follow_cards(page, initial);
     let chips = Signal::derive(move || data.read().chips.clone());
     let shown = memoize_cards(move || {
         let watched = page.header.with(|header| Some(header.watch.as_ref()?.evidence));
-        let repeated = drawn.get().filter(|id| Some(*id) != watched);
-        let mut cards = data.read().cards.clone();
-        cards.retain(|card| Some(card.links.pin.evidence) != repeated || !card.actions.is_empty());
-        if omits_leadership.get() {
-            cards.retain(|card| !card.links.page.starts_with("leadership"));
-        }
-        cards
+        let cards = data.read().cards.clone().into_iter().enumerate();
+        let kept = cards.filter(|(index, card)| choice.keeps(card, *index == 0, watched));
+        kept.map(|(_, card)| card).collect()
     });
     let notice = Memo::new(move |_| data.read().notice.clone());
-    let cards = move || match (shown.get(), notice.get()) {
-        (cards, _) if !cards.is_empty() => {
-            cards.into_iter().map(|one| card(one, chips)).collect_view().into_any()
-        }
-        _ if omits_leadership.get() => ().into_any(),
-        (_, notice) if !notice.is_empty() => explain_missing_leadership(&notice),
-        _ if drawn.get().is_some() || follows_leadership.get() => ().into_any(),
-        _ => offer_leadership(page),
+    let first = move || match shown.read().first() {
+        Some(first) => Some(card(first.clone(), chips)),
+        None if choice.has_lanes.get() || notice.read().is_empty() => None,
+        None => Some(explain_missing_leadership(&notice.get())),
     };
-    view! { <div class="chart-cards">{cards}</div> }
+    let others = move || {
+        let cards = shown.get();
+        let has_subject = !cards.is_empty()
+            || !notice.read().is_empty()
+            || choice.drawn.get().is_some()
+            || choice.has_lanes.get()
+            || choice.follows_leadership.get();
+        if !has_subject {
+            return offer_leadership(page);
+        }
+        cards.into_iter().skip(1).map(|one| card(one, chips)).collect_view().into_any()
+    };
+    Charts {
+        first: view! { <div class="chart-cards overview-chart">{first}</div> }.into_any(),
+        others: view! { <div class="chart-cards">{others}</div> }.into_any(),
+    }
 }
 
 fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
@@ -109,7 +140,7 @@ fn action_row((id, title, verdict): (ActionId, String, Option<Verdict>)) -> AnyV
         _ => None,
     };
     view! {
-        <p class="cluster">{id_chip(id)} <span class="grow truncate">{title}</span> {outcome}</p>
+        <p class="cluster"><span class="grow">{title} " " {id_chip(id)}</span> {outcome}</p>
     }
     .into_any()
 }

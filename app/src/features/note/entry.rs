@@ -1,8 +1,9 @@
 //! One row of the running note.
 
+use crate::format::hour_and_minute;
 use crate::layout::claims::render_author;
-use crate::ui::cautions::render_retraction_flag;
-use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::cautions::{render_retraction_flag, render_supplier};
+use crate::ui::chip::{Chip, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
@@ -12,17 +13,24 @@ use crate::ui::numbers::checked_prose;
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, notice, status};
-use crate::ui::time::short_time;
+use crate::ui::time::{format_local, short_time};
+use evidence::time::{Micros, Zone};
 use ledger::id::{AnyId, FindingId};
 use ledger::model::event::Score;
 use ledger::view::chip::Chips;
+use ledger::view::contradiction::ContradictionRow;
 use ledger::view::note::{Author, NoteEntry, PassView};
 use ledger::view::note_feed::{NoteRow, folded_text};
 use leptos::prelude::*;
 
-/// What each finding was used for. Provided as context, because a note entry has no field for it.
+/// Provided as context, because a note entry has no fields for these.
 #[derive(Clone, Copy)]
-pub(super) struct Verdicts(pub(super) Memo<Vec<(FindingId, String)>>);
+pub(super) struct Remarks {
+    /// What each finding was used for.
+    pub(super) verdicts: Memo<Vec<(FindingId, String)>>,
+    /// Those that nobody has explained.
+    pub(super) contradictions: Memo<Vec<ContradictionRow>>,
+}
 
 pub(super) fn render_row(
     page: PageContext,
@@ -36,12 +44,13 @@ pub(super) fn render_row(
     let (header, body) = match row {
         NoteRow::Pass(pass) => return render_pass(anchor, pass, chips),
         NoteRow::Entry(entry) => (
-            render_byline(page, &entry, chips, can_write),
-            render_body(*entry, chips, can_write, is_expanded),
+            render_byline(page, &entry, can_write),
+            render_body(page, *entry, chips, can_write, is_expanded),
         ),
         NoteRow::Prediction { id, at, text, score } => (
-            view! { {short_time(at)} {id_chip(id)} {render_score(score)} }.into_any(),
-            view! { <Prose text chips/> }.into_any(),
+            view! { {render_score(score)} <span class="meta">"at " {render_clock(at)}</span> }
+                .into_any(),
+            view! { <div class="note-text"><Prose text chips/> " " {id_chip(id)}</div> }.into_any(),
         ),
     };
     let mark =
@@ -49,7 +58,7 @@ pub(super) fn render_row(
     view! {
         <article id=anchor class="note-entry">
             {mark}
-            <header class="cluster meta">{header}</header>
+            <header class="cluster">{header}</header>
             {body}
         </article>
     }
@@ -66,7 +75,7 @@ fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView 
             .into_iter()
             .zip(texts)
             .filter(|(_, text)| !text.0.is_empty())
-            .map(|(title, text)| view! { <h3>{title}</h3> {checked_prose(text, &[], chips)} });
+            .map(|(title, text)| view! { <h4>{title}</h4> {checked_prose(text, &[], chips)} });
         view! {
             <details class="note-entry pass-summary">
                 <summary class="meta">"Pass summary"</summary>
@@ -75,7 +84,7 @@ fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView 
             </details>
         }
     });
-    view! { <div id=anchor class="group-header"><h2>{title}</h2></div> {summary} }.into_any()
+    view! { <div id=anchor class="group-header"><h3>{title}</h3></div> {summary} }.into_any()
 }
 
 fn render_score(score: Option<Score>) -> AnyView {
@@ -87,25 +96,25 @@ fn render_score(score: Option<Score>) -> AnyView {
     }
 }
 
-fn render_byline(
-    page: PageContext,
-    entry: &NoteEntry,
-    chips: Signal<Chips>,
-    can_write: bool,
-) -> AnyView {
+/// The heading above the entry gives the day.
+fn render_clock(at: Micros) -> AnyView {
+    let title =
+        format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
+    view! { <time datetime=at.rfc3339() title=title>{hour_and_minute(at)}</time> }.into_any()
+}
+
+fn render_byline(page: PageContext, entry: &NoteEntry, can_write: bool) -> AnyView {
     let id = entry.id;
     let author = match id {
         AnyId::FindingId(finding) => Some(render_author(finding)),
         _ => None,
     };
-    let mut byline = match &entry.voice {
-        Author::Stream(stream) => format!(" · {}", stream.name),
-        Author::Person(person) if person.agent => format!("{} (agent)", person.name),
-        Author::Person(person) => person.name.clone(),
+    let (name, place) = match &entry.voice {
+        Author::Stream(stream) => (None, format!("in {} at ", stream.name)),
+        Author::Person(person) if person.agent => (Some(person.name.clone()), "(agent) at ".into()),
+        Author::Person(person) => (Some(person.name.clone()), "at ".into()),
     };
-    if entry.versions > 1 {
-        byline.push_str(" · edited");
-    }
+    let edited = (entry.versions > 1).then_some(", edited");
     let url = page.path(&id.to_string());
     let mut items =
         vec![MenuItem::link("Comments and history", url.clone()), MenuItem::copy_link(url)];
@@ -119,24 +128,38 @@ fn render_byline(
         }
     }
     view! {
-        {short_time(entry.at)}
-        <Chip id chips/>
-        <span class="grow truncate">{author} {byline}</span>
+        <p class="grow">
+            <b>{author} {name}</b> " " <span class="meta">{place} {render_clock(entry.at)} {edited}</span>
+        </p>
         {menu(&format!("Actions for {id}"), items)}
     }
     .into_any()
 }
 
-fn render_verdict(id: FindingId) -> Option<AnyView> {
-    let Verdicts(verdicts) = use_context()?;
+/// What the finding was used for, and a link to each open contradiction or dispute about it.
+fn render_remarks(page: PageContext, id: FindingId) -> Option<AnyView> {
+    let Remarks { verdicts, contradictions } = use_context()?;
     let verdict = move || {
         let (_, verdict) = verdicts.read().iter().find(|(other, _)| *other == id)?.clone();
-        Some(view! { <p class="meta"><b>{verdict}</b></p> })
+        Some(view! { <p class="meta note-verdict">{verdict}</p> })
     };
-    Some(verdict.into_any())
+    let render_link = move |row: &ContradictionRow| {
+        let text = match row.sides.len() {
+            1 => "Nobody has settled this dispute yet.",
+            _ => "Nobody has explained this contradiction yet.",
+        };
+        let (url, item) = (page.path(&row.id.to_string()), row.id.to_string());
+        view! { <a class="note-contradiction" href=url data-item=item>{status(Tone::Warning, Icon::Warn, text)}</a> }
+    };
+    let links = move || {
+        let is_about = |row: &&ContradictionRow| row.sides.iter().any(|side| side.id == id.into());
+        contradictions.read().iter().filter(is_about).map(render_link).collect_view()
+    };
+    Some(view! { {verdict} {links} }.into_any())
 }
 
 fn render_body(
+    page: PageContext,
     entry: NoteEntry,
     chips: Signal<Chips>,
     can_write: bool,
@@ -144,38 +167,40 @@ fn render_body(
 ) -> AnyView {
     let folded = folded_text(&entry).filter(|_| !is_expanded);
     let NoteEntry { id, text, .. } = entry;
-    let mut parts = Vec::new();
-    let mut dispute = None;
-    if let AnyId::FindingId(finding) = id {
-        dispute = entry.fallen.is_none().then(|| render_retraction_flag(finding));
-        parts.extend(render_verdict(finding));
-    }
-    parts.push(match entry.fallen {
+    let finding = match id {
+        AnyId::FindingId(finding) => Some(finding),
+        _ => None,
+    };
+    let dispute = finding.filter(|_| entry.fallen.is_none()).map(render_retraction_flag);
+    // A note is seldom cited, so only a finding shows its ID.
+    let mark = finding.map(|id| view! { " " <Chip id chips/> });
+    let mut parts = vec![match entry.fallen {
         Some(retraction) => view! {
-            <p class="prose"><s><InlineProse text chips/></s></p>
+            <p class="prose"><s><InlineProse text chips/></s> {mark}</p>
             {render_retraction(retraction, chips)}
         }
         .into_any(),
         None => match folded {
-            None => checked_prose(text, &[id], chips),
+            None => view! { <div class="note-text">{checked_prose(text, &[id], chips)} {mark}</div> }
+                .into_any(),
             Some(start) => view! {
-                <div class="folded">
-                    {checked_prose(start, &[id], chips)}
+                <div class="note-text folded">
+                    {checked_prose(start, &[id], chips)} {mark}
                     <details><summary class="meta">"Details"</summary> {checked_prose(text, &[id], chips)}</details>
                 </div>
             }
             .into_any(),
         },
-    });
+    }];
     parts.extend(
         entry.marked.map(|warning| render_retraction_warning(id, warning, chips).into_any()),
     );
     parts.extend(dispute);
+    parts.extend(finding.and_then(render_supplier));
+    parts.extend(finding.and_then(|finding| render_remarks(page, finding)));
     if !entry.sharpened.is_empty() {
-        parts.push(notice(
-            Tone::Neutral,
-            view! { "Since amended: " {chip_list(entry.sharpened, chips)} },
-        ));
+        let amended = entry.sharpened.into_iter().map(|id| view! { " " {named_item(id, chips)} });
+        parts.push(notice(Tone::Neutral, view! { "Since amended:" {amended.collect_view()} }));
     }
     if !entry.conflict.is_empty() {
         let label = if can_write { "Resolve conflict" } else { "Compare versions" };

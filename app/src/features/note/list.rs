@@ -1,20 +1,24 @@
 //! The running note: a composer, followed by the entries.
 
 use super::composer::{Composer, can_add};
-use super::entry::{Verdicts, render_row};
+use super::entry::{Remarks, render_row};
 use super::unread::Unread;
 use crate::api::write::WriteParagraph;
+use crate::format::short_date;
 use crate::live::{Live, live_view};
 use crate::ui::dialog::{Overlays, dialog_url};
 use crate::ui::draft::DraftArea;
 use crate::ui::form::{CommandForm, count_successes};
-use crate::ui::icon::{Icon, icon};
+use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect};
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
+use crate::ui::time::use_clock;
+use evidence::time::Micros;
 use ledger::id::FindingId;
+use ledger::view::contradiction::ContradictionRow;
 use ledger::view::note_feed::{NoteFeed, NoteRow};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -22,6 +26,9 @@ use leptos_router::params::ParamsMap;
 
 const INITIAL_ENTRIES: usize = 20;
 const ENTRIES_PER_STEP: usize = 50;
+/// As many entries as the style sheet shows where the note has no column of its own.
+const ENTRIES_IN_BRIEF: usize = 4;
+const DAY_SECS: i64 = 86_400;
 
 /// How many entries the URL asks for.
 pub(crate) fn note_limit(query: &ParamsMap) -> usize {
@@ -32,12 +39,21 @@ pub(crate) fn is_expanded(query: &ParamsMap) -> bool {
     query.get_str("note") == Some("full")
 }
 
-/// Lets the note below say what each finding was used for, and keeps that current.
-pub(crate) fn provide_verdicts(initial: Vec<(FindingId, String)>) {
+/// A pass that has ended is shown only on request, or at full width.
+fn shows_passes(query: &ParamsMap) -> bool {
+    query.get_str("passes").map_or_else(|| is_expanded(query), |choice| choice == "shown")
+}
+
+/// Lets the note below say what each finding was used for and what contradicts it, and keeps that current.
+pub(crate) fn provide_remarks(
+    verdicts: Vec<(FindingId, String)>,
+    contradictions: Memo<Vec<ContradictionRow>>,
+) {
     let query = use_query_map();
-    provide_context(Verdicts(live_view(initial, move |incident| {
+    let verdicts = live_view(verdicts, move |incident| {
         Some((incident.views.verdicts)(&incident.state, query.with(note_limit)))
-    })));
+    });
+    provide_context(Remarks { verdicts, contradictions });
 }
 
 fn url_with(mut query: ParamsMap, name: &'static str, value: &str) -> String {
@@ -64,11 +80,18 @@ pub(crate) fn RunningNote(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoV
             </div>
         })
     };
+    let rest = move || {
+        let entries = feed.read().rows.iter().filter_map(find_time).count();
+        let href = url_with(query.get(), "note", "full");
+        (entries > ENTRIES_IN_BRIEF)
+            .then(|| view! { <a class="link note-rest" href=href>"Show the whole note"</a> })
+    };
     view! {
-        <Show when=move || can_add(page)><NewEntry page feed/></Show>
+        <Show when=move || can_add(page)><NewEntry page/></Show>
         {placeholder}
         <Rows page feed/>
         {earlier}
+        {rest}
     }
 }
 
@@ -93,24 +116,66 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
         let anchors = feed.read().rows.iter().map(NoteRow::anchor).collect();
         assign_keys(previous.map_or(&[], Vec::as_slice), anchors, past.is_on())
     });
+    let shows_passes = Memo::new(move |_| query.with(shows_passes));
     let unread = Unread::follow(page, feed);
     let row = move |key: usize| {
-        let row = Memo::new(move |_| {
+        let find_index = move || {
             // Leptos can miss a change of `feed` if a memo derived from it is read first.
             feed.track();
-            let index = keys.read().iter().position(|(_, other)| *other == key)?;
-            feed.read().rows.get(index).cloned()
+            keys.read().iter().position(|(_, other)| *other == key)
+        };
+        let row = Memo::new(move |_| {
+            let index = find_index()?;
+            let row = feed.read().rows.get(index).cloned()?;
+            let is_past_pass =
+                matches!(&row, NoteRow::Pass(pass) if index > 0 || pass.ended.is_some());
+            (!is_past_pass || shows_passes.get()).then_some(row)
+        });
+        let new_day = Memo::new(move |_| {
+            let index = find_index()?;
+            find_new_day(&feed.read().rows, index)
         });
         let is_unread = Memo::new(move |_| {
             row.read().as_ref().is_some_and(|row| unread.contains(&row.anchor()))
         });
-        move || {
+        let content = move || {
             row.get()
                 .map(|row| render_row(page, row, chips, can_write.get(), expanded.get(), is_unread))
-        }
+        };
+        view! { {move || new_day.get().map(render_day)} {content} }
     };
     let each = move || keys.read().iter().map(|(_, key)| *key).collect::<Vec<_>>();
     view! { {move || unread.render_bar()} <For each key=usize::clone children=row/> }
+}
+
+/// `None` for the heading of a pass.
+fn find_time(row: &NoteRow) -> Option<Micros> {
+    match row {
+        NoteRow::Pass(_) => None,
+        NoteRow::Entry(entry) => Some(entry.at),
+        NoteRow::Prediction { at, .. } => Some(*at),
+    }
+}
+
+/// The time of the row at `index`, unless the entry above it is from the same day.
+fn find_new_day(rows: &[NoteRow], index: usize) -> Option<Micros> {
+    let at = find_time(rows.get(index)?)?;
+    let above = rows.get(..index)?.iter().rev().find_map(find_time);
+    above.is_none_or(|above| above.day() != at.day()).then_some(at)
+}
+
+fn render_day(at: Micros) -> AnyView {
+    let clock = use_clock();
+    let text = move || {
+        let now = clock.get();
+        let name = match now.secs().div_euclid(DAY_SECS) - at.secs().div_euclid(DAY_SECS) {
+            0 => "Today, ",
+            1 => "Yesterday, ",
+            _ => "",
+        };
+        format!("{name}{}", short_date(at, now))
+    };
+    view! { <h3 class="group-header note-day">{text}</h3> }.into_any()
 }
 
 /// Pairs each row's anchor with a key. A row keeps its key, so that it is not rendered again and an
@@ -133,25 +198,13 @@ fn assign_keys(
 }
 
 #[component]
-fn NewEntry(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
+fn NewEntry(page: PageContext) -> impl IntoView {
     let action = Submission::to::<WriteParagraph>();
     let saved = count_successes(action);
-    let coordinates = Memo::new(move |_| page.coordinates());
-    let is_in_pass = Memo::new(
-        move |_| matches!(feed.read().rows.first(), Some(NoteRow::Pass(pass)) if pass.ended.is_none()),
-    );
-    let pass_menu = move || {
-        let mut items = vec![MenuItem::dialog("Start a new pass", "start-pass", &[])];
-        if is_in_pass.get() {
-            items.push(MenuItem::dialog("End pass and summarize", "end-pass", &[]));
-        }
-        coordinates.get().then(|| menu("Start or end a pass of the investigation", items))
-    };
     let buttons =
-        view! { {pass_menu} <button type="submit" class="button primary push">"Post"</button> }
-            .into_any();
+        view! { <button type="submit" class="button primary push">"Post"</button> }.into_any();
     view! {
-        <CommandForm action name="paragraph" class="card-body">
+        <CommandForm action name="paragraph" class="quick-note">
             <Composer page buttons>
                 <DraftArea
                     name="text"
@@ -160,7 +213,7 @@ fn NewEntry(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
                     placeholder="Add an update…"
                     shortcut="n"
                     id="note-text"
-                    rows=2
+                    rows=1
                     saved
                 />
             </Composer>
@@ -168,23 +221,45 @@ fn NewEntry(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
     }
 }
 
-/// Switches the note between the side rail and the full page width.
-#[component]
-pub(crate) fn ExpandButton() -> impl IntoView {
+pub(crate) fn render_note_menu(page: PageContext, feed: Memo<NoteFeed>) -> AnyView {
     let query = use_query_map();
-    move || {
-        let (symbol, label, width) = if query.with(is_expanded) {
-            (Icon::Close, "Collapse note", "rail")
-        } else {
-            (Icon::Expand, "Expand note", "full")
-        };
-        let href = url_with(query.get(), "note", width);
-        view! {
-            <a class="icon-button note-toggle" href=href aria-label=label title=label>
-                {icon(symbol)}
-            </a>
+    let leads_passes = Memo::new(move |_| page.coordinates() && can_add(page));
+    // The newest pass comes first. This is `None` without passes.
+    let is_in_pass = Memo::new(move |_| match feed.read().rows.first()? {
+        NoteRow::Pass(pass) => Some(pass.ended.is_none()),
+        _ => None,
+    });
+    let render = move || {
+        let query = query.get();
+        let link = |text, name, value| MenuItem::link(text, url_with(query.clone(), name, value));
+        let mut items = vec![
+            if is_expanded(&query) {
+                link("Back to the overview", "note", "rail")
+            } else {
+                link("Open at full width", "note", "full")
+            },
+            if query.get_str("tab") == Some("activity") {
+                link("Hide the activity", "tab", "note")
+            } else {
+                link("Show all activity", "tab", "activity")
+            },
+        ];
+        if is_in_pass.get().is_some() {
+            items.push(if shows_passes(&query) {
+                link("Hide pass summaries", "passes", "hidden")
+            } else {
+                link("Show pass summaries", "passes", "shown")
+            });
         }
-    }
+        if leads_passes.get() {
+            items.push(MenuItem::dialog("Start a new pass", "start-pass", &[]));
+            if is_in_pass.get() == Some(true) {
+                items.push(MenuItem::dialog("End pass and summarize", "end-pass", &[]));
+            }
+        }
+        menu("More for the running note", items)
+    };
+    render.into_any()
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_clock;
 use futures::future::OptionFuture;
+use ledger::model::event::IncidentState;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 use std::time::Duration;
@@ -89,10 +90,28 @@ fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
     })
 }
 
+/// Whether the alert is a card on top of the page. Otherwise it is a part of the timeline's card, as is
+/// the history of a fault that has no alert.
+pub(super) fn is_on_top(page: PageContext, alert: &AlertScreen) -> bool {
+    let header = page.header.read();
+    let is_over = header.state == IncidentState::Resolved || header.closed.is_some();
+    let is_ongoing = !is_over && (!alert.caption.is_empty() || !alert.other_alerts.is_empty());
+    is_ongoing || !alert.plot.is_empty()
+}
+
+pub(super) fn offers_resolution(alert: &AlertScreen) -> bool {
+    alert.offers.iter().any(is_resolution)
+}
+
+fn is_resolution(offer: &Offer) -> bool {
+    offer.dialog.starts_with(&dialog_url("resolve", &[]))
+}
+
 pub(super) fn render_alert(
     page: PageContext,
     alert: Memo<Option<AlertScreen>>,
     previous: Memo<String>,
+    is_card: bool,
 ) -> AnyView {
     let has = move |test: fn(&AlertScreen) -> bool| {
         Memo::new(move |_| alert.read().as_ref().is_some_and(test))
@@ -122,16 +141,16 @@ pub(super) fn render_alert(
     });
     // The link is outside the drawn lanes, so that a reading leaves the focus on it.
     let has_lanes = has(|alert| !alert.other_alerts.is_empty() || !alert.history.is_empty());
-    let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
+    let may_set_aside = Memo::new(move |_| is_card && has_lanes.get() && page.can_write());
     let set_aside = move || {
         let label = "Mark what is unrelated";
         may_set_aside.get().then(|| dialog_icon_button(Icon::Edit, label, "set-aside", &[]))
     };
     let is_live = has(|alert| alert.current_until.is_some());
-    let class = move || match (plot.read().is_empty(), is_live.get()) {
-        (true, _) => "overview-alert",
-        (false, true) => "card scene overview-alert live",
-        (false, false) => "card scene overview-alert",
+    let class = move || match (is_card, is_live.get() && !plot.read().is_empty()) {
+        (false, _) => "overview-alert",
+        (true, true) => "card scene overview-alert live",
+        (true, false) => "card scene overview-alert",
     };
     let offers = Memo::new(move |_| {
         alert.read().as_ref().map(|alert| alert.offers.clone()).unwrap_or_default()
@@ -159,13 +178,14 @@ pub(super) fn render_alert(
 }
 
 fn render_offer(page: PageContext, offer: Offer) -> AnyView {
+    let class = if is_resolution(&offer) { "button primary" } else { "button" };
     let Offer { label, dialog, fields, needs_coordinator } = offer;
     if !page.can_write() || needs_coordinator && !can_set_status(page) {
         ().into_any()
     } else if dialog.is_empty() {
         render_command(label, "button", SaveEntry::url(), &fields)
     } else {
-        view! { <a class="button" href=dialog>{label}</a> }.into_any()
+        view! { <a class=class href=dialog>{label}</a> }.into_any()
     }
 }
 

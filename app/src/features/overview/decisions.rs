@@ -68,9 +68,8 @@ fn render_row(action: &ActionSummary, cautions: PageCautions, can_decide: bool) 
     }
     view! {
         <li>
-            {id_chip(action.id)}
             <div class="grow">
-                {is_approved.then_some("To do: ")} <b>{text}</b> " "
+                {is_approved.then_some("To do: ")} <b>{text}</b> " " {id_chip(action.id)} " "
                 {render_assignee(action.id)} " " {render_retraction_flag(action.id)}
             </div>
             {buttons}

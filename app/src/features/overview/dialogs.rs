@@ -1,14 +1,15 @@
 //! Dialogs for the summary, short titles, and moving alerts between incidents.
 
 use super::summary::render_stale_notice;
-use crate::api::incident::{SetNextStep, SetTitle};
+use crate::api::incident::{SetNextStep, SetTitle, UpdateSummary};
 use crate::api::related::{MergeIncident, MoveAlert, load_title};
 use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::Composer;
 use crate::format::is_long_ago;
-use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{TextField, hidden};
 use crate::ui::list::CollectView;
+use crate::ui::page::PageContext;
 use crate::ui::prose::Prose;
 use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::resource;
@@ -17,49 +18,101 @@ use crate::ui::submission::Submission;
 use crate::ui::time::{short_time, time_ago, use_clock};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::model::transfers::find_movable_alert;
-use ledger::rules::drafts::draft_summary;
-use ledger::rules::stale::check_live_summary;
 use ledger::text::{Prose as Text, one_line};
-use ledger::view::overview::status_summary;
+use ledger::view::investigation::WrittenView;
+use ledger::view::item_title::describe_stale_summary;
+use ledger::view::overview::{offer_drafts, status_summary};
 use leptos::prelude::*;
 
 /// About three lines of a dialog.
 const MAX_ALERT_CHARS: usize = 240;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let (label, action) = match request.name {
-        "edit-impact" => ("Impact", Submission::to::<WriteImpact>()),
-        "edit-status" => ("Current status", Submission::to::<WriteStand>()),
-        "edit-next-step" => ("Next step", Submission::to::<SetNextStep>()),
-        "summary" => return show_summary(request),
-        "rename" => return rename(request),
-        "merge-incident" => return merge_incident(request),
-        "move-alert" => return move_alert(request),
-        "set-aside" => return Some(super::set_aside::build_dialog(request.state)),
-        _ => return None,
-    };
-    let (page, name) = (request.page, request.name.to_owned());
-    let summary = status_summary(request.state, request.names, &page.me());
-    let drafts = draft_summary(request.state);
-    let (written, draft, warning) = match request.name {
-        "edit-impact" => (summary.impact, drafts.impact, drafts.stale.impact),
-        "edit-status" => (summary.status, drafts.status, drafts.stale.status),
-        _ => (summary.next_step, drafts.next_step, drafts.stale.next_step),
-    };
-    let written = written.map(|written| written.text.0);
-    // Saving a stale text again would clear its warning, so the editor starts from the new draft.
-    let text = if warning.is_some() { draft.or(written) } else { written.or(draft) };
-    let text = text.unwrap_or_default();
-    let warning = warning.map(render_stale_notice);
+    match request.name {
+        "update-status" => Some(update_status(request)),
+        "edit-impact" | "edit-status" | "edit-next-step" => Some(edit_field(request)),
+        "summary" => show_summary(request),
+        "rename" => rename(request),
+        "merge-incident" => merge_incident(request),
+        "move-alert" => move_alert(request),
+        "set-aside" => Some(super::set_aside::build_dialog(request.state)),
+        _ => None,
+    }
+}
+
+/// The editor of one text of the summary.
+struct Editor {
+    label: &'static str,
+    text: String,
+    is_draft: bool,
+    warning: Option<String>,
+}
+
+impl Editor {
+    /// The status, the impact and the next step.
+    fn list(request: &DialogRequest<'_>) -> [Self; 3] {
+        let summary = status_summary(request.state, request.names, &request.page.me());
+        let drafts = offer_drafts(request.state);
+        [
+            Self::new("Current status", summary.status, drafts.status, drafts.stale.status),
+            Self::new("Impact", summary.impact, drafts.impact, drafts.stale.impact),
+            Self::new("Next step", summary.next_step, drafts.next_step, drafts.stale.next_step),
+        ]
+    }
+
+    fn new(
+        label: &'static str,
+        written: Option<WrittenView>,
+        draft: Option<String>,
+        warning: Option<String>,
+    ) -> Self {
+        // Saving a stale text again would clear its warning, so the editor starts from the new draft.
+        let draft = draft.filter(|_| warning.is_some() || written.is_none());
+        let is_draft = draft.is_some();
+        let text = draft.or(written.map(|written| written.text.0)).unwrap_or_default();
+        Self { label, text, is_draft, warning }
+    }
+
+    fn render(self, page: PageContext, name: &'static str) -> AnyView {
+        let Self { label, text, is_draft, warning } = self;
+        let origin = is_draft.then(|| view! { " " <span class="badge neutral">"Draft"</span> });
+        view! {
+            <div class="field summary-field">
+                <p><b aria-hidden="true">{label}</b> {origin}</p>
+                {warning.map(render_stale_notice)}
+                <Composer page>
+                    <TextArea text={text} {..} name=name rows="2" aria-label=label/>
+                </Composer>
+            </div>
+        }
+        .into_any()
+    }
+}
+
+fn update_status(request: &DialogRequest<'_>) -> Dialog {
+    let page = request.page;
+    let editors = Editor::list(request).into_iter().zip(["status", "impact", "next_step"]);
     let form = view! {
-        <DialogForm action name submit="Save">
-            {warning}
-            <Composer page>
-                <TextArea text={text} {..} name="text" rows="4" aria-label=label/>
-            </Composer>
+        <DialogForm action={Submission::to::<UpdateSummary>()} name="update-status" submit="Save">
+            {editors.map(|(editor, name)| editor.render(page, name)).collect_view()}
+            {dialog_button("Read the incident's description", "link", "incident-details", &[])}
         </DialogForm>
     };
-    Some(Dialog::new(format!("Edit {}", label.to_lowercase()), form))
+    Dialog::new("Update the status", form)
+}
+
+fn edit_field(request: &DialogRequest<'_>) -> Dialog {
+    let [status, impact, next_step] = Editor::list(request);
+    let (editor, action) = match request.name {
+        "edit-impact" => (impact, Submission::to::<WriteImpact>()),
+        "edit-status" => (status, Submission::to::<WriteStand>()),
+        _ => (next_step, Submission::to::<SetNextStep>()),
+    };
+    let (page, name) = (request.page, request.name.to_owned());
+    let title = format!("Edit {}", editor.label.to_lowercase());
+    let form =
+        view! { <DialogForm action name submit="Save">{editor.render(page, "text")}</DialogForm> };
+    Dialog::new(title, form)
 }
 
 fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -70,7 +123,7 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
         Some(Text(incident.description.clone())).filter(|text| !text.0.is_empty()).map(|text| {
             view! { <section><h3>"Description"</h3> <Prose text chips/></section> }
         });
-    let stale = check_live_summary(request.state);
+    let stale = describe_stale_summary(request.state);
     let fields = [
         ("Impact", summary.impact, stale.impact),
         ("Current status", summary.status, stale.status),

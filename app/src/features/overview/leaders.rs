@@ -1,11 +1,14 @@
-//! Keeps the card "Partitions led" current. The server draws it.
+//! Keeps the card "Leadership per broker" current. The server draws it.
 
+use super::title::render_title;
 use crate::api::kafka_readings::load_leaders_card;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
 use crate::markup::fragments::{CURRENT_SECS, LeadersCard};
 use crate::ui::page::PageContext;
 use crate::ui::time::use_clock;
 use leptos::prelude::*;
+
+const TITLE: &str = "Leadership per broker";
 
 /// `initial` shows the incident at `seq`.
 pub(super) fn follow_leaders(
@@ -14,17 +17,7 @@ pub(super) fn follow_leaders(
     seq: u64,
 ) -> RwSignal<LeadersCard> {
     let card = RwSignal::new(initial);
-    let is_stale = keep_current(card, seq, move |at| {
-        let slug = page.slug();
-        async move {
-            // The card shows only live readings, so an earlier time needs no request.
-            if at.is_some() {
-                Ok(LeadersCard::default())
-            } else {
-                load_leaders_card(slug, None).await
-            }
-        }
-    });
+    let is_stale = keep_current(card, seq, move |at| load_leaders_card(page.slug(), at));
     reload_with_status(page, is_stale);
     poll(is_stale, Memo::new(move |_| card.read().is_followed.then_some(PRESENT_INTERVAL)));
     card
@@ -36,9 +29,9 @@ pub(super) fn render_leaders(page: PageContext, card: RwSignal<LeadersCard>) -> 
     let is_late =
         move || card.read().live_at.is_some_and(|at| at.plus_secs(CURRENT_SECS) < clock.get());
     view! {
-        <section class="card overview-leaders" class:late=is_late aria-label="Partitions led">
+        <section class="card overview-leaders" class:late=is_late aria-label=TITLE>
+            {render_title(page, TITLE, "leadership")}
             <div inner_html=move || card.read().html.as_str().to_owned()></div>
-            <a class="link" href=page.path("leadership")>"Leadership"</a>
         </section>
     }
     .into_any()

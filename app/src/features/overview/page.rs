@@ -1,28 +1,29 @@
 //! The layout of the dashboard.
 //!
-//! The hypotheses come before the charts and the leads, whose height depends on the data, so that
-//! they are always on the first screen.
+//! The page has three parts, in the order in which a phone shows them: what a newcomer must read first,
+//! the running note, and the other cards. On a wide screen, the note has a column of its own.
 
-use super::alert::{follow_alert, follow_leads, render_alert, render_map};
-use super::cards::{InvestigationCards, NoteCard, TimelineCard};
+use super::alert::{
+    follow_alert, follow_leads, is_on_top, offers_resolution, render_alert, render_map,
+};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
+use super::hypotheses::render_hypotheses;
 use super::leaders::{follow_leaders, render_leaders};
+use super::note_card::render_note_card;
 use super::related::{follow_related, render_merge_notice, render_related};
 use super::summary::Summary;
-use super::work::render_work;
-use crate::api::overview::{Dashboard, OverviewData, load_overview_page, load_overview_steps};
-use crate::features::charts::cards::ChartRow;
-use crate::features::charts::refresh::keep_current;
+use super::timeline::render_timeline;
+use crate::api::overview::{Dashboard, OverviewData, load_overview_page};
+use crate::features::charts::cards::{ChartChoice, render_charts};
 use crate::features::findings::conflicts::render_conflicts;
-use crate::features::note::list::{is_expanded, note_limit, provide_verdicts};
+use crate::features::note::list::{is_expanded, note_limit, provide_remarks};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
 use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{effect, resource};
 use crate::ui::status::{Tone, notice};
-use futures::future::OptionFuture;
 use ledger::view::overview::Overview;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -40,8 +41,7 @@ pub fn OverviewPage() -> impl IntoView {
 fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let OverviewData {
         dashboard: Dashboard { overview, charts },
-        remarks,
-        steps,
+        hypothesis_details,
         chart_statuses,
         chat_text,
         alert_screen,
@@ -52,22 +52,17 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         leaders,
         ..
     } = data;
+    let has_pins = chart_statuses.iter().any(|(_, status)| status.is_pinned);
+    let has_pins = live_view(has_pins, |incident| Some(!incident.state.overview_pins.is_empty()));
     provide_context(StoredValue::new(chart_statuses));
-    provide_verdicts(verdicts);
-    let (query, live) = (use_query_map(), use_context::<Live>().unwrap_or_default());
+    let query = use_query_map();
     let overview = follow_overview(page, overview);
-    let remarks =
-        live_view(remarks, |incident| Some((incident.views.hypothesis_remarks)(&incident.state)));
+    provide_remarks(verdicts, Memo::new(move |_| overview.read().contradictions.clone()));
+    let details = live_view(hypothesis_details, |incident| {
+        Some((incident.views.hypothesis_details)(&incident.state))
+    });
     let work =
         live_view(work, |incident| Some((incident.views.work)(&incident.state, &incident.names)));
-    let steps = RwSignal::new(steps);
-    keep_current(steps, charts.seq, move |at| {
-        let has_steps = live
-            .with_displayed(|incident| (incident?.views.explanation_with_steps)(&incident?.state))
-            .is_some();
-        let request = has_steps.then(|| load_overview_steps(page.slug(), at));
-        async move { OptionFuture::from(request).await.unwrap_or(Ok(None)) }
-    });
     let actions = Memo::new(move |_| overview.read().actions.clone());
     // Rendering the decisions again would show their raw Markdown until the parser has loaded.
     let can_decide = Memo::new(move |_| page.can_decide());
@@ -85,11 +80,28 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let leads = follow_leads(page, alert, is_first_screen);
     let leaders = follow_leaders(page, leaders, charts.seq);
     let has_leaders = Memo::new(move |_| !leaders.read().html.is_empty());
-    let follows_leadership = Memo::new(move |_| leaders.read().is_followed);
-    let omits_leadership = Memo::new(move |_| leaders.read().replaces_stored);
-    let leaders = move || has_leaders.get().then(|| render_leaders(page, leaders));
-    let has_alert = alert.read_untracked().is_some();
-    let summary = Summary::new(page, summary, drafts, is_first_screen);
+    let choice = ChartChoice {
+        drawn: alert_chart,
+        has_pins,
+        has_lanes: has_leaders,
+        follows_leadership: Memo::new(move |_| leaders.read().is_followed),
+    };
+    let charts = render_charts(page, charts, choice);
+    // `None` without an alert.
+    let is_alert_on_top = Memo::new(move |_| Some(is_on_top(page, alert.read().as_ref()?)));
+    let place_alert = move |is_top: bool| {
+        let is_here = is_alert_on_top.get() == Some(is_top);
+        is_here.then(|| untrack(|| render_alert(page, alert, previous, is_top)))
+    };
+    let is_ending = Memo::new(move |_| alert.read().as_ref().is_some_and(offers_resolution));
+    let summary = Summary::new(page, summary, drafts, is_first_screen, is_ending);
+    // A card that only offers to write a status must not push the leads down.
+    let follows_leads = Memo::new(move |_| is_first_screen.get() && summary.is_blank());
+    let chat_text = StoredValue::new(chat_text);
+    let place_summary = move |is_late: bool| {
+        let is_here = follows_leads.get() == is_late;
+        is_here.then(|| untrack(|| summary.render_card(chat_text.get_value())))
+    };
     let setup = Memo::new(move |_| {
         let setup = overview.read().setup.clone();
         setup.filter(|setup| !setup.has_evidence && !is_first_screen.get())
@@ -107,28 +119,28 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
             <h1 class="sr-only">"Overview"</h1>
             {move || render_merge_notice(&related.read())}
             {handover}
-            {move || render_decisions(page, &actions.read(), can_decide.get())}
-            {summary.render_card(chat_text.clone())}
             <div class="with-rail" class:note-expanded=is_note_expanded>
-                <div class="overview-main">
+                <div class="overview-top">
+                    {move || place_alert(true)}
+                    {move || place_summary(false)}
+                    {move || render_decisions(page, &actions.read(), can_decide.get())}
                     <FirstSteps page setup/>
                     {render_conflicts()}
-                    <div class="overview-investigation">
-                        {move || if is_first_screen.get() { None } else { leaders() }}
-                        <InvestigationCards page overview remarks steps/>
-                    </div>
-                    {has_alert.then(|| render_alert(page, alert, previous))}
                     {move || if is_first_screen.get() { leads() } else { None }}
-                    {move || if is_first_screen.get() { leaders() } else { None }}
-                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart omits_leadership follows_leadership/></div>
-                    <TimelineCard page overview is_first_screen/>
-                    {move || if is_first_screen.get() { None } else { leads() }}
+                    {move || place_summary(true)}
                 </div>
                 <div class="overview-rail">
                     {move || render_related(&related.read())}
-                    {render_work(page, overview, work)}
                     {move || map.get().map(render_map)}
-                    <NoteCard page overview actions footer=summary.render_missing(chat_text)/>
+                    {render_note_card(page, overview, actions, work)}
+                </div>
+                <div class="overview-main">
+                    {move || has_leaders.get().then(|| render_leaders(page, leaders))}
+                    {charts.first}
+                    {render_timeline(page, overview, is_first_screen, move || place_alert(false))}
+                    {render_hypotheses(page, overview, details)}
+                    {charts.others}
+                    {move || if is_first_screen.get() { None } else { leads() }}
                 </div>
             </div>
         </main>

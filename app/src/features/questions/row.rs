@@ -1,17 +1,15 @@
 //! A question in a list.
 
 use super::forms::{list_actions, render_query_link};
-use crate::format::{is_long_ago, short_date};
 use crate::layout::navigation::use_question_status;
-use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::chip::{chip_list, id_chip, named_item};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::menu;
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
-use crate::ui::time::use_clock;
-use evidence::time::Micros;
+use crate::ui::time::{time_ago, use_clock};
 use ledger::model::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
@@ -41,17 +39,19 @@ pub(crate) fn render_question(
         }
     };
     let prefix = reads_as_fact(&row).then_some("Check whether: ");
-    let (clock, asked) = (use_clock(), row.asked.at);
-    let age = move || format_age(asked, clock.get());
-    let tests = row.refutes.map(|id| view! { <span>"Tests " <Chip id chips/></span> });
+    // A verdict names the hypothesis itself.
+    let refutes = row.refutes;
+    let tests = move || {
+        let id = refutes.filter(|_| find_status().is_none())?;
+        Some(view! { <span>"Tests: " {named_item(id, chips)}</span> })
+    };
     view! {
         <li class="row multiline question" aria-current=is_selected.then_some("true")>
-            {id_chip(row.id)}
             <div class="grow">
                 {verdict}
-                <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
+                <p class="question-text">{prefix} <InlineProse text=row.text chips/> " " {id_chip(row.id)}</p>
                 <p class="cluster meta">
-                    <span>{row.stream.name} " · " {age}</span>
+                    <span>"Asked in " {row.stream.name} ", " {time_ago(row.asked.at)}</span>
                     {tests}
                     {progress}
                     {query}
@@ -70,7 +70,7 @@ pub(crate) fn render_status(question: QuestionStatus) -> AnyView {
         StatusKind::Stands => (Tone::Success, Icon::Ok),
         StatusKind::Disputed => (Tone::Warning, Icon::Warn),
         StatusKind::Withdrawn => (Tone::Neutral, Icon::Undo),
-        _ => (Tone::Unknown, Icon::Ask),
+        _ => (Tone::Warning, Icon::Ask),
     };
     let details = question.details.into_iter().map(|line| view! { <p class="meta">{line}</p> });
     view! {
@@ -84,16 +84,6 @@ pub(crate) fn render_status(question: QuestionStatus) -> AnyView {
 /// A test may be worded as a statement, which must not be mistaken for an observation.
 fn reads_as_fact(row: &QuestionRow) -> bool {
     row.refutes.is_some() && !row.text.0.ends_with('?')
-}
-
-/// Keeps only the largest unit: `4m`, `3h`, `2d`. A question from long ago gets its date.
-fn format_age(asked: Micros, now: Micros) -> String {
-    if is_long_ago(asked, now) {
-        return short_date(asked, now);
-    }
-    let secs = now.secs() - asked.secs();
-    let unit = [(86_400, 'd'), (3_600, 'h'), (60, 'm')].into_iter().find(|(size, _)| secs >= *size);
-    unit.map_or_else(|| "now".to_owned(), |(size, name)| format!("{}{name}", secs / size))
 }
 
 fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {

@@ -3,11 +3,10 @@
 use crate::features::charts::inline::inline_chart;
 use crate::features::findings::list::render_row_menu;
 use crate::features::hypotheses::related::render_contradictions;
-use crate::features::hypotheses::summary::status_badge;
 use crate::features::timeline::strip::{format_day, format_time};
 use crate::layout::claims::render_origin;
 use crate::ui::cautions::{render_retraction_flag, render_suppliers};
-use crate::ui::chip::{chip_list, id_chip};
+use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_inline;
@@ -20,29 +19,8 @@ use ledger::view::chip::Chips;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 
-/// `button` follows the hypothesis.
-pub(crate) fn render_steps(view: StepsView, button: AnyView) -> AnyView {
-    let hypothesis = view.hypothesis.clone();
-    view! {
-        <div class="row">
-            {id_chip(hypothesis.id)} <b class="grow">{hypothesis.title}</b>
-            {status_badge(hypothesis.status)} {render_retraction_flag(hypothesis.id)} {button}
-        </div>
-        {render_chain(view)}
-    }
-    .into_any()
-}
-
-pub(crate) fn render_chain(view: StepsView) -> AnyView {
-    render_list(view, false)
-}
-
+/// Each step has the author and the menu of its finding.
 pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {
-    render_list(view, true)
-}
-
-/// If `is_detailed`, each step has the author and the menu of its finding.
-fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
     let StepsView { steps, chips, .. } = view;
     let chips = Signal::stored(chips);
     let onset = use_context::<PageContext>().and_then(|page| page.header.read_untracked().onset);
@@ -52,7 +30,7 @@ fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
     let (retracted, current): (Vec<_>, Vec<_>) =
         steps.into_iter().partition(|step| step.is_retracted);
     let render_rows = |steps: Vec<StepRow>| {
-        steps.into_iter().map(|step| render_step(step, has_days, chips, is_detailed)).collect_view()
+        steps.into_iter().map(|step| render_step(step, has_days, chips)).collect_view()
     };
     let ruled_out = (!retracted.is_empty()).then(|| {
         view! { <p class="group-header">"Ruled out"</p> <ul class="chain">{render_rows(retracted)}</ul> }.into_any()
@@ -60,11 +38,11 @@ fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
     view! { <ol class="chain">{render_rows(current)}</ol> {ruled_out} }.into_any()
 }
 
-fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>, is_detailed: bool) -> AnyView {
+fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>) -> AnyView {
     let cites = Vec::from_iter(step.source);
     let is_proven = !step.is_flagged && !step.proof.is_empty();
     // A trigger's day may have been inferred from a bare time, so its author must be able to check it.
-    let shows_day = has_days || is_detailed && step.label == StepRole::Trigger.label();
+    let shows_day = has_days || step.label == StepRole::Trigger.label();
     let time = step.occurred.map(|time| {
         let day = shows_day.then(|| format!("{} ", format_day(time.at)));
         view! { <time class="meta" datetime=time.at.rfc3339() title=time.full()>{day} {format_time(time)}</time> }
@@ -85,8 +63,8 @@ fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>, is_detailed:
     if step.is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
-    let credit = step.finding.filter(|_| is_detailed).map(render_origin);
-    let menu = step.finding.filter(|_| is_detailed && !step.is_retracted).map(render_row_menu);
+    let credit = step.finding.map(render_origin);
+    let menu = step.finding.filter(|_| !step.is_retracted).map(render_row_menu);
     let standing = step.finding.filter(|_| !step.is_retracted);
     let dispute = standing.map(render_retraction_flag);
     let contradictions = standing.and_then(|id| render_contradictions(id.into()));

@@ -3,8 +3,8 @@
 use super::history::draw_history;
 use super::lanes::ShownLanes;
 use super::offers::{
-    list_offers, offer_confirmation, offer_known_fix, offer_origin_scan, offer_past_recovery,
-    offer_status,
+    list_offers, offer_confirmation, offer_known_fix, offer_new_fix, offer_origin_scan,
+    offer_past_recovery, offer_status,
 };
 use super::order::{ShownOrder, align_charts, count_others, draw_skipped};
 use super::present::draw_now;
@@ -88,7 +88,10 @@ impl Scene<'_> {
             screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));
             screen.offers = list_offers(self.state, present, &lanes, self.leads.as_ref());
         }
-        screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
+        screen.offers.extend(match &self.fix {
+            Some(fix) => offer_known_fix(self.state, fix),
+            None => offer_new_fix(self.state),
+        });
         screen.offers.extend(offer_status(self.state, self.present.as_ref(), &lanes));
         let confirmation = offer_confirmation(self.state, self.present.as_ref(), &lanes);
         screen.offers.extend(confirmation.or_else(|| offer_past_recovery(self.state)));

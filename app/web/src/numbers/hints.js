@@ -15,17 +15,19 @@ const TYPING_PAUSE_MS = 400;
 export function followDraft(hints, slug, signal) {
   const form = hints.closest("form");
   if (!form) return;
+  // A form can have several composers, each with its own hints.
+  const findField = () => hints.closest(".composer")?.querySelector("textarea") ?? form.elements.namedItem("text");
   let timer = 0;
   let latest = "";
   const update = async () => {
-    const claim = readClaim(form);
+    const claim = readClaim(form, findField());
     const key = JSON.stringify(claim);
     if (signal.aborted || key === latest) return;
     latest = key;
     const numbers = await check(slug, claim);
     if (key !== latest) return;
     if (!numbers) latest = "";
-    const content = create("div", {}, ...render(numbers, form, claim.cites.length > 0 || hasCitation(claim.text)));
+    const content = create("div", {}, ...render(numbers, findField, claim.cites.length > 0 || hasCitation(claim.text)));
     // A screen reader announces every change.
     if (content.textContent !== hints.textContent) hints.replaceChildren(...content.childNodes);
   };
@@ -42,19 +44,25 @@ export function followDraft(hints, slug, signal) {
 /** @param {string} text */
 const hasCitation = (text) => /\b[A-Z]-[1-9]/.test(text);
 
-/** @param {HTMLFormElement} form */
-function readClaim(form) {
+/** @param {unknown} field */
+const isTextField = (field) => field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement;
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {unknown} field the field with the text
+ */
+function readClaim(form, field) {
   const fields = new FormData(form);
   const cited = [...fields.getAll("evidence"), ...fields.getAll("finding")].join(" ");
-  return { text: String(fields.get("text") ?? ""), cites: [...(cited.match(/\b[EF]-[1-9]\d{0,8}\b/g) ?? [])] };
+  return { text: isTextField(field) ? field.value : "", cites: [...(cited.match(/\b[EF]-[1-9]\d{0,8}\b/g) ?? [])] };
 }
 
 /**
  * @param {CheckedNumber[] | undefined} numbers
- * @param {HTMLFormElement} form
+ * @param {() => unknown} findField
  * @param {boolean} isCited
  */
-function render(numbers, form, isCited) {
+function render(numbers, findField, isCited) {
   if (!numbers) return [create("p", { class: "meta" }, "The numbers could not be checked.")];
   const list = /** @type {const} */ ([
     ["found", "Found in the cited evidence: "],
@@ -68,7 +76,7 @@ function render(numbers, form, isCited) {
   });
   const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
   const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
-  if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, form))));
+  if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, findField))));
   const untraced = listNotFound(numbers, "untraced");
   if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers cannot be looked up.")];
   for (const number of untraced) list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
@@ -81,14 +89,14 @@ function render(numbers, form, isCited) {
 /**
  * A button that adds a candidate's citation to the text.
  * @param {Offer} offer
- * @param {HTMLFormElement} form
+ * @param {() => unknown} findField
  */
-function renderChoice({ origin, citation }, form) {
+function renderChoice({ origin, citation }, findField) {
   const place = origin.line ? `${origin.evidence}:${origin.line}` : origin.evidence;
   const button = create("button", { type: "button", class: "button" }, `Cite ${place} · ${describeValue(origin)}`);
   button.addEventListener("click", () => {
-    const field = form.elements.namedItem("text");
-    if (!(field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement)) return;
+    const field = findField();
+    if (!isTextField(field)) return;
     // Without brackets, the report would print the citation as a part of the sentence.
     field.value = `${field.value.trimEnd()} (${citation})`;
     field.dispatchEvent(new Event("input", { bubbles: true }));

@@ -1,11 +1,14 @@
 //! The dashboard of an incident.
 
 use crate::access::team::can_start_solo;
-use crate::id::{ActorId, StreamKey};
+use crate::id::{ActorId, HypothesisId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, IncidentState};
-use crate::model::state::{LifecycleChange, State};
-use crate::text::Prose;
+use crate::model::state::{Hypothesis, LifecycleChange, State};
+use crate::rules::drafts::{Drafts, draft_summary};
+use crate::rules::titles::short_title;
+use crate::rules::{self, CausalRole, HypothesisState};
+use crate::text::{Prose, drop_citations, one_line};
 use crate::view::action_summary::{ActionSummary, action_summaries};
 use crate::view::activity::{Activity, recent_activity};
 use crate::view::chip::Chips;
@@ -13,11 +16,15 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::view::investigation::{WrittenView, version_view, written_view};
+use crate::view::item_title::{describe_stale_summary, name_items};
 use crate::view::note_feed::{NoteFeed, build_feed};
 use crate::view::parts::Attribution;
 use crate::view::question::{QuestionRow, question_row};
-use crate::view::timeline_list::{StripEntry, timeline_strip};
+use crate::view::timeline_list::{StripEntry, list_key_entries};
 use serde::{Deserialize, Serialize};
+
+/// About two lines beneath the title of an explanation.
+const MAX_STATEMENT_CHARS: usize = 220;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
@@ -60,6 +67,61 @@ pub struct SetupProgress {
     pub query_stream: Option<StreamKey>,
 }
 
+/// What the overview says of a hypothesis besides its [`HypothesisSummary`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HypothesisDetails {
+    /// The label of its [`CausalRole`], which takes the place of its status.
+    pub role: Option<String>,
+    /// Whether it is ruled out, superseded or retracted.
+    pub is_dismissed: bool,
+    /// What speaks against it, or else how it fared in its tests. Empty once it is dismissed.
+    pub tests: String,
+    /// The plain text of a best explanation, if that says more than its title. Otherwise empty.
+    pub statement: String,
+}
+
+pub fn describe_hypotheses(state: &State) -> Vec<(HypothesisId, HypothesisDetails)> {
+    let explanations = rules::explanations(state);
+    let describe = |hypothesis: &Hypothesis| {
+        let id = hypothesis.id;
+        let mut details = HypothesisDetails {
+            role: rules::causal_role(state, id).map(CausalRole::label).map(str::to_owned),
+            is_dismissed: rules::find_dismissal(state, hypothesis).is_some(),
+            ..HypothesisDetails::default()
+        };
+        if !details.is_dismissed {
+            details.tests = describe_tests(state, hypothesis);
+        }
+        if explanations.iter().any(|best| best.id == id) {
+            if let Some(objections) = rules::describe_objections(state, hypothesis) {
+                details.tests = name_items(state, &objections);
+            }
+            details.statement = find_statement(state, hypothesis).unwrap_or_default();
+        }
+        (id, details)
+    };
+    state.hypotheses.values().map(AsRef::as_ref).map(describe).collect()
+}
+
+/// "0 of 1 test passed" would read as a failure of a test that nobody has run.
+fn describe_tests(state: &State, hypothesis: &Hypothesis) -> String {
+    let count = rules::count_tests(state, hypothesis);
+    match (rules::state_of(state, hypothesis), count.total) {
+        (HypothesisState::Untested, 1) => "Its test has no result yet".to_owned(),
+        (HypothesisState::Untested, 2..) => "Its tests have no results yet".to_owned(),
+        _ => count.describe(),
+    }
+}
+
+/// A text that was only copied from the first finding may describe the trigger, and not the cause.
+fn find_statement(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    let title = short_title(state, hypothesis.id.into(), &hypothesis.text);
+    let text = drop_citations(&one_line(&hypothesis.text, MAX_STATEMENT_CHARS));
+    let is_typed = !rules::titles::is_copy_of_finding(state, hypothesis);
+    (is_typed && text.trim_end_matches('.') != title.trim_end_matches('.')).then_some(text)
+}
+
 /// Builds the dashboard with the newest `note_limit` entries of the note.
 pub fn build_overview(
     state: &State,
@@ -87,7 +149,7 @@ pub fn build_overview(
         summary: build_summary(&context),
         setup: setup_progress(state),
         handover: pending_handover(&context),
-        timeline: timeline_strip(state),
+        timeline: list_key_entries(state),
         hypotheses: hypothesis_summaries(state),
         questions,
         contradictions,
@@ -96,6 +158,11 @@ pub fn build_overview(
         activity: recent_activity(&context),
         chips: context.chips(&referenced),
     }
+}
+
+/// The drafts of the summary, with warnings that name items in words.
+pub fn offer_drafts(state: &State) -> Drafts {
+    Drafts { stale: describe_stale_summary(state), ..draft_summary(state) }
 }
 
 pub fn status_summary(state: &State, names: &Names, viewer: &ActorId) -> StatusSummary {

@@ -14,6 +14,7 @@ use evidence::kafka::{
 };
 use evidence::reading::Series;
 use evidence::time::Micros;
+use ledger::id::EvidenceId;
 use std::sync::Arc;
 
 /// The first reading, whose past comes from the response to the query of the history.
@@ -88,7 +89,8 @@ fn join_spans(changes: &[CountChange], end: Micros) -> Vec<Span> {
     spans
 }
 
-/// The counts at the end of the evidence that the Leadership page shows by default.
+/// The counts at the end of the evidence that the Leadership page shows by default, unless another query
+/// reaches further in time.
 pub async fn load_stored_leaders(context: &dyn Context) -> Result<Option<Leaders>, ApiError> {
     let build: Builder =
         Box::new(|store| Box::pin(async move { Ok(Arc::new(read_stored(store).await) as Shared) }));
@@ -100,7 +102,16 @@ pub async fn load_stored_leaders(context: &dyn Context) -> Result<Option<Leaders
 async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     let loader = Loader::new(store);
     let readings = loader.list_readings_up_to(MAX_SEARCHED_BYTES).await;
-    let reading = loader.select_reading(None, None, &readings).await.ok()?.reading?;
+    let mut reading = loader.select_reading(None, None, &readings).await.ok()?.reading?;
+    let find_end = |id: &EvidenceId| Some(loader.state.find_run(*id)?.query.window.end);
+    let selected_end = find_end(&reading.id).max(reading.times().last().copied());
+    // Of several queries that end together, the last one of this reversed list is the preferred one.
+    if let Some(latest) = readings.iter().rev().max_by_key(|id| find_end(id))
+        && find_end(latest) > selected_end
+        && let Some(later) = loader.load_reading(*latest).await
+    {
+        reading = later;
+    }
     let at = *reading.times().last()?;
     // The history of other evidence may count other topics.
     let over = reading.id.to_string();

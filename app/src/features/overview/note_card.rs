@@ -1,0 +1,82 @@
+//! The column of the running note, which also has the open questions and the actions.
+
+use super::work::{count_questions, render_work};
+use crate::features::actions::summary::{ActionButtons, ActionSummaries};
+use crate::features::note::list::{RunningNote, render_note_menu};
+use crate::ui::chip::id_chip;
+use crate::ui::list::CollectView;
+use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
+use crate::ui::tabs::{TabPanel, Tabs};
+use crate::ui::time::short_time;
+use ledger::rules::action_status::ActionSummary;
+use ledger::view::activity::Activity;
+use ledger::view::overview::Overview;
+use ledger::view::work::Work;
+use leptos::prelude::*;
+use leptos_router::hooks::use_query_map;
+
+pub(super) fn render_note_card(
+    page: PageContext,
+    overview: Memo<Overview>,
+    actions: Memo<Vec<ActionSummary>>,
+    work: Memo<Vec<Work>>,
+) -> AnyView {
+    let query = use_query_map();
+    let feed = Memo::new(move |_| overview.read().note.clone());
+    let action_list = move || {
+        view! {
+            {move || view! { <ActionSummaries rows=actions.get()/> }}
+            <Show when=move || page.can_write()>
+                <div class="card-footer"><ActionButtons/></div>
+            </Show>
+        }
+        .into_any()
+    };
+    let activity = move || overview.read().activity.iter().map(render_activity).collect_view();
+    let open_count = Signal::derive(move || count_questions(&work.read()));
+    // The note's menu leads to the activity, which has a tab only from then on.
+    let has_activity = Memo::new(move |_| query.read().get_str("tab") == Some("activity"));
+    let render_tabs = move |has_activity: bool| {
+        let mut panels = vec![
+            TabPanel::new("note", "Running note", move || {
+                view! { <RunningNote page feed/> }.into_any()
+            }),
+            TabPanel::new("questions", "Open questions", move || render_work(page, overview, work))
+                .count(open_count),
+            TabPanel::new("actions", "Actions", action_list),
+        ];
+        if has_activity {
+            let list = move || view! { <ul>{activity}</ul> }.into_any();
+            panels.push(TabPanel::new("activity", "Activity", list));
+        }
+        view! { <Tabs label="Note and actions" param="tab" panels/> }.into_any()
+    };
+    let is_blank = move || {
+        feed.read().rows.is_empty()
+            && actions.read().is_empty()
+            && open_count.get() == 0
+            && overview.read().contradictions.is_empty()
+            && query.read().get_str("tab").is_none()
+    };
+    view! {
+        <section id="note" class="card note" class:is-blank=is_blank aria-label="Note and actions">
+            <h2 class="sr-only">"Running note"</h2>
+            {render_note_menu(page, feed)}
+            <For each=move || [has_activity.get()] key=bool::clone children=render_tabs/>
+        </section>
+    }
+    .into_any()
+}
+
+fn render_activity(activity: &Activity) -> AnyView {
+    view! {
+        <li class="row multiline">
+            <div class="grow">
+                <p>{activity.text.clone()} " " {activity.item.map(id_chip)}</p>
+                <p class="meta">{short_time(activity.at)}</p>
+            </div>
+        </li>
+    }
+    .into_any()
+}
