@@ -64,8 +64,8 @@ impl StreamData {
         let mut workspace =
             build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
         for row in &mut workspace.history {
-            if let Some(record) = row.id.and_then(|id| state.evidence.get(&id)) {
-                row.title = title_evidence(state, record);
+            if let Some(title) = row.id.and_then(|id| state.title(id)) {
+                title.clone_into(&mut row.title);
             }
         }
         let expanded = (selection.evidence.into_iter().chain(workspace.latest))

@@ -2,12 +2,14 @@
 
 pub(crate) mod attachments;
 pub(crate) mod card;
+mod chart_views;
 pub(crate) mod comparison;
 pub(crate) mod details;
 pub(crate) mod diagnosis;
 pub(crate) mod dialogs;
 mod extreme;
 pub(crate) mod figures;
+mod heading;
 pub(crate) mod lines;
 pub(crate) mod menu;
 pub(crate) mod notices;

@@ -1,5 +1,6 @@
 //! Writing and running queries.
 
+pub(crate) mod browse;
 mod builder;
 mod correction;
 pub(crate) mod editor;

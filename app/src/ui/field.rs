@@ -35,6 +35,9 @@ pub(crate) fn TextField(
     #[prop(default = "text")]
     kind: &'static str,
     #[prop(default = "off")] autocomplete: &'static str,
+    /// Keeps the browser from marking the words of a query as misspelled.
+    #[prop(optional)]
+    is_query: bool,
 ) -> impl IntoView {
     let control = view! {
         <input
@@ -45,6 +48,7 @@ pub(crate) fn TextField(
             placeholder=placeholder
             required=required
             autocomplete=autocomplete
+            spellcheck=is_query.then_some("false")
         />
     };
     with_label(label, hint, control.into_any())

@@ -22,6 +22,7 @@ import { EditorState } from "@codemirror/state";
 import { drawSelection, EditorView, highlightSpecialChars, keymap, placeholder } from "@codemirror/view";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 
+import { findUnmatched } from "./brackets.js";
 import { completeCode, suggestInFields } from "./code.js";
 import { completionClient } from "./completion.js";
 import { completeFields } from "./fields.js";
@@ -142,14 +143,15 @@ function common(textarea) {
 function languageOf(textarea, report) {
   switch (textarea.dataset.language) {
     case "promql": {
-      const promql = new PromQLExtension();
+      // The library's linter marks valid queries: it knows no MetricsQL, and judges a syntax tree that may be unfinished.
+      const promql = new PromQLExtension().activateLinter(false);
       const address = textarea.dataset.help;
       if (address) promql.setComplete({ remote: completionClient(address, report) });
       // A closed expression is probably finished, so operators are suggested only on request.
       const strategy = promql.getComplete();
       const complete = (context) => (!context.explicit && context.matchBefore(/[)\]}]$/) ? null : strategy.promQL(context));
       promql.setComplete({ completeStrategy: { promQL: complete, destroy: () => strategy.destroy?.() } });
-      return { extension: promql.asExtension(), destroy: () => promql.destroy() };
+      return { extension: [promql.asExtension(), linter(({ state }) => findUnmatched(state.doc.toString()))], destroy: () => promql.destroy() };
     }
     case "json":
       return addFieldCompletion([json(), linter(findJsonMistake)], textarea, report);

@@ -72,12 +72,24 @@ export function explore(element, host, chart, option) {
     const made = Object.assign(document.createElement("button"), { type: "button", textContent: words, className: "button quiet" });
     if (label) made.setAttribute("aria-label", label);
     made.addEventListener("click", act, { signal });
-    tools.append(made);
+    return tools.appendChild(made);
   };
   if (overTime && !small) {
-    button("+", "Zoom in", () => turn(0.5));
-    button("\u2212", "Zoom out", () => turn(2));
-    button("Reset zoom", "", () => select(whole));
+    // The card of a result zooms from its menu.
+    const card = element.closest(".charted")?.closest(".result-card");
+    for (const [words, label, event, times] of [["+", "Zoom in", "inquest:zoom-in", 0.5], ["\u2212", "Zoom out", "inquest:zoom-out", 2]]) {
+      if (card) card.addEventListener(event, () => turn(times), { signal });
+      else button(words, label, () => turn(times));
+    }
+    const reset = button("Reset zoom", "", () => {
+      host.focus();
+      select(whole);
+    });
+    reset.hidden = true;
+    chart.on("datazoom", ({ batch, start, end }) => {
+      const part = batch?.[0] ?? { start, end };
+      reset.hidden = part.end - part.start >= 100;
+    });
   }
 
   function isZoomed() {

@@ -32,6 +32,9 @@ pub(crate) fn ChartMenu(
     /// Offers no downloads, for an image or a single value.
     #[prop(optional)]
     pin_only: bool,
+    /// The items that change the view. They precede the downloads.
+    #[prop(optional)]
+    further: Vec<MenuItem>,
 ) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
     let pin = Memo::new(move |_| match id {
@@ -55,17 +58,17 @@ pub(crate) fn ChartMenu(
         } else if !query.is_empty() {
             links.svg = format!("{}&{query}", links.svg);
         }
-        Some(build_menu(&id.to_string(), links, !is_timeless.get()))
+        Some(build_menu(&id.to_string(), links, !is_timeless.get(), further.clone()))
     }
 }
 
 /// The menu of the chart called `name`.
 pub(crate) fn chart_menu(name: &str, links: ChartLinks) -> AnyView {
-    build_menu(name, links, true)
+    build_menu(name, links, true, Vec::new())
 }
 
 /// Only a query with a window can follow the present.
-fn build_menu(name: &str, links: ChartLinks, has_window: bool) -> AnyView {
+fn build_menu(name: &str, links: ChartLinks, has_window: bool, further: Vec<MenuItem>) -> AnyView {
     let Some(page) = use_context::<PageContext>() else { return ().into_any() };
     let live = use_context::<Live>().unwrap_or_default();
     let (label, pin) = (format!("Chart options for {name}"), links.pin.clone());
@@ -92,26 +95,34 @@ fn build_menu(name: &str, links: ChartLinks, has_window: bool) -> AnyView {
             items.extend(list_edits(&links.pin, &status));
             items.extend(list_query_options(page, &links.pin, status.query, has_window));
         }
+        items.extend(further.iter().cloned());
         items.extend(list_downloads(page, &links, is_past));
         menu(&label, items)
     };
     render.into_any()
 }
 
+/// The field that a command needs to switch from `is_on` to the opposite.
+fn toggle(is_on: bool) -> (&'static str, &'static str) {
+    ("pinned", if is_on { "false" } else { "true" })
+}
+
+pub(crate) fn build_pin_item(pin: &Pin, is_pinned: bool) -> MenuItem {
+    MenuItem::command(
+        if is_pinned { "Unpin from overview" } else { "Pin to overview" },
+        PinChart::url(),
+        &[("evidence", &pin.evidence.to_string()), ("view", &pin.view), toggle(is_pinned)],
+    )
+}
+
 fn list_edits(pin: &Pin, status: &ChartStatus) -> [MenuItem; 4] {
-    let (is_pinned, is_included) = (status.is_pinned, status.is_in_post_mortem);
-    let id = pin.evidence.to_string();
-    let toggle = |is_on| ("pinned", if is_on { "false" } else { "true" });
+    let is_included = status.is_in_post_mortem;
     [
-        MenuItem::command(
-            if is_pinned { "Unpin from overview" } else { "Pin to overview" },
-            PinChart::url(),
-            &[("evidence", &id), ("view", &pin.view), toggle(is_pinned)],
-        ),
+        build_pin_item(pin, status.is_pinned),
         MenuItem::command(
             if is_included { "Remove from post-mortem" } else { "Add to post-mortem" },
             IncludeInPostMortem::url(),
-            &[("id", &id), toggle(is_included)],
+            &[("id", &pin.evidence.to_string()), toggle(is_included)],
         ),
         MenuItem::item_dialog("Rename", "rename", pin.evidence),
         MenuItem::item_dialog("Mark a time", "mark-time", pin.evidence),

@@ -1,11 +1,15 @@
 //! An expanded result: its outcome, the data and the finding form.
 
+use super::chart_views::ChartViews;
 use super::comparison::Comparison;
 use super::details::{find_run, list_material, render_query};
 use super::diagnosis::EmptyResult;
-use super::menu::{list_actions, render_pin};
+use super::heading::{name_unit, render_title};
+use super::menu::list_actions;
 use super::notices::{render_link, render_notices};
-use super::result::{LoadedResult, has_result, load_result, render_result, render_result_with};
+use super::result::{
+    LoadedResult, has_chart, has_result, load_result, render_result, render_result_with,
+};
 use super::views::{Renderer, ViewProps, find_opened_line, find_view};
 use super::{extreme, tally};
 use crate::features::files::view::FileView;
@@ -15,11 +19,12 @@ use crate::features::logs::FileLines;
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
-use crate::live::Live;
+use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
+use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{ShownResult, can_write, is_in_drawer};
 use crate::ui::item::details::Properties;
-use crate::ui::menu::menu;
+use crate::ui::menu::{button_menu, menu};
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
@@ -27,9 +32,10 @@ use crate::ui::tabs::TabPanel;
 use crate::ui::time::short_time;
 use api::records::ResultContent;
 use api::results::ResultLinks;
-use ledger::model::event::Material;
+use ledger::model::event::{Material, Pin};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
+use leptos::html;
 use leptos::prelude::*;
 
 #[component]
@@ -65,11 +71,24 @@ pub(crate) fn ResultCard(
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();
+    let card = NodeRef::<html::Article>::new();
+    let views = ChartViews::new(card);
+    // A file, and a result with a view of its own, draw their charts themselves.
+    let may_have_chart = renderer.is_none() && find_run(&record.read_untracked()).is_some();
+    let find_chart = move || {
+        let loaded = result.get()?.ok()?;
+        (may_have_chart && has_chart(&loaded.holds)).then_some(loaded)
+    };
+    let is_chart = Memo::new(move |_| find_chart().is_some());
     let content = move || {
         // Leptos misses a change of `is_ready` if the memo derived from it is read first.
         is_ready.get().then(|| {
+            let record = record.get_untracked();
+            if let Some(chart) = find_chart() {
+                return views.render_panel(chart, record.shown.sentence);
+            }
             let cite = can_record.get().then_some(cite);
-            render_content(&record.get_untracked(), file_view.get(), result.get(), cite, is_compact)
+            render_content(&record, file_view.get(), result.get(), cite, is_compact)
         })
     };
     let baseline =
@@ -80,7 +99,9 @@ pub(crate) fn ResultCard(
         is_answered.with(|_| ());
         (!is_detailed).then(|| render_origin(&record.read_untracked()))
     };
-    let pin = move || render_pin(result.read().as_ref()?.as_ref().ok()?);
+    let pin = Pin { evidence: id, view: String::new() };
+    let is_pinned =
+        live_view(false, move |incident| Some(incident.state.overview_pins.contains(&pin)));
     let is_comparable = Signal::derive(move || {
         let is_over_time = match result
             .read()
@@ -97,11 +118,11 @@ pub(crate) fn ResultCard(
         can_record.get() && (is_over_time || is_search)
     });
     let episodes = tally::render_button(id, is_comparable);
-    let actions = move || {
+    let list_items = move || {
         let result = result.get().and_then(Result::ok);
-        let items = list_actions(&record.read(), result.as_ref(), context);
-        menu(&format!("Actions for {id}"), items)
+        list_actions(&record.read(), result.as_ref(), context, is_pinned.get())
     };
+    let actions = move || menu(&format!("Actions for {id}"), list_items());
     let notices = view! {
         {move || render_pending(&record.read(), context)}
         <EvidenceWarnings record/>
@@ -137,19 +158,38 @@ pub(crate) fn ResultCard(
         .into_any();
     }
     let headline = move || render_headline(&record.read().shown, &result.read());
+    let unit = Memo::new(move |_| name_unit(&record.read().shown.headline));
+    let heading = move || render_title(&title.get(), unit.get().filter(|_| is_chart.get()));
+    // A chart's own menu takes the place in the header, and the actions on its query move below it.
+    let controls = move || match find_chart() {
+        Some(chart) => views.render_controls(&chart),
+        None => actions.into_any(),
+    };
+    let query_actions = move || {
+        is_chart.get().then(|| {
+            let face = view! {
+                "Actions" <span class="sr-only">{format!(" for {id}")}</span> {icon(Icon::Down)}
+            };
+            button_menu(&format!("Actions for {id}"), "button quiet", face.into_any(), list_items())
+        })
+    };
+    let stamp = (!is_detailed).then(|| {
+        let time = short_time(record.read_untracked().recorded.at);
+        view! { <span class="meta">{time}</span> {purpose} }
+    });
     view! {
-        <article class="card result-card" aria-label=format!("Evidence {id}")>
+        <article class="card result-card" aria-label=format!("Evidence {id}") node_ref=card>
             <header class="card-header">
-                <h2>{(!is_detailed).then(|| id_chip(id))} " " {title}</h2>
-                <span class="meta">{short_time(record.read_untracked().recorded.at)}</span>
-                {purpose}
-                <div class="cluster push">{episodes} {pin} {actions}</div>
+                <div class="result-title">{heading} " " {(!is_detailed).then(|| id_chip(id))}</div>
+                <div class="cluster">{episodes} {controls}</div>
             </header>
             <div class="card-body stack">
                 {notices} {comparison}
-                <div class="result">{headline} {content}</div>
+                <div class="result" class:charted=is_chart>{headline} {content}</div>
                 {finding}
-                {origin}
+                <div class="result-origin">
+                    <div class="grow">{origin}</div> <div class="cluster">{stamp} {query_actions}</div>
+                </div>
             </div>
         </article>
     }
@@ -171,8 +211,13 @@ fn render_headline(shown: &ResultDisplay, result: &LoadedResult) -> Option<AnyVi
     let aside = extreme.map(|text| format!(" ({text})"));
     // Missing parts have their own notice.
     let shown = ResultDisplay { missing: Vec::new(), ..shown.clone() };
-    matches!(shown.sign, Value | TrueZero | UnprovenZero | NoData)
-        .then(|| view! { <p class="headline"><OutcomeBadge shown/>{aside}</p> }.into_any())
+    // The headline of several series starts with the name of one, which must keep its case.
+    let is_sentence =
+        matches!(loaded.map(|view| &view.holds), Some(ResultContent::Series { total: 1, .. }));
+    matches!(shown.sign, Value | TrueZero | UnprovenZero | NoData).then(|| {
+        view! { <p class="headline" class:lone-series=is_sentence><OutcomeBadge shown/>{aside}</p> }
+            .into_any()
+    })
 }
 
 fn render_content(
@@ -229,11 +274,13 @@ fn render_origin(record: &EvidencePage) -> AnyView {
             });
             view! { <div class="stack tight">{render_query(&run.query)} {called}</div> }.into_any()
         }
-        EvidenceBody::Run(run) if run.query.ask.is_timeless() => render_query(&run.query),
         EvidenceBody::Run(run) => {
-            let (text, range) = (render_query(&run.query), describe_range(&run.query));
+            let text = run.query.ask.entered_text().into_owned();
+            let range = (!run.query.ask.is_timeless())
+                .then(|| view! { <p class="meta result-range">{describe_range(&run.query)}</p> });
             view! {
-                <div class="stack tight">{text} <p class="meta">{range}</p></div>
+                <details><summary class="link">"Show query"</summary> <pre class="code">{text}</pre></details>
+                {range}
             }
             .into_any()
         }

@@ -1,22 +1,17 @@
 //! The actions on a piece of evidence.
 
 use super::details::find_run;
-use super::result::{has_chart, has_result};
+use super::result::has_result;
 use super::tally;
 use crate::api::calculations::RunCalculation;
-use crate::api::incident::PinChart;
 use crate::api::write::{AnswerQuestion, RunQuery};
+use crate::features::charts::menu::build_pin_item;
 use crate::features::logs::build_repeat;
-use crate::live::live_view;
-use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
-use crate::ui::icon::{Icon, icon};
 use crate::ui::item::annotations::pin_menu_item;
-use crate::ui::item::context::{can_write, item_url, scope_form_name};
+use crate::ui::item::context::{can_write, item_url};
 use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::Fields;
 use crate::ui::stream_context::StreamContext;
-use crate::ui::submission::Submission;
 use api::records::{ResultContent, ResultView};
 use evidence::query::Query;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
@@ -26,41 +21,12 @@ use ledger::view::parts::ResultKind;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 
-/// A button that pins a chart or an image to the overview.
-pub(super) fn render_pin(result: &ResultView) -> Option<AnyView> {
-    let evidence = result.evidence;
-    let is_visual =
-        has_chart(&result.holds) || matches!(result.holds, ResultContent::Picture { .. });
-    (is_visual && can_write()).then(|| view! { <PinButton evidence/> }.into_any())
-}
-
-#[component]
-fn PinButton(evidence: EvidenceId) -> impl IntoView {
-    let pin = Pin { evidence, view: String::new() };
-    let is_pinned =
-        live_view(false, move |incident| Some(incident.state.overview_pins.contains(&pin)));
-    let name = scope_form_name("pin", evidence.into());
-    view! {
-        <CommandForm action={Submission::to::<PinChart>()} name answers_here=true>
-            {hidden("evidence", evidence)} {hidden("view", "")}
-            <button
-                class="icon-button"
-                name="pinned"
-                value=move || (!is_pinned.get()).to_string()
-                title="Pin to overview"
-                aria-label="Pin to overview"
-                aria-pressed=move || is_pinned.get().to_string()
-            >
-                {icon(Icon::Pin)}
-            </button>
-        </CommandForm>
-    }
-}
-
+/// `is_pinned` says whether the evidence is on the overview.
 pub(super) fn list_actions(
     record: &EvidencePage,
     result: Option<&ResultView>,
     context: StreamContext,
+    is_pinned: bool,
 ) -> Vec<MenuItem> {
     let dialog = |text, name| MenuItem::item_dialog(text, name, record.id);
     let is_usable = can_write() && has_result(&record.shown) && record.fallen.is_none();
@@ -78,6 +44,11 @@ pub(super) fn list_actions(
     }
     if is_usable {
         items.extend(list_uses(record));
+    }
+    // A chart is pinned from its own menu.
+    if can_write() && result.is_some_and(|view| matches!(view.holds, ResultContent::Picture { .. }))
+    {
+        items.push(build_pin_item(&Pin { evidence: record.id, view: String::new() }, is_pinned));
     }
     items.extend(result.into_iter().flat_map(list_exports));
     items.push(MenuItem::copy_link(item_url(record.id)));

@@ -5,7 +5,7 @@ use crate::features::query::refusal::render_reason;
 use crate::format::query_end_label;
 use crate::ui::absence::render_absence;
 use crate::ui::cautions::render_supplier;
-use crate::ui::chip::{Chip, id_chip};
+use crate::ui::chip::{id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::item::context::can_write;
 use crate::ui::item::retraction::render_retraction;
@@ -49,7 +49,7 @@ pub(super) fn render_notices(
     }
     if let Some(run) = find_run(record) {
         notices.extend(
-            run.control_of.map(|id| notice(Tone::Info, view! { "Control for " <Chip id chips/> })),
+            run.control_of.map(|id| notice(Tone::Info, ("Control for ", named_item(id, chips)))),
         );
         if run.query.ask.language_key() == SCAN
             && let Some(slug) = use_context::<ledger::id::Slug>()

@@ -33,9 +33,7 @@ pub(crate) fn EvidenceDetails(
             let href = calculation_url("edit", record.read_untracked().id);
             view! { <p><a class="button" href=href>"Edit SQL"</a></p> }
         });
-        let repeats_title = query.ask.is_tally() && title.get_untracked() == query.ask.text();
-        let section =
-            (!repeats_title).then(|| render_section(heading, (render_query(&query), edit)));
+        let section = render_section(heading, (render_query(&query), edit));
         let related = move || {
             let record = record.get();
             let reruns = render_reruns(&record, chips);

@@ -17,7 +17,7 @@ pub(super) fn render_reruns(record: &EvidencePage, chips: Signal<Chips>) -> Opti
         let difference = compare(&record.shown, &display);
         Some(view! {
             <li class="row run-row">
-                <Chip id chips/> <span class="grow">{difference}</span>
+                <span class="grow">{difference} " " <Chip id chips/></span>
                 {render_short_outcome(display)} <span class="meta">{short_time(rerun.at)}</span>
             </li>
         })

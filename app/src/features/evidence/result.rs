@@ -148,7 +148,7 @@ fn list_panels(
     panels
 }
 
-fn render_raw(result: &ResultView) -> AnyView {
+pub(super) fn render_raw(result: &ResultView) -> AnyView {
     let url = format!("{}/raw", item_url(result.evidence));
     let ellipsis = if (result.raw_head.len() as u64) < result.raw_bytes { "…" } else { "" };
     view! {

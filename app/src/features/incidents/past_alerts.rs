@@ -73,6 +73,7 @@ pub(super) fn past_alerts(initial: AlertList, initial_filter: String) -> AnyView
                     class="input grow"
                     type="search"
                     name="filter"
+                    spellcheck="false"
                     aria-label="Filter alerts"
                     placeholder="Filter by rule, service or label"
                     maxlength="200"

@@ -4,6 +4,7 @@ use super::completion::{load_values, render_options, suggest_queries};
 use super::filters::FilterRow;
 use super::search::{LANGUAGES, Search, find_language};
 use super::task::to_json;
+use crate::features::query::browse::BrowseMenu;
 use crate::features::query::editor::{NamedWindows, follow_question};
 use crate::features::query::form::{
     OptionField, OptionsMenu, QueryControls, QueryText, Syntax, render_language_choice,
@@ -47,7 +48,7 @@ pub(crate) fn SearchBar(
                 {search.purpose.map(|purpose| purpose.render(draft.text))}
                 <QueryControls text range=draft>
                     <SearchOptions search source/>
-                    <a class="button quiet" href="?paste=">"Import URL or curl"</a>
+                    <BrowseMenu source/>
                 </QueryControls>
             </form>
             <FilterRow search/>

@@ -178,6 +178,7 @@ fn AddFilter(search: Search) -> impl IntoView {
                             class="input"
                             required
                             autocomplete="off"
+                            spellcheck="false"
                             list=fields_id.clone()
                             prop:value=field
                             on:focus=move |_| is_editing_value.set(false)
@@ -190,6 +191,7 @@ fn AddFilter(search: Search) -> impl IntoView {
                         <input
                             class="input"
                             autocomplete="off"
+                            spellcheck="false"
                             list=values_id.clone()
                             prop:value=value
                             on:focus=move |_| is_editing_value.set(true)

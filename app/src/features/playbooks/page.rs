@@ -164,7 +164,7 @@ fn RunForm(
             <div class="card-body cluster playbook-form">
                 <SelectField name="playbook" label="Playbook" options=choices/>
                 <SelectField name="stream" label="Stream" options=streams value=stream/>
-                <TextField name="matchers" label="Label filter" value placeholder="env=\"prod\""/>
+                <TextField name="matchers" label="Label filter" is_query=true value placeholder="env=\"prod\""/>
                 <TimeRangePicker from to/>
                 <button type="submit" class="button primary">{icon(Icon::Play)} "Run checks"</button>
             </div>

@@ -1,5 +1,6 @@
 //! The form that runs a query.
 
+use super::browse::BrowseMenu;
 use super::builder::render_builder;
 use super::form::{QueryControls, QueryText, Syntax};
 use super::metric_browser::MetricBrowser;
@@ -27,7 +28,6 @@ use evidence::query::connector::Language;
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
 use ledger::view::describe_result;
-use leptos::ev::MouseEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -58,9 +58,7 @@ pub(crate) fn QueryEditor(
     let (slug, stream) =
         (expect_context::<Slug>(), expect_context::<StreamContext>().stream.get_value());
     let descriptor = source.read_untracked().descriptor().clone();
-    let has_metrics = descriptor.has_metrics();
     let is_tool_call = descriptor.has_tools();
-    let can_import = has_metrics || descriptor.has_documents();
     let language = Memo::new(move |_| descriptor.find_language(&draft.language.get()).cloned());
     let run = Submission::to::<RunQuery>();
     let (form, run_button) = (NodeRef::<html::Form>::new(), NodeRef::<html::Button>::new());
@@ -84,26 +82,10 @@ pub(crate) fn QueryEditor(
     });
 
     let is_importing = RwSignal::new(use_query_map().read_untracked().get_str("paste").is_some());
-    let toggle_import = move |event: MouseEvent| {
-        event.prevent_default();
-        is_importing.update(|open| *open = !*open);
-    };
     let on_read = Callback::new(move |()| {
         let _ = run_button.get_untracked().map(|button| button.focus());
     });
     let is_browsing = RwSignal::new(false);
-    let browse = has_metrics.then(|| {
-        view! {
-            <button
-                type="button"
-                class="button quiet needs-script"
-                aria-expanded=move || is_browsing.get().to_string()
-                on:click=move |_| is_browsing.update(|open| *open = !*open)
-            >
-                "Browse metrics"
-            </button>
-        }
-    });
     let text = render_text(language, draft, format!("/i/{slug}/s/{stream}/help"));
     let builder = move || language.get().map(|language| render_builder(language, draft));
     let range = if is_tool_call { None } else { Some(draft) };
@@ -131,10 +113,8 @@ pub(crate) fn QueryEditor(
                 {purpose.render(draft.text)}
                 <QueryControls text range run_button>
                     <EditorOptions source language draft prediction hypothesis/>
-                    {browse} {builder} {children.map(|children| children())}
-                    <a class="button quiet" href="?paste=" hidden=!can_import on:click=toggle_import>
-                        "Import URL or curl"
-                    </a>
+                    <BrowseMenu source shows_metrics=is_browsing shows_import=is_importing/>
+                    {builder} {children.map(|children| children())}
                 </QueryControls>
                 {plan}
                 <EditorWarnings source draft/>

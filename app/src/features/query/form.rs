@@ -162,6 +162,7 @@ pub(crate) fn OptionField(
                 name=name
                 list=list
                 autocomplete="off"
+                spellcheck="false"
                 placeholder=placeholder
                 value=value.get_untracked()
                 prop:value=value

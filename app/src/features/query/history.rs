@@ -9,7 +9,6 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use evidence::query::query_title;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;
@@ -17,9 +16,6 @@ use ledger::view::stream::HistoryRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
-
-/// Longer PromQL queries are listed by title.
-const MAX_QUERY_BYTES: usize = 200;
 
 #[component]
 pub(crate) fn History(
@@ -31,7 +27,7 @@ pub(crate) fn History(
     let rows = Memo::new(move |_| workspace.read().history.clone());
     let paging = Memo::new(move |_| workspace.read().history_paging.clone());
     let render = move |row: HistoryRow| {
-        let label = render_label(&row);
+        let label = render_label(&row, chips);
         let Some(id) = row.id else { return render_row(row, label, false, chips) };
         let url = with_param(&search.get(), "e", &id.to_string());
         let link = view! { <a href=url on:click=move |_| selected.set(Some(id))>{label}</a> };
@@ -82,7 +78,7 @@ pub(crate) fn ListFooter(
 
 pub(crate) fn render_runs(rows: Vec<HistoryRow>, chips: Signal<Chips>) -> AnyView {
     let rows = rows.into_iter().map(|row| {
-        let label = render_label(&row);
+        let label = render_label(&row, chips);
         render_row(row, label, false, chips)
     });
     view! { <ul>{rows.collect_view()}</ul> }.into_any()
@@ -96,28 +92,22 @@ fn render_row(row: HistoryRow, label: AnyView, is_current: bool, chips: Signal<C
     };
     view! {
         <li class="row compact run-row" aria-current=is_current.then_some("true")>
-            {row.id.map(|id| view! { <Chip id chips/> })}
             <div class="grow">
                 {label} {refusal.map(|reason| view! { <p class="meta">{reason.what}</p> })}
             </div>
             {outcome}
             <span class="meta">{short_time(row.by.at)}</span>
+            {row.id.map(|id| view! { <Chip id chips/> })}
         </li>
     }
     .into_any()
 }
 
-fn render_label(row: &HistoryRow) -> AnyView {
-    let untitled =
-        row.query.as_ref().map(|query| &query.ask).filter(|spec| spec.entered_text() == row.title);
-    let title = match untitled {
-        Some(spec) if spec.exploration().is_some() || spec.is_calculation() => query_title(spec),
-        Some(spec) if spec.language_key() == api::changes::NAME => query_title(spec),
-        Some(spec) if spec.language_key() == "promql" && row.title.len() > MAX_QUERY_BYTES => {
-            query_title(spec)
-        }
-        Some(_) => return view! { <code class="truncate">{row.title.clone()}</code> }.into_any(),
-        None => row.title.clone(),
+/// A query that was not sent has no result to name, and is listed as it was typed.
+fn render_label(row: &HistoryRow, chips: Signal<Chips>) -> AnyView {
+    let Some(id) = row.id else {
+        return view! { <code class="truncate">{row.title.clone()}</code> }.into_any();
     };
-    view! { <span class="truncate">{title}</span> }.into_any()
+    let named = chips.read().get(&id.into()).map(|chip| chip.text.clone());
+    view! { <span class="truncate">{named.unwrap_or_else(|| row.title.clone())}</span> }.into_any()
 }

@@ -68,6 +68,7 @@ pub(crate) fn QueryImport(
                 <textarea
                     class="input grow"
                     name="paste"
+                    spellcheck="false"
                     rows="1"
                     aria-label="URL or curl command"
                     placeholder="Paste a Grafana, Kibana or Prometheus URL, or a curl command"

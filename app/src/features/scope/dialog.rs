@@ -60,8 +60,8 @@ fn render_form(form: ScopeForm) -> AnyView {
             {seen}
             {render_options(options)}
             {problem.map(render_typed_member)}
-            <TextField name="labels" label="Label filter" value=labels hint="Optional. It narrows the metrics, as in team=\"payments\"."/>
-            <TextField name="logs" label="Log search" value=logs hint="Optional. This KQL selects the log lines in place of the choices above."/>
+            <TextField name="labels" label="Label filter" is_query=true value=labels hint="Optional. It narrows the metrics, as in team=\"payments\"."/>
+            <TextField name="logs" label="Log search" is_query=true value=logs hint="Optional. This KQL selects the log lines in place of the choices above."/>
             {remember}
         </DialogForm>
         {remembered.map(render_remembered)}

@@ -36,10 +36,14 @@ export function listNotFound(numbers, wanted) {
   return [...new Map(missing.map((number) => [number.text, number])).values()];
 }
 
-/** Says what each kind of underline means. */
-export function renderKey() {
-  const samples = Object.entries(KEY).map(([mark, label]) => create("span", { class: `number-sample ${mark}` }, label));
-  return create("p", { class: "meta number-key" }, "Numbers:", ...samples);
+/**
+ * Says what the underlines of these numbers mean.
+ * @param {CheckedNumber[]} numbers
+ */
+export function renderKey(numbers) {
+  const used = new Set(numbers.map((number) => OUTCOMES[getOutcome(number)].mark));
+  const samples = Object.entries(KEY).filter(([mark]) => used.has(mark)).map(([mark, label]) => create("span", { class: `number-sample ${mark}` }, label));
+  return samples.length > 0 ? [create("p", { class: "meta number-key" }, "Numbers:", ...samples)] : [];
 }
 
 /**
@@ -154,7 +158,7 @@ export function explain(slug, number) {
   const facts = listFacts(slug, number).filter(([, first]) => first);
   const rows = facts.flatMap(([name, ...content]) => [create("dt", {}, name), create("dd", {}, ...content)]);
   const outcome = getOutcome(number);
-  return [renderStatus(outcome, OUTCOMES[outcome].label), ...(rows.length > 0 ? [create("dl", { class: "properties" }, ...rows)] : []), renderKey()];
+  return [renderStatus(outcome, OUTCOMES[outcome].label), ...(rows.length > 0 ? [create("dl", { class: "properties" }, ...rows)] : []), ...renderKey([number])];
 }
 
 /**

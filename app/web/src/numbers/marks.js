@@ -44,7 +44,7 @@ export function markClaim(claim, slug, signal) {
     removeNotices();
     notices = claim.matches("div") ? renderNotice(numbers) : [];
     // An item's own page has room for the key. Elsewhere it is in each number's popover.
-    if (claim.matches(".claim > div")) notices.push(renderKey());
+    if (claim.matches(".claim > div")) notices.push(...renderKey(numbers));
     claim.after(...notices);
   };
   const observer = new MutationObserver(update);
