@@ -4,8 +4,7 @@
 use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
 use ledger::model::event::{IncidentState, QueryEnd, Role};
-use ledger::post_mortem::report::TagTone;
-use ledger::view::tones;
+use ledger::post_mortem::report::{TagTone, tones};
 
 #[doc(hidden)]
 pub use crate::compat::widgets::format::*;

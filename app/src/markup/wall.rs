@@ -7,7 +7,7 @@ mod curve;
 pub(crate) mod leaders;
 mod leads;
 mod metric;
-mod parts;
+pub(crate) mod parts;
 mod rail;
 mod summary;
 

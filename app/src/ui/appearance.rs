@@ -5,11 +5,10 @@ use super::status::Tone;
 #[cfg(feature = "ssr")]
 use api::leaders::{Balance, BrokerState};
 use ledger::model::event::EntryType;
-use ledger::post_mortem::report::TagTone;
+use ledger::post_mortem::report::{TagTone, tones};
 use ledger::rules::action_status::ActionStatus;
 use ledger::timeline::Category;
 use ledger::view::hypothesis_board::HypothesisStatus;
-use ledger::view::tones;
 
 impl From<TagTone> for Tone {
     fn from(tone: TagTone) -> Self {

@@ -46,7 +46,6 @@ pub mod stream;
 pub mod timeline;
 pub mod timeline_entry;
 pub mod timeline_list;
-pub mod tones;
 pub mod wall;
 pub(crate) mod wording;
 pub mod work;

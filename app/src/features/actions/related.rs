@@ -71,7 +71,7 @@ fn RelatedChart(
     };
     view! {
         <figure>
-            <figcaption class="truncate">{id_chip(id)} " " <b>{title}</b></figcaption>
+            <figcaption><b>{title}</b> " " {id_chip(id)}</figcaption>
             <Chart address query sentence=line.reads small=true/>
             <p class="meta change-summary">{summary}</p>
         </figure>
@@ -105,7 +105,7 @@ pub(super) fn render_predictions(
 ) -> Option<AnyView> {
     let render = |(id, score): (PredictionId, Score)| {
         let text = move || chips.read().get(&AnyId::from(id)).map(|chip| chip.text.clone());
-        view! { <p>{id_chip(id)} " " {text} " " {score_badge(Some(score))}</p> }
+        view! { <p>{text} " " {id_chip(id)} " " {score_badge(Some(score))}</p> }
     };
     (!predictions.is_empty()).then(|| {
         section("Predictions", predictions.into_iter().map(render).collect_view().into_any())

@@ -67,10 +67,9 @@ fn render_row(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
     let sides = chip_list(row.sides.iter().map(|side| side.id), chips);
     view! {
         <li class="row multiline" id=id.to_string()>
-            {id_chip(id)}
             <div class="grow">
                 <p class="excerpt"><InlineProse text=row.text chips/></p>
-                <p class="meta">{state} " " {sides}</p>
+                <p class="meta">{state} " " {id_chip(id)} " " {sides}</p>
             </div>
             {menu(&format!("Actions for {id}"), actions)}
         </li>
@@ -125,9 +124,8 @@ fn render_side(side: Side, chips: Signal<Chips>) -> AnyView {
     let author = if let AnyId::FindingId(id) = side.id { Some(render_author(id)) } else { None };
     view! {
         <li class="row multiline">
-            <Chip id=side.id chips/>
             <div class="grow">
-                <p><InlineProse text=side.says chips/></p>
+                <p><InlineProse text=side.says chips/> " " <Chip id=side.id chips/></p>
                 <p class="cluster meta">{author} {side.stream.as_ref().map(stream_link)}</p>
                 {side.fallen.map(|retraction| render_retraction(retraction, chips))}
             </div>

@@ -6,7 +6,7 @@ use super::retractions::render_save_trap;
 use crate::layout::claims::render_author;
 use crate::ui::absence::explain_absence;
 use crate::ui::cautions::{render_retraction_flag, render_supplier};
-use crate::ui::chip::chip_list;
+use crate::ui::chip::named_item;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::Icon;
 use crate::ui::item::annotations::render_corroboration;
@@ -22,6 +22,7 @@ use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
+use ledger::id::AnyId;
 use ledger::model::event::Amendment;
 use ledger::rules::Absence;
 use ledger::view::chip::Chips;
@@ -88,7 +89,7 @@ fn render_properties(finding: &FindingView, chips: Signal<Chips>) -> AnyView {
     list.add_view("Stream", stream_link(&finding.stream));
     list.add_time("Recorded", finding.at);
     if !finding.answers.is_empty() {
-        list.add_view("Answers", chip_list(finding.answers.clone(), chips));
+        list.add_view("Answers", name_each(&finding.answers, chips));
     }
     if let Some(severity) = finding.severity {
         list.add("Severity", severity.to_string());
@@ -104,9 +105,13 @@ fn render_properties(finding: &FindingView, chips: Signal<Chips>) -> AnyView {
         list.add("Reasoning", "Not recorded");
     }
     if !finding.sharpened.is_empty() {
-        list.add_view("Since amended", chip_list(finding.sharpened.clone(), chips));
+        list.add_view("Since amended", name_each(&finding.sharpened, chips));
     }
     list.render()
+}
+
+fn name_each(ids: &[impl Into<AnyId> + Copy], chips: Signal<Chips>) -> AnyView {
+    ids.iter().map(|id| view! { <p>{named_item(*id, chips)}</p> }).collect_view().into_any()
 }
 
 pub(crate) fn render_fix(fix: FixView, chips: Signal<Chips>) -> AnyView {

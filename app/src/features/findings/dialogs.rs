@@ -44,7 +44,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 fn quote(state: &State, id: AnyId) -> Option<AnyView> {
     let text = chip(state, id)?.text;
     Some(
-        view! { <p class="claim"><span class="chip">{id.to_string()}</span> " " {text}</p> }
+        view! { <p class="claim">{text} " " <span class="chip">{id.to_string()}</span></p> }
             .into_any(),
     )
 }

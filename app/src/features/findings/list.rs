@@ -60,10 +60,9 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     let title = move || title.get().map(|title| view! { <p><b>{title}</b></p> });
     view! {
         <li class="row multiline" id=id.to_string()>
-            <Chip id chips/>
             <div class="grow">
                 {title} <p class="excerpt" class:is-own-claim=finding.is_mine>{text}</p>
-                <p class="cluster meta">{render_author(id)} {meta}</p>
+                <p class="cluster meta">{render_author(id)} {meta} <Chip id chips/></p>
             </div>
             {menu(&format!("Actions for {id}"), actions)}
         </li>

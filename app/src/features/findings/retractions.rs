@@ -80,7 +80,7 @@ pub fn render_retraction_page(page: RetractionPage, context: StreamContext) -> A
         .then(|| render_section("Refuted by", render_evidence_list(row.id, page.killed_by, chips)));
     view! {
         <p class="claim">
-            <Chip id=row.fallen chips/> " " <s><InlineProse text=row.claim chips/></s>
+            <s><InlineProse text=row.claim chips/></s> " " <Chip id=row.fallen chips/>
         </p>
         {list.render()}
         {render_save_trap(row.id)}

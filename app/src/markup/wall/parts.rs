@@ -93,14 +93,14 @@ pub(super) fn draw_age(at: Micros, now: Micros) -> Html {
 
 /// The state that the incident has reached since a figure of that time, unless it is still being
 /// investigated.
-pub(super) fn find_later_state(state: &State, at: Micros) -> Option<IncidentState> {
+pub(crate) fn find_later_state(state: &State, at: Micros) -> Option<IncidentState> {
     let incident = state.incident.as_ref().filter(|incident| at < incident.state_since)?;
     Some(incident.state).filter(|reached| *reached != IncidentState::Investigating)
 }
 
 /// Dates a figure that is not current, as in `As of 07:09, 2 min ago` or
 /// `As of 07:09, before the incident was mitigated`.
-pub(super) fn date_figure(state: &State, at: Micros, now: Micros) -> String {
+pub(crate) fn date_figure(state: &State, at: Micros, now: Micros) -> String {
     let remark = find_later_state(state, at)
         .map(|reached| format!("before the incident was {}", state_word(reached)))
         .or_else(|| describe_age(at, now));

@@ -6,7 +6,7 @@ pub(super) use report::Editing;
 
 use super::format::{SEVERITY, STATUS, format_severity};
 use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
-use super::report::{Reference, TagTone};
+use super::report::{Reference, TagTone, tones};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
     OPEN_POINTS, Section, list_row_ids, render_excerpt,
@@ -14,7 +14,6 @@ use super::{
 use crate::id::{AnyId, EvidenceId};
 use crate::text::tokens::{Token, flatten, tokenize};
 use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, printable, write_html};
-use crate::view::tones;
 use evidence::display::shorten;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

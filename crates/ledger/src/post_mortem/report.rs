@@ -6,6 +6,7 @@
 mod contents;
 mod document;
 mod secrets;
+pub mod tones;
 
 pub(crate) use contents::Piece;
 pub(super) use document::{append_tags, convert_verdict};

@@ -342,11 +342,11 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
         let verdict = judge_action(state, action);
         let text = match verdict.status {
             ActionStatus::Improved if verdict.is_better_but_failing() => {
-                format!("Check whether {} is enough.", action.id)
+                format!("Check whether “{}” is enough ({}).", quote(&action.text), action.id)
             }
             ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
             ActionStatus::NotMeasured | ActionStatus::Inconclusive => {
-                format!("Check whether {} helped.", action.id)
+                format!("Check whether “{}” helped ({}).", quote(&action.text), action.id)
             }
             _ => "Propose another action.".to_owned(),
         };
@@ -356,7 +356,8 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
         }
     }
     if let Some(best) = explanations(state).first() {
-        return Draft::filler(format!("Propose an action that addresses {}.", best.id));
+        let cause = quote(&Statement::of(state, best).cause);
+        return Draft::filler(format!("Propose an action that addresses “{cause}” ({}).", best.id));
     }
     let all = state.hypotheses.values().map(AsRef::as_ref);
     let candidates: Vec<&Hypothesis> = all.filter(|found| is_candidate(state, found)).collect();

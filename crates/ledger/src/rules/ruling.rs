@@ -71,6 +71,11 @@ impl SupportConflict<'_> {
         format!("{}, which was {}", self.describe_support(), self.dismissal.kind.label())
     }
 
+    /// A heading for a place that quotes both sides beneath it.
+    pub(crate) fn describe_in_general(&self) -> String {
+        format!("a hypothesis that was {} has support", self.dismissal.kind.label())
+    }
+
     /// For example, `F-4 and F-5 support H-2`.
     pub fn describe_support(&self) -> String {
         let id = self.hypothesis.id;

@@ -62,7 +62,7 @@ pub struct HypothesisChoice {
 #[non_exhaustive]
 pub struct ConflictRow {
     pub hypothesis: HypothesisId,
-    /// Such as `F-4 supports H-2, which was ruled out`.
+    /// Such as `a hypothesis that was ruled out has support`.
     pub headline: String,
     /// The hypothesis, each supporting finding, then the reason for the dismissal.
     pub sides: Vec<ConflictSide>,
@@ -75,7 +75,7 @@ pub struct ConflictRow {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ConflictSide {
-    /// Such as `F-4 by Ben`.
+    /// Such as `Finding by Ben`.
     pub label: String,
     pub text: String,
 }
@@ -100,9 +100,9 @@ impl ConflictRow {
     pub fn new(state: &State, names: &Names, conflict: &SupportConflict<'_>) -> Self {
         let SupportConflict { hypothesis, dismissal, .. } = *conflict;
         let id = hypothesis.id;
-        let mut sides = vec![ConflictSide::new(id.to_string(), &hypothesis.text)];
+        let mut sides = vec![ConflictSide::new("Hypothesis".to_owned(), &hypothesis.text)];
         for finding in &conflict.findings {
-            let label = format!("{} by {}", finding.id, find_name(names, &finding.recorded.by));
+            let label = format!("Finding by {}", find_name(names, &finding.recorded.by));
             sides.push(ConflictSide::new(label, skip_cited_lines(&finding.text)));
         }
         let dismisser = find_name(names, &dismissal.stamp.by);
@@ -111,7 +111,7 @@ impl ConflictRow {
         sides.extend(reason.map(|reason| ConflictSide::new(label, &reason)));
         Self {
             hypothesis: id,
-            headline: conflict.describe(),
+            headline: conflict.describe_in_general(),
             sides,
             reopen_label: name_reopening(id, dismissal.kind),
             keep_label: format!("Keep it {}", dismissal.kind.label()),
@@ -152,7 +152,7 @@ fn explain_dismissal(
         DismissalKind::Retracted => Some(state.retraction_of(hypothesis.id)?.why.clone()),
         DismissalKind::Superseded => {
             let successor = state.hypotheses.get(&state.superseded_by(hypothesis.id)?)?;
-            Some(format!("{} replaces it: {}", successor.id, successor.text))
+            Some(format!("This replaces it: {}", successor.text))
         }
     }
 }
@@ -164,7 +164,7 @@ fn list_authors(state: &State, names: &Names) -> Vec<Author> {
     }
     let to_author = |((actor, key), findings): ((&ActorId, &StreamKey), Vec<FindingId>)| Author {
         id: Some(actor.clone()),
-        name: find_name(names, actor).to_owned(),
+        name: name_author(names, actor),
         stream: state.stream(key).map_or(&key.0, |stream| &stream.name).clone(),
         findings,
     };
@@ -192,6 +192,17 @@ fn list_choices(state: &State) -> Vec<HypothesisChoice> {
     }
     choices.sort_by_key(|choice| choice.id);
     choices
+}
+
+/// A reader weighs an agent's finding differently, so the byline says so unless the name does.
+fn name_author(names: &Names, actor: &ActorId) -> String {
+    let name = find_name(names, actor);
+    let is_agent = names.0.get(actor).is_some_and(|known| known.agent);
+    if is_agent && !name.to_lowercase().contains("agent") {
+        format!("{name} (agent)")
+    } else {
+        name.to_owned()
+    }
 }
 
 fn find_name<'a>(names: &'a Names, actor: &'a ActorId) -> &'a str {

@@ -2,7 +2,7 @@
 
 use crate::id::AnyId;
 use crate::model::state::State;
-use crate::post_mortem::evidence_title::title_evidence;
+use crate::rules::evidence_title::title_evidence;
 use crate::rules::stale::{StaleSummary, check_live_summary};
 use crate::rules::titles::short_title;
 use crate::text::{headline, skip_cited_lines};

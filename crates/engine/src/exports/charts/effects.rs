@@ -18,12 +18,11 @@ use ledger::id::{ActionId, EvidenceId, LedgerId};
 use ledger::model::event::Measurement;
 use ledger::model::state::{Action, State};
 use ledger::post_mortem::evidence_title::title_evidence;
-use ledger::post_mortem::report::TagTone;
+use ledger::post_mortem::report::{TagTone, tones};
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::Assessment;
 use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
-use ledger::view::tones;
 use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.

@@ -7,7 +7,7 @@ use crate::model::publication::section_text;
 use crate::model::state::{Action, State};
 use crate::post_mortem::evidence_title::title_without_query;
 use crate::post_mortem::format::cite;
-use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
+use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone, tones};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{count_of, join_sentences};
@@ -19,7 +19,6 @@ use crate::rules::{
 };
 use crate::text::{code_span, single_line};
 use crate::view::context::describe_result;
-use crate::view::tones;
 use evidence::display::capitalize;
 use evidence::reading::Headline;
 

@@ -58,8 +58,7 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
     let mut tasks = Vec::new();
     for conflict in list_support_conflicts(inbox.state) {
         let item = Some(conflict.hypothesis.id.into());
-        let dismissal = conflict.dismissal.kind.label();
-        let heading = format!("Contradiction: a hypothesis that was {dismissal} has support");
+        let heading = format!("Contradiction: {}", conflict.describe_in_general());
         let mut task = inbox.address(Kind::Contradiction, item, conflict.stamp, heading);
         for finding in &conflict.findings {
             task = task.with_detail("Supported by", &finding.text);

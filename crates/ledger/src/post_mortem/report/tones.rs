@@ -1,7 +1,7 @@
 //! The colour of each state that both the pages and the documents show.
 
+use super::TagTone;
 use crate::model::event::IncidentState;
-use crate::post_mortem::report::TagTone;
 use crate::rules::action_status::ActionStatus;
 use crate::view::wording::name_state;
 
