@@ -44,6 +44,8 @@ pub(super) struct MeaningFields {
     kind: RwSignal<String>,
     /// The hypothesis that was chosen from the list.
     chosen: RwSignal<Option<HypothesisId>>,
+    /// Whether [`NEW`] was chosen from the list.
+    starts_new: RwSignal<bool>,
     typed: RwSignal<String>,
     time: RwSignal<String>,
     choices: Memo<Vec<HypothesisChoice>>,
@@ -64,7 +66,8 @@ impl MeaningFields {
             choices.iter().find(|choice| choice.default_for.contains(me)).map(|choice| choice.id)
         });
         let [kind, typed, time] = [(); 3].map(|()| RwSignal::new(String::new()));
-        Self { kind, chosen: RwSignal::new(None), typed, time, choices, tested, own }
+        let (chosen, starts_new) = (RwSignal::new(None), RwSignal::new(false));
+        Self { kind, chosen, starts_new, typed, time, choices, tested, own }
     }
 
     /// Follows a reset of the form, which sends no input events.
@@ -73,6 +76,7 @@ impl MeaningFields {
             text.set(String::new());
         }
         self.chosen.set(None);
+        self.starts_new.set(false);
     }
 
     /// The hypothesis that the finding gets unless the form names another.
@@ -115,7 +119,9 @@ impl MeaningFields {
         };
         let place = match title {
             Some(title) => format!("joins {title}"),
-            None if self.is_step_unplaced() => "joins the hypothesis that you choose".to_owned(),
+            None if self.is_step_unplaced() && !self.starts_new.get() => {
+                "joins the hypothesis that you choose".to_owned()
+            }
             None => "starts a new hypothesis".to_owned(),
         };
         Some(match self.time.get().trim() {
@@ -182,6 +188,17 @@ impl MeaningFields {
         let placeholder = move || {
             if choices.read().is_empty() { "A possible cause" } else { "Or type a new one" }
         };
+        let choose = move |event: leptos::ev::Event| {
+            let value = event_target_value(&event);
+            self.chosen.set(value.parse().ok());
+            self.starts_new.set(value.is_empty() && is_unplaced.get_untracked());
+        };
+        // The list loses that option, and with it the choice, once the hypothesis has a default.
+        effect(move |_| {
+            if !is_unplaced.get() {
+                self.starts_new.set(false);
+            }
+        });
         let is_impact = move || self.kind.get() == "impact";
         view! {
             <label
@@ -194,7 +211,7 @@ impl MeaningFields {
                     class="input"
                     name="meaning[existing]"
                     disabled=is_impact
-                    on:change=move |event| self.chosen.set(event_target_value(&event).parse().ok())
+                    on:change=choose
                 >
                     <option value=first_value>{first_label}</option>
                     <For each=ids key=|id| *id children=option/>
