@@ -230,7 +230,8 @@ pub(super) fn range_field(label: &'static str, (from, to): Range) -> AnyView {
 }
 
 pub(super) fn label_filter(value: String) -> AnyView {
-    view! { <TextField name="only" label="Label filter" value placeholder="cluster=\"prod\""/> }
+    let placeholder = "cluster=\"prod\"";
+    view! { <TextField name="only" label="Label filter" value placeholder is_query=true/> }
         .into_any()
 }
 

@@ -72,9 +72,9 @@ fn render_row(page: PageContext, finding: OtherFinding) -> AnyView {
     };
     view! {
         <li class="row multiline">
-            {id_chip(id)}
             <div class="grow">
-                <p>{text}</p> <p class="cluster meta">{render_origin(id)} {remark} {offer}</p>
+                <p>{text} " " {id_chip(id)}</p>
+                <p class="cluster meta">{render_origin(id)} {remark} {offer}</p>
             </div>
             {(!is_retracted).then(|| render_row_menu(id))}
         </li>

@@ -16,7 +16,7 @@ use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_res
 use crate::features::findings::quick_form::{CurrentQuestion, is_unanswered};
 use crate::features::logs::{PreloadedLines, lists_lines};
 use crate::features::query::editor::{NamedWindows, QueryEditor};
-use crate::features::query::examples::{Examples, run_in_editor};
+use crate::features::query::examples::{Examples, OffersExamples, run_in_editor};
 use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
 use crate::features::query::purpose::Purpose;
@@ -176,6 +176,9 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
             let is_recording = source.read_untracked().recording;
             Explorer::new(page, data, is_recording, purpose, linked_run, scope)
         });
+    provide_context(OffersExamples(Memo::new(move |_| {
+        OffersExamples::is_needed(data.read().expanded.as_ref().map(|(record, _)| record))
+    })));
     let editor = move || match (access.get(), source) {
         (QueryAccess::Runs, Some(source)) if can_write.get() => match explorer {
             Some(explorer) if explorer.is_chosen.get() => {
