@@ -7,6 +7,7 @@ use super::run_status::{prepare_run, run_status};
 use super::time_range::default_range;
 use crate::api::charts::{chart_cards, find_kafka_stream};
 use crate::api::leadership::TakeLeadership;
+use crate::ui::appearance;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
@@ -21,6 +22,7 @@ use api::charts::{ChartCard, ChartCards};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, StreamKey};
 use ledger::rules::Verdict;
+use ledger::rules::action_status::ActionStatus;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 
@@ -133,12 +135,16 @@ fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
 
 fn action_row((id, title, verdict): (ActionId, String, Option<Verdict>)) -> AnyView {
     let outcome = match verdict {
-        Some(Verdict::Improved) => Some(status(Tone::Success, Icon::Ok, "Improved")),
-        Some(Verdict::None) => Some(status(Tone::Neutral, Icon::Equal, "No effect")),
-        Some(Verdict::Worse) => Some(status(Tone::Danger, Icon::Stop, "Worse")),
-        Some(Verdict::Mixed) => Some(status(Tone::Warning, Icon::Warn, "Mixed")),
+        Some(Verdict::Improved) => Some(ActionStatus::Improved),
+        Some(Verdict::None) => Some(ActionStatus::NoEffect),
+        Some(Verdict::Worse) => Some(ActionStatus::Worse),
+        Some(Verdict::Mixed) => Some(ActionStatus::Mixed),
         _ => None,
     };
+    let outcome = outcome.map(|outcome| {
+        let (tone, symbol) = appearance::of_action(outcome);
+        status(tone, symbol, outcome.label())
+    });
     view! {
         <p class="cluster"><span class="grow">{title} " " {id_chip(id)}</span> {outcome}</p>
     }

@@ -1,10 +1,12 @@
 //! Draws the overview's card "Leadership per broker", with the lanes of the wall.
 
 use super::present::draw_label;
+use crate::format::state_word;
 use crate::markup::fragments::LeadersCard;
 use crate::markup::html::{Html, html};
 use crate::markup::wall::axis::TimeAxis;
 use crate::markup::wall::leaders::{draw_lanes, find_extent};
+use crate::markup::wall::parts::find_later_state;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::backend::Session;
@@ -48,7 +50,9 @@ pub(crate) async fn draw_leaders_card(
 
 /// A live card also has its time, which the style sheet shows instead once the page is late.
 fn draw(state: &State, leaders: &Leaders, axis: Option<TimeAxis>) -> Html {
-    let date = format!("As of {}", leaders.at.short());
+    let mut date = format!("As of {}", leaders.at.short());
+    let later_state = find_later_state(state, leaders.at).filter(|_| !leaders.is_live);
+    date.extend(later_state.map(|later| format!(", before it was {}", state_word(later))));
     let has_long_names =
         leaders.brokers.iter().any(|broker| broker.name.chars().count() > MAX_SHORT_NAME_CHARS);
     let mut notes = vec!["Partitions led".to_owned()];
@@ -67,7 +71,7 @@ fn draw(state: &State, leaders: &Leaders, axis: Option<TimeAxis>) -> Html {
         @if let Some(problem) = &leaders.problem {
             p { (draw_label("status caution", Tone::Warning, Icon::Warn, problem)) }
         }
-        div class="leader-lanes" data-long-names[has_long_names] {
+        div class="leader-lanes" data-long-names[has_long_names] data-overtaken[later_state.is_some()] {
             (draw_lanes(leaders, axis, MAX_LANES))
             @if let Some(axis) = axis { (axis.draw_ticks()) (axis.draw_markers(state)) }
         }
