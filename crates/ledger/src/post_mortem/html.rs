@@ -400,6 +400,30 @@ mod tests {
     }
 
     #[test]
+    fn an_incidents_state_has_the_colour_of_the_header() {
+        let tones = [
+            ("Investigating", "danger"),
+            ("Mitigated", "warning"),
+            ("Resolved", "success"),
+            ("Closed", "neutral"),
+        ];
+        for (state, tone) in tones {
+            assert!(render_fact(STATUS, state).contains(&format!("\"badge {tone}\"")), "{state}");
+        }
+    }
+
+    #[test]
+    fn on_a_page_the_id_of_a_row_follows_its_text() {
+        let columns = ["ID", "Event", "Time"].map(str::to_owned);
+        let row = ["F-7", "The disk is full.", "10:00"].map(|cell| Prose(cell.to_owned()));
+        let images = ImageUrls::default();
+        let mut writer = Writer::new(Some("/i/outage"), &images, BTreeSet::new());
+        let out = writer.render_table("News", &columns, &[row.to_vec()]);
+        assert!(!out.contains(">ID<") && !out.contains("scope=\"row\""), "{out}");
+        assert!(out.contains("The disk is full. <a class=\"chip\" data-item=\"F-7\""), "{out}");
+    }
+
+    #[test]
     fn an_id_without_a_row_is_not_a_link() {
         let out =
             html(&document(vec![Block::Prose(Prose("see Q-4".to_owned()))]), "", options(&[]));

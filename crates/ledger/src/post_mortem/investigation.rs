@@ -32,7 +32,7 @@ pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
             hypothesis
                 .demoted
                 .as_ref()
-                .map(|(_, why)| format!("Only a trigger: {}", single_line(why))),
+                .map(|(_, why)| format!("Trigger only: {}", single_line(why))),
         );
         tests.extend(causal_role(state, summary.id).and_then(|role| {
             match role {

@@ -161,7 +161,7 @@ fn a_contradiction_of_two_findings_reaches_their_author_until_one_is_retracted()
         .execute(&person("lena"), Command::NoteContradiction { text: "Not both.".into(), sides });
     assert_eq!(
         list_headings(&fixture, "max", Kind::Contradiction),
-        ["Lena flagged a contradiction with F-1"]
+        ["Lena flagged a contradiction with “Pricing was deployed”"]
     );
     fixture.execute(&person("max"), retract());
     assert!(fixture.state.contradictions[&X1].explained.is_some());

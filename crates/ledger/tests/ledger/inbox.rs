@@ -80,8 +80,8 @@ fn a_test_waits_for_the_stream_owner_even_after_it_was_seen() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     fixture.execute(&person("max"), Command::SeeQuestion { question: Q1 });
-    let task = "Carla asks you to test H-1 | Check whether: Errors began before it. | \
-                If so, it rules out H-1: The release.";
+    let task = "Carla asks you to test a hypothesis | Check whether: Errors began before it. | \
+                If so, it rules out: The release.";
     assert_eq!(read(&fixture, "max"), [task]);
     assert_eq!(read(&fixture, "lena"), NOTHING);
     assert_eq!(read(&fixture, "carla"), NOTHING);
@@ -89,9 +89,10 @@ fn a_test_waits_for_the_stream_owner_even_after_it_was_seen() {
 
 #[test]
 fn an_answer_starts_with_its_verdict() {
-    for (observed, verdict) in
-        [(Observed::CantTell, "Inconclusive for H-1"), (Observed::No, "H-1 passed this test")]
-    {
+    for (observed, verdict) in [
+        (Observed::CantTell, "Inconclusive for “The release”"),
+        (Observed::No, "“The release” passed this test"),
+    ] {
         let mut fixture = open_incident();
         propose(&mut fixture, "The release.");
         answer(&mut fixture, Q1, observed);
@@ -120,15 +121,18 @@ fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
     answer(&mut fixture, Q1, Observed::Yes);
     set(&mut fixture, "carla", Q1.into(), Attribute::Dispute, "Two is normal.");
     let task = "Carla disputed your answer | Check whether: Errors began before it. | \
-                If so, it rules out H-1: The release. | \
-                Reason: Two is normal. | Earlier answer (ruled out H-1): Two errors.";
+                If so, it rules out: The release. | \
+                Reason: Two is normal. | Earlier answer (ruled the hypothesis out): Two errors.";
     assert_eq!(read(&fixture, "max"), [task]);
     let news = "Reopened by Carla | The release. | Reason: Two is normal.";
     assert_eq!(read(&fixture, "lena"), [news]);
     assert_eq!(read(&fixture, "carla"), NOTHING);
 
     answer(&mut fixture, Q1, Observed::No);
-    let verdicts = ["Disputed, so it does not count for or against H-1", "H-1 passed this test"];
+    let verdicts = [
+        "Disputed, so it does not count for or against “The release”",
+        "“The release” passed this test",
+    ];
     assert_eq!(list_verdicts(&fixture.state, Q1), verdicts);
     assert_eq!(list_tasks(&fixture.state, &names(), &"max".into()), []);
 }

@@ -153,7 +153,7 @@ fn an_unmeasured_action_says_so_and_a_proposed_one_is_never_the_fix() {
     record_action(&mut fixture, "Roll back.", "");
     let pending = "Not done yet: Add disks. [Awaiting approval]";
     let rows = list_rows(&build_internal(&fixture));
-    assert_eq!(rows[1..], ["Actions taken: Roll back. [Not measured]", pending]);
+    assert_eq!(rows[1..], ["Actions taken: Roll back. [Effect not measured]", pending]);
     fixture.advance_secs(60);
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
     let rows = list_rows(&build_internal(&fixture));

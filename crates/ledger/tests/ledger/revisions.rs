@@ -97,7 +97,7 @@ fn earlier_evidence_is_counted_separately_and_ranks_below_a_pass() {
 
     let later = fixture.run_query(Outcome::Value, "1");
     assert_eq!(answer(&mut fixture, 2, Observed::No, &[earlier, later]).hint, None);
-    assert_eq!(labels(&fixture), [(2, "Leading"), (1, "Active")]);
+    assert_eq!(labels(&fixture), [(2, "Leading"), (1, "Plausible")]);
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn a_dispute_reopens_a_closed_test_until_it_is_answered_again() {
 fn a_dispute_leaves_other_tests_alone() {
     let mut fixture = three_passed();
     fixture.execute(&person("carla"), set(QuestionId(2), Attribute::Dispute, "Too short."));
-    assert_eq!(labels(&fixture), [(1, "Leading"), (3, "Active"), (2, "Inconclusive")]);
+    assert_eq!(labels(&fixture), [(1, "Leading"), (3, "Plausible"), (2, "Inconclusive")]);
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn an_incident_can_have_several_causes() {
     mark_cause(&mut fixture, H1);
     let causes: Vec<_> = root_causes(&fixture.state).iter().map(|cause| cause.id).collect();
     assert_eq!(causes, [H2, H1]);
-    assert_eq!(labels(&fixture), [(2, "Root cause"), (1, "Root cause"), (3, "Active")]);
+    assert_eq!(labels(&fixture), [(2, "Root cause"), (1, "Root cause"), (3, "Plausible")]);
 }
 
 #[test]
@@ -174,7 +174,7 @@ fn roles_take_hypotheses_out_of_the_ranking_and_can_be_undone() {
     }
     fixture.execute(&person("carla"), set(H1, Attribute::SupersededBy, ""));
     mark_cause(&mut fixture, H2);
-    assert_eq!(labels(&fixture), [(2, "Root cause"), (3, "Active"), (1, "Active")]);
+    assert_eq!(labels(&fixture), [(2, "Root cause"), (3, "Plausible"), (1, "Plausible")]);
 }
 
 #[test]

@@ -82,15 +82,18 @@ fn a_trigger_and_a_cause_contradict_a_failed_test_until_it_is_reopened() {
     add_step(&mut fixture, "lena", StepRole::Cause);
     add_step(&mut fixture, "lena", StepRole::Impact);
     assert_eq!(conflicts(&fixture), ["F-1 and F-2 support H-1, which was ruled out"]);
-    assert_eq!(list_uses(&fixture.state, FindingId(2)), ["Cause in H-1 (ruled out)"]);
+    assert_eq!(
+        list_uses(&fixture.state, FindingId(2)),
+        ["Cause in “The deploy broke it” (ruled out)"]
+    );
     let context = ClaimContext::new(&fixture.state, &names());
     let sides = context.conflicts[0].sides.iter();
     assert_eq!(
         sides.map(|side| format!("{}: {}", side.label, side.text)).collect::<Vec<_>>(),
         [
-            "H-1: The deploy broke it.",
-            "F-1 by Max: The new version throws.",
-            "F-2 by Max: The new version throws.",
+            "Hypothesis: The deploy broke it.",
+            "Finding by Max: The new version throws.",
+            "Finding by Max: The new version throws.",
             "Why Max ruled it out: It still consumes. (E-1)",
         ]
     );
@@ -116,7 +119,7 @@ fn reopening_sets_aside_only_the_earlier_findings_that_ruled_it_out() {
     let finding = rule_out(&mut fixture, "max");
     set(&mut fixture, "carla", Attribute::Dispute, "Both are weak.");
     assert_eq!(status(&fixture, H1), HypothesisState::Inconclusive);
-    assert_eq!(list_uses(&fixture.state, finding), ["Rules out H-1 (disputed)"]);
+    assert_eq!(list_uses(&fixture.state, finding), ["Rules out “The deploy broke it” (disputed)"]);
 
     let again = Command::set_attribute(Some(H1.into()), Attribute::Dispute, "Once more.");
     let refusal = fixture.try_execute(&person("carla"), &again).expect_err("it is open");
@@ -197,7 +200,7 @@ fn a_retracted_hypothesis_takes_support_and_returns_under_a_new_id() {
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
     assert_eq!(fixture.state.hypotheses[&HypothesisId(3)].text, "The deploy broke it.");
-    assert_eq!(list_uses(&fixture.state, FindingId(1)), ["Cause in H-3"]);
+    assert_eq!(list_uses(&fixture.state, FindingId(1)), ["Cause in “The deploy broke it”"]);
     let news = list_messages(&fixture.state, &names(), &"max".into());
     let reopened = news.iter().find(|message| message.item == Some(HypothesisId(3).into()));
     assert_eq!(reopened.expect("announced").heading, "Reopened by Carla");

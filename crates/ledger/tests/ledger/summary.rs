@@ -11,6 +11,7 @@ use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::view::chat::chat_copy;
 use ledger::view::hypothesis_board::hypothesis_summaries;
+use ledger::view::item_title::name_items;
 use ledger::view::note_feed::list_verdicts;
 
 const H1: HypothesisId = HypothesisId(1);
@@ -88,7 +89,7 @@ fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepte
     assert!(chat.contains(&format!("Out of date. {RULED_OUT}")), "{chat}");
     assert!(!chat.contains("Leading"), "{chat}");
     let brief = format!("{:?}", brief(&fixture.state));
-    assert!(brief.contains("**Out of date:** H-1"), "{brief}");
+    assert!(brief.contains("**Out of date:** “Release 4"), "{brief}");
     assert_eq!(
         accept_status(&mut fixture),
         "H-1 was ruled out: “Release 4.2 of the indexer fills the disk”. \
@@ -161,7 +162,8 @@ fn a_next_step_follows_its_action_from_the_decision_to_the_outcome() {
     );
     assert_eq!(
         accept_after(finish),
-        "A-1 was done on 10 Sep 13:00 UTC. | Check whether A-1 helped."
+        "A-1 was done on 10 Sep 13:00 UTC. | \
+         Check whether “Roll back, and then empty the disk” helped (A-1)."
     );
 }
 
@@ -199,7 +201,9 @@ fn a_next_step_is_stale_once_its_question_is_answered() {
     fixture.execute(&person("max"), answer);
     let drafts = draft_summary(&fixture.state);
     assert_eq!(drafts.stale.next_step.as_deref(), Some("Q-3 was answered on 10 Sep 13:00 UTC."));
-    assert_eq!(drafts.next_step.as_deref(), Some("Propose an action that addresses H-1."));
+    let next_step =
+        "Propose an action that addresses “Release 4.2 of the indexer fills the disk” (H-1).";
+    assert_eq!(drafts.next_step.as_deref(), Some(next_step));
 }
 
 #[test]
@@ -285,7 +289,17 @@ fn a_closing_citation_of_a_line_shares_its_parentheses() {
 fn the_note_says_what_a_finding_was_used_for() {
     let mut fixture = investigated();
     rule_out_first(&mut fixture);
-    assert_eq!(list_verdicts(&fixture.state, 20), [(FindingId(2), "Rules out H-1".to_owned())]);
+    let verdict = "Rules out “Release 4.2 of the indexer fills the disk”".to_owned();
+    assert_eq!(list_verdicts(&fixture.state, 20), [(FindingId(2), verdict)]);
+}
+
+#[test]
+fn a_sentence_names_its_items_but_keeps_its_citations_and_unknown_ids() {
+    let fixture = investigated();
+    assert_eq!(
+        name_items(&fixture.state, "H-2 and F-1, not H-9 (E-1)."),
+        "“The mailer upgrade saturates the network” and “The disk is full”, not H-9 (E-1)."
+    );
 }
 
 #[test]
