@@ -63,7 +63,7 @@ application-logs queries app-logs by demo-application-logs
 2026-09-10T08:00:00Z set E-9
     title Batches that failed before their timeout
 
-2026-09-10T08:03:00Z finding F-2 answers Q-1 on E-4 E-7 E-9
+2026-09-10T08:03:00Z finding F-2 answers Q-1 on E-4 E-7
     Every failed batch runs for exactly as long as its timeout. That was 120 s at first, and has
     been 240 s since 8 September.
 

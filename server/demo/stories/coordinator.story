@@ -112,7 +112,7 @@ coordinator by demo-coordinator
     title Broker out
     entry_type impact
 
-2026-09-10T09:17:00Z entry M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15
+2026-09-10T09:17:00Z entry M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15 E-2
     An operator cleared the upstream queue, so about 36 hours of events never reached Kafka.
 
 2026-09-10T09:17:00Z set M-6
@@ -241,7 +241,7 @@ coordinator by demo-coordinator
     title What are broker-a's limits?
 
 2026-09-10T13:47:30Z end-pass
-    believed Each of the 8 replication consumers reads 4,742 partitions (F-11).
+    believed Each of the eight replication consumers reads 4,742 partitions (F-11).
     retracted The configuration line was in the log after all (R-2).
     next We will predict what wide fetches would do to a broker, and then check.
 
@@ -272,7 +272,7 @@ coordinator by demo-coordinator
 2026-09-10T13:59:00Z paragraph N-6
     We expect most of broker-a's 36 handlers to be waiting on one lock in
     `DelayedOperation.safeTryComplete`. If they are waiting for the disk or the network, we are
-    wrong about the lock. F-16
+    wrong about the lock. F-16 F-15
 
 2026-09-10T14:02:00Z question Q-15 to responders component broker-a
     Do thread dumps of broker-a show its handlers waiting for the disk or the network, instead of a
@@ -290,7 +290,7 @@ coordinator by demo-coordinator
 
 2026-09-10T14:08:00Z paragraph N-7
     The second fleet did not collapse (R-5), the consumers were not restarted (R-4), and new
-    partitions played no part (R-3). We still suspect the 8 consumers that each read 4,742
+    partitions played no part (R-3). We still suspect the eight consumers that each read 4,742
     partitions. F-11
 
 2026-09-10T14:15:00Z entry M-13 at 2026-09-10T14:10:00Z as minute of responders on E-61 E-62 E-63
@@ -585,7 +585,7 @@ coordinator by demo-coordinator
 2026-09-11T09:18:00Z section impact
     - From 3 to 7 September, 1.6 to 1.85 million batches failed each day (E-6, E-4).
     - Downstream consumers ran 2 to 40 hours behind (E-10, E-8).
-    - About 36 hours of events never reached Kafka and were re-sent from the database (E-15).
+    - About 36 hours of events never reached Kafka and were re-sent from the database (E-15, E-2).
 
 2026-09-11T09:18:00Z set
     resolution On 10 September we rebalanced leadership, and the last batch failed at 16:48 (F-21, F-26). We stopped the replication consumers at 17:41. Throughput then rose 2.8 times, and p99 latency fell from 354 to 55 ms (F-27). The rewritten producer has run without errors since 11 September (F-30).

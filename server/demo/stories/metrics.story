@@ -158,7 +158,7 @@ metrics queries prometheus-main by demo-metrics
     title Time that network threads spend on I/O
 
 2026-09-10T13:25:10Z amend F-8 as sharper_reading
-    Only the client listener of broker-a is starved. Its 8 network threads are blocked rather than
+    Only the client listener of broker-a is starved. Its network threads are blocked rather than
     busy (E-36).
 
 2026-09-10T13:28:00Z mark-seen Q-9
@@ -187,10 +187,10 @@ metrics queries prometheus-main by demo-metrics
     title Replicated topics
 
 2026-09-10T13:33:30Z finding F-11 answers Q-9 on E-42 E-43
-    Each of the 8 replication consumers reads 4,742 partitions across 258 topics.
+    Each of the eight replication consumers reads 4,742 partitions across 258 topics.
 
 2026-09-10T13:36:00Z amend F-11 as slip
-    Each of the 8 replication consumers reads 4,742 partitions across 285 topics.
+    Each of the eight replication consumers reads 4,742 partitions across 285 topics.
 
 2026-09-10T13:41:00Z assign Q-11
 
@@ -347,7 +347,7 @@ metrics queries prometheus-main by demo-metrics
 2026-09-10T14:55:30Z test-result Q-6 observed yes on E-70 E-72
     By 14:48, broker-a had been blocked for 90 minutes with no CPU pressure.
 
-2026-09-10T14:56:00Z finding F-19 on E-19 E-20 E-21 E-22 E-72
+2026-09-10T14:56:00Z finding F-19 on E-19 E-20 E-21 E-22 E-70
     The CPU bursts are only a trigger. They coincide with both evening stalls, but not with today's.
 
 2026-09-10T14:58:00Z mark-seen Q-18

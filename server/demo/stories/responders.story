@@ -10,11 +10,11 @@ responders by demo-responders
     title The first report
 
 2026-09-10T07:48:00Z statement E-2 by Ops on-call stated 2026-09-10T07:25:00Z first-hand
-    We upgraded to Kafka 3.7.0 on 11 June, and consumers fell behind in June and August. A hardware
-    migration moved leadership on 2 September at 17:43.
+    We upgraded to Kafka 3.7.0 on 11 June. A hardware migration moved leadership on 2 September at
+    17:43. Clearing the upstream queue dropped 36 hours of events, which we sent again.
 
 2026-09-10T07:48:00Z set E-2
-    title Ops on the upgrade and the migration
+    title Ops on the earlier events
 
 2026-09-10T07:50:00Z finding F-1 on E-1
     The producer regressed in a recent commit.
