@@ -9,7 +9,7 @@ import { gunzipSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
 import { ALL_APPENDICES, until } from "./desk.mjs";
 import { openIncident, startInquest } from "./leadership.mjs";
-import { addAllCharts, findFaultsInAllLayouts } from "./legibility.mjs";
+import { addAllCharts, findFaultsInAllLayouts, useWideFont } from "./legibility.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { RECORDING, serveRecording } from "./prometheus.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
@@ -390,8 +390,12 @@ test("the overview's charts are in its HTML, show values without a chart library
   t.after(() => context.close());
   await chooseFromMenu(page, "Chart options for Partitions led", "Pin to overview");
   await page.locator(".toast").waitFor();
+  await page.goto(`${demo.address}${room}/E-91`);
+  await hydrated(page);
+  await chooseFromMenu(page, "Chart options for E-91", "Pin to overview");
+  await page.locator(".toast").waitFor();
   const html = await (await page.goto(`${demo.address}${room}`)).text();
-  for (const led of ["864", "1,649"]) assert.ok(html.includes(`>${led}<`), led);
+  for (const text of ["Produce requests", "1,649"]) assert.ok(html.includes(`>${text}<`), text);
   const card = page.locator(".chart-cards .card", { hasText: "E-109" });
   await card.getByText("Unpin from overview").waitFor({ state: "attached" });
   await chooseFromMenu(card, `Chart options for ${await card.getByRole("heading").innerText()}`, "Unpin from overview");
@@ -465,23 +469,29 @@ test("the charts of the demo and the recordings", async (t) => {
     assert.match(await lane("23").locator(".lane-now").innerText(), /^0\s+0\.0×/);
   });
 
-  await t.test("no text overlaps or is clipped, at 1440 and 390 px and in print", async () => {
-    const other = await openPage(browser, options);
-    t.after(() => other.context.close());
-    await demo.enter(other.context, "demo-coordinator");
-    // Charts do not need the application's code, which takes most of a page's time.
-    for (const opened of [context, other.context]) await opened.route(/\.wasm/, (route) => route.abort());
-    const incidents = [[other.page, demo.address, room], ...[slug, ...shops].map((name) => [page, own.address, `/i/${name}`])];
-    const faults = [];
-    for (const [page, address, incident] of incidents) {
-      for (const path of ["", `/post-mortem.html?${ALL_APPENDICES}`, ...(incident === room || incident.endsWith(slug) ? ["/leadership", "/queue-map"] : [])]) {
-        const url = `${address}${incident}${path}`;
-        // An export is served as a download.
-        await (path.includes(".html") ? page.goto("about:blank").then(async () => page.setContent(await (await page.request.get(url)).text())) : page.goto(url));
-        if (path === "") await page.evaluate(addAllCharts, incident);
-        faults.push(...(await findFaultsInAllLayouts(page)).map((fault) => `${incident}${path}, ${fault}`));
+  const other = await openPage(browser, options);
+  t.after(() => other.context.close());
+  await demo.enter(other.context, "demo-coordinator");
+  // Charts do not need the application's code, which takes most of a page's time.
+  for (const opened of [context, other.context]) await opened.route(/\.wasm/, (route) => route.abort());
+  const incidents = [[other.page, demo.address, room], ...[slug, ...shops].map((name) => [page, own.address, `/i/${name}`])];
+
+  for (const [font, setFont] of [["the system's font", () => {}], ["a wide font", useWideFont]]) {
+    await t.test(`no text overlaps or is clipped in ${font}, at 1440 and 390 px and in print`, async () => {
+      const faults = [];
+      for (const [page, address, incident] of incidents) {
+        for (const path of ["", `/post-mortem.html?${ALL_APPENDICES}`, ...(incident === room || incident.endsWith(slug) ? ["/leadership", "/queue-map"] : [])]) {
+          const url = `${address}${incident}${path}`;
+          // An export is served as a download.
+          await (path.includes(".html") ? page.goto("about:blank").then(async () => page.setContent(await (await page.request.get(url)).text())) : page.goto(url));
+          await page.evaluate(setFont);
+          // The demo's charts take most of the time, and are of the same kinds as those of the recordings.
+          const isRepeated = incident === room && setFont === useWideFont;
+          if (path === "" && !isRepeated) await page.evaluate(addAllCharts, incident);
+          faults.push(...(await findFaultsInAllLayouts(page)).map((fault) => `${incident}${path}, ${fault}`));
+        }
       }
-    }
-    assert.equal(faults.length, 0, faults.join("\n"));
-  });
+      assert.equal(faults.length, 0, faults.join("\n"));
+    });
+  }
 });

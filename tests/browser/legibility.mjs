@@ -57,6 +57,19 @@ export async function addAllCharts(incident) {
   }
 }
 
+/** Runs in a page. Sets it in the widest of the usual system fonts, on a system that has no font for Chinese. */
+export function useWideFont() {
+  const canvas = document.createElement("canvas").getContext("2d");
+  const [wide, fallback] = ['"DejaVu Sans", monospace', "monospace"].map((family) => Object.assign(canvas, { font: `12px ${family}` }).measureText("Wide").width);
+  if (wide === fallback) throw new Error("DejaVu Sans is not installed");
+  document.documentElement.style.setProperty("--font-sans", '"DejaVu Sans"');
+  // This is the width of the placeholder glyph of Liberation Sans, which ECharts takes for the height of a line.
+  const { measureText } = CanvasRenderingContext2D.prototype;
+  CanvasRenderingContext2D.prototype.measureText = function (text) {
+    return text === "国" ? { width: 4 } : measureText.call(this, text);
+  };
+}
+
 /** Lists the faults of an open page at 1440 and 390 px, and in print. */
 export async function findFaultsInAllLayouts(page) {
   const faults = [];

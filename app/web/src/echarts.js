@@ -12,7 +12,7 @@ import {
 } from "echarts/components";
 import { use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
-import { LINE_PX, measureMarkerRows, withoutLabels } from "./labels.js";
+import { LINE_PX, measureMarkerRows, setFont, withoutLabels } from "./labels.js";
 import { formatTick, formatValue, isScaled } from "./units.js";
 
 use([
@@ -89,17 +89,21 @@ function styleAxes(axes, unit = "", width = 900) {
       name: axis.name?.replace(/ ?per second$/, "/s") === unit && isScaled(unit) ? "" : axis.name,
       axisLine: { show: !isValue, onZero: axis.axisLine?.onZero ?? true, lineStyle: { color: "var(--border-strong)" } },
       axisTick: { show: false },
-      axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", fontSize: 11, formatter, ...(axis.type === "category" && { width: 0.4 * width, overflow: "truncate" }) },
+      nameTextStyle: { ...setFont(12), ...axis.nameTextStyle },
+      axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", ...setFont(11), formatter, ...(axis.type === "category" && { width: 0.4 * width, overflow: "truncate" }) },
       splitLine: { ...axis.splitLine, show: isValue },
     };
   });
 }
 
 /**
- * Shades the area below a single line. That would mislead on an axis that does not start at zero.
+ * Shades the area below a single line. That would mislead on an axis that does not start at zero, and would mix with the shade of an episode.
  * @param {object[]} series
  */
-const withArea = (series) => (series.length === 1 ? [{ areaStyle: { opacity: 0.09 }, ...series[0] }] : series);
+function withArea(series) {
+  const isPlain = series.length === 1 && !series[0].markArea?.data.some(([start]) => start.episode);
+  return isPlain ? [{ areaStyle: { opacity: 0.09 }, ...series[0] }] : series;
+}
 
 /** The texture of "nothing was there to read", by the name `hatch`. */
 const hatch = {

@@ -23,6 +23,13 @@ const FONT_MARGIN = typeof document === "undefined" ? 1.14 : 1;
  * @typedef {{ x: number, y: number, width: number, height: number }} Box
  */
 
+/**
+ * Without a line height, ECharts takes the width of a Chinese character for it. On a system without such a font, that is the width of
+ * the placeholder glyph, so the room that is kept for a text would depend on the installed fonts.
+ * @param {number} fontSize in pixels
+ */
+export const setFont = (fontSize) => ({ fontSize, lineHeight: fontSize });
+
 /** Measures and draws text in one font. */
 export class Typesetter {
   /** @param {string} fontFamily */
@@ -69,7 +76,7 @@ export class Typesetter {
 
   /** @param {Label} label whose position is its top left corner, unless it is aligned to the right */
   draw({ x, y, ...style }) {
-    return new graphic.Text({ x, y, z: 10, silent: true, style: { ...style, fontSize: 12, fontFamily: this.fontFamily } });
+    return new graphic.Text({ x, y, z: 10, silent: true, style: { ...style, ...setFont(12), fontFamily: this.fontFamily } });
   }
 }
 

@@ -23,7 +23,6 @@ const INK: &str = "var(--text-secondary)";
 pub(crate) const NO_DATA: &str = " (no data)";
 /// The caption of one of two panels, in characters.
 const CAPTION_WIDTH: usize = 18;
-const MAX_CAPTION_WORD: usize = 24;
 const MAX_CAPTION_LINES: usize = 6;
 const LINE_HEIGHT: usize = 15;
 
@@ -178,8 +177,11 @@ fn write_lines(plot: &TimePlot) -> Vec<Value> {
         write_rules(stroke, instants.iter().copied().map(write_marker).collect())
     });
     let spans = spans.into_iter().map(|span| {
-        let fill = json!({ "itemStyle": { "color": "var(--accent)", "opacity": 0.12 } });
-        json!([merge([write_marker(span), fill]), { "xAxis": span.until }])
+        // A span often overlaps an episode, with whose shade a fill would mix.
+        let outline = json!({ "itemStyle": {
+            "color": "none", "borderColor": "var(--accent)", "borderWidth": 1, "borderType": "dashed",
+        } });
+        json!([merge([write_marker(span), outline]), { "xAxis": span.until }])
     });
     let episodes = list_shades(&plot.episodes, plot.range).into_iter().map(write_episode);
     let areas: Vec<Value> =
@@ -302,13 +304,16 @@ fn write_bars(plot: &BarPlot) -> Vec<Value> {
     plot.panels.iter().enumerate().map(write_panel).collect()
 }
 
-/// Breaks a caption between words, so that two fit side by side on a phone.
+/// Breaks a caption between words, or within a long one, so that two fit side by side on a phone.
 fn wrap(caption: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in caption.split_whitespace() {
         match lines.last_mut() {
             Some(line) if line.len() + word.len() < CAPTION_WIDTH => line.extend([" ", word]),
-            _ => lines.push(word.chars().take(MAX_CAPTION_WORD).collect()),
+            _ => {
+                let letters = Vec::from_iter(word.chars());
+                lines.extend(letters.chunks(CAPTION_WIDTH).map(String::from_iter));
+            }
         }
     }
     lines.truncate(MAX_CAPTION_LINES);

@@ -11,7 +11,8 @@ use crate::toolchain::{self, LINT_RELEASE, WASM_TARGET};
 use crate::workspace::Workspace;
 
 /// Without these fonts, a minimal system renders missing glyphs and screenshots differ.
-const FONTS: [&str; 2] = ["fonts-liberation", "fonts-noto-core"];
+/// The tests of charts also need DejaVu Sans.
+const FONTS: [&str; 3] = ["fonts-dejavu-core", "fonts-liberation", "fonts-noto-core"];
 
 /// Whether the user has already agreed to the installation.
 #[derive(Clone, Copy, PartialEq, Eq)]
