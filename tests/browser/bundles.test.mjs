@@ -176,9 +176,29 @@ test("a source that does not answer is said once, below the editor", () =>
 
 test("a mistake in PromQL is underlined, an empty JSON body is not", () =>
   visit({}, async (page, editor) => {
-    await write(editor, "rate(up)");
+    await write(editor, "rate(up[1m]))");
     await page.locator(".code:has(#query)").locator(mistake).first().waitFor();
     assert.equal(await page.locator(".code:has(#body)").locator(mistake).count(), 0);
+  }));
+
+test("a valid query of Prometheus or VictoriaMetrics has no underline", () =>
+  visit({}, async (page, editor) => {
+    const marks = page.locator(".code:has(#query)").locator(mistake);
+    for (const query of [
+      'max(delay_max{job="pricing"})',
+      '{"http.server.duration", "service.name"=~"a(b"}',
+      "rate(calls) default 0 # (",
+      'with (own = calls{job="a" or job="b"}) sum(own) by (job) limit 3',
+      "heap\\(old > 1Ki",
+    ]) {
+      // The mark of an extra bracket shows that the whole text was checked.
+      await write(editor, `${query}\n]`);
+      await marks.filter({ hasText: "]" }).waitFor();
+      assert.deepEqual(await marks.allInnerTexts(), ["]"], query);
+      await write(editor, query);
+      await marks.first().waitFor({ state: "detached" });
+    }
+    assert.equal(await editor.getAttribute("spellcheck"), "false");
   }));
 
 test("a mistake in JSON is underlined where it stands", () =>

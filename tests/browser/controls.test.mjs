@@ -48,17 +48,18 @@ function clickAndObserve(button) {
   });
 }
 
-test("the demo's coordinator gets from a stream to a new chart in two clicks", async () => {
+test("the demo's coordinator gets from a stream to a new chart without typing", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${incident}/s/metrics`);
   await page.getByRole("button", { name: "Query as" }).click();
   await page.locator(".cm-content").waitFor();
-  const example = page.getByRole("group", { name: "Example queries" }).getByRole("link").first();
+  await chooseFromMenu(page, "Browse", "Recorded queries");
+  const example = page.getByRole("group", { name: "Recorded queries" }).getByRole("link").first();
   const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), example.click()]);
   const { evidence } = await response.json();
   const result = page.getByRole("article", { name: evidence });
   await result.getByRole("tab", { name: "Chart" }).waitFor();
-  await result.getByRole("button", { name: "Pin to overview" }).click();
-  await result.getByRole("button", { name: "Pin to overview", pressed: true }).waitFor();
+  await chooseFromMenu(result, `Chart options for ${evidence}`, "Pin to overview");
+  await result.getByText("Unpin from overview").waitFor({ state: "attached" });
   await chooseFromMenu(result, `Actions for ${evidence}`, "Run again");
   await result.waitFor({ state: "detached" });
 

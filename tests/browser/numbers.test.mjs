@@ -77,7 +77,7 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
   const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "41 ms, could match by chance" }).waitFor();
-  assert.match(await page.locator(".number-key").innerText(), /Found in the evidence\s+Uncertain\s+Reported\s+Differs from the evidence/);
+  assert.deepEqual(await page.locator(".number-key .number-sample").allInnerTexts(), ["Uncertain"]);
   assert.equal(await page.locator(".number-status").count(), 0);
 
   await page.goto(`${server.address}/i/${server.slug}/${id}`);

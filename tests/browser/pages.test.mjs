@@ -68,8 +68,7 @@ test("every piece of evidence opens with its query or what it is, its time and i
     const text = await answer.text();
     if (!answer.ok || !text.includes(id)) wrong.push(`${id}: ${answer.status}`);
     const { run, material } = record.what;
-    const query = JSON.stringify(record.what).includes("Compared with episodes") ? />Compared with episodes, at the level 6</ : /<pre[^>]*class="[^"]*code/;
-    if (run && !(text.includes("UTC") && query.test(text))) wrong.push(`${id}: no query or window`);
+    if (run && !(text.includes("UTC") && /<pre[^>]*class="[^"]*code/.test(text))) wrong.push(`${id}: no query or window`);
     const body = run ? run.progress.answered?.raw : material.raw;
     if (!body) continue;
     const raw = await fetch(`${demo.address}${room}/${id}/raw`, { headers: { cookie } });

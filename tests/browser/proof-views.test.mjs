@@ -24,7 +24,8 @@ test("a finding keeps the range and the series of its chart", async (context) =>
 
   const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/E-1`);
   await page.getByRole("textbox", { name: "Finding", exact: true }).fill("The queue grew.");
-  await page.getByRole("button", { name: "Zoom in" }).click();
+  await page.locator(".chart-host").waitFor();
+  await chooseFromMenu(page, "Chart options for E-1", "Zoom in");
   await page.locator(".legend").getByRole("button", { name: "web-2" }).click();
   await page.locator(".proof-preview").getByRole("img", { name: ZOOMED }).waitFor();
   await page.getByRole("button", { name: "Record finding" }).click();

@@ -223,9 +223,9 @@ test("a corrected search runs in the log explorer, with its language", async (t)
   assert.equal(await page.getByRole("search").locator(".cm-content").innerText(), "level:ERROR AND message:refused");
 });
 
-test("Browse metrics reads a summary's sum as the mean", async (t) => {
+test("the metric browser reads a summary's sum as the mean", async (t) => {
   const page = await open(t, "s/metrics");
-  await page.getByRole("button", { name: "Browse metrics" }).click();
+  await chooseFromMenu(page, "Browse", "Metrics");
   await page.getByRole("button", { name: "Use request_seconds_sum" }).click();
   assert.equal(await page.locator(".cm-content").innerText(), "rate(request_seconds_sum[5m]) / rate(request_seconds_count[5m])");
 });

@@ -81,7 +81,7 @@ test("a run is seen by everybody while it runs, and ends when it is stopped", as
 test("what is typed on a stream's page stays while the state of its source changes", async () => {
   const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}/s/slow`);
   const running = (count) => page.getByText(`${count} running, 0 waiting`).waitFor();
-  await page.getByRole("link", { name: "Import URL or curl" }).click();
+  await chooseFromMenu(page, "Browse", "Import URL or curl");
   await page.getByLabel("URL or curl command").fill("half an address");
   await chooseFromMenu(page, "Stream actions", "View source limits");
   await running(0);

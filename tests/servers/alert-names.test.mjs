@@ -88,14 +88,14 @@ describe("an incident from a notification", () => {
 
   test("a forecast keeps its function and its unit", async () => {
     const { alert } = (await open(await loadSample("alert-forecast"))).briefing;
-    assert.match(alert.measures, /^predict_linear\(node_filesystem_avail_bytes.* \(mount point \/, instance quay-c\)$/);
+    assert.match(alert.measures, /^node_filesystem_avail_bytes, predict_linear \(mount point \/, instance quay-c\b/);
     assert.match(alert.worst, /^-\d+ GB, down from 80 GB$/);
   });
 
   for (const [name, expression, labels, measures, worst] of [
-    ["Gone", 'absent(up{job="stamper"})', { job: "stamper" }, "absent(up) (job stamper)", /^1, up from 0$/],
-    ["ShareDown", '100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20', {}, '100 * count(up{job="franker"} == 0) / count(up{job="franker"})', /^50%/],
-    ["RunsTooLong", "time() - round_start_time_seconds > 14400", {}, "time() - round_start_time_seconds", /^4\.\d+ h$/],
+    ["Gone", 'absent(up{job="stamper"})', { job: "stamper" }, "up, absent (job stamper)", /^1, up from 0$/],
+    ["ShareDown", '100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20', {}, "Calculated from up (job=franker, == 0)", /^50%/],
+    ["RunsTooLong", "time() - round_start_time_seconds > 14400", {}, "Calculated from round_start_time_seconds", /^4\.\d+ h$/],
     ["Appears", "refused_labels > 0", {}, "refused_labels", /^4$/],
     ["AppearsLow", "refused_labels > 3", {}, "refused_labels", /^4$/],
     ["Moves", "backlog > 100", { pod: "spool-0" }, "backlog (pod spool-*)", /^700, up from 3$/],

@@ -7,7 +7,7 @@ import { createToken, restClient } from "../../support/agents.mjs";
 import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
-import { failWithPage } from "../../browser/ui.mjs";
+import { chooseFromMenu, failWithPage } from "../../browser/ui.mjs";
 
 const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -80,7 +80,7 @@ step("a lead opens as a query, and the metric browser finds another", async () =
   await seriesRows().first().getByRole("link").first().click();
   await page.locator(".result > .headline").getByText(/rose (steadily )?(starting )?at 21:5\d:\d\d.* from /).waitFor();
 
-  await page.getByRole("button", { name: "Browse metrics" }).click();
+  await chooseFromMenu(page, "Browse", "Metrics");
   await page.getByLabel("Search metrics").fill("waiting pool");
   const browse = page.getByRole("region", { name: "Metric browser" });
   await browse.getByRole("button", { name: "db_pool_waiting_requests", exact: true }).click();

@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
-import { failWithPage } from "../../browser/ui.mjs";
+import { chooseFromMenu, failWithPage } from "../../browser/ui.mjs";
 
 const STREAM = "shop-logs";
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -102,8 +102,8 @@ step("the search and the columns persist, and the page fits a phone", async () =
 step("a count by field is a chart that can be pinned", async () => {
   await page.getByRole("tab", { name: "Count by" }).click();
   await button("Calculate").click();
-  await button("Pin to overview").click();
-  await page.locator('[aria-label="Pin to overview"][aria-pressed=true]').waitFor();
+  await chooseFromMenu(page, /^Chart options for/, "Pin to overview");
+  await page.getByText("Unpin from overview").waitFor({ state: "attached" });
   assert.deepEqual(complaints, []);
 });
 
