@@ -10,11 +10,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use traps::{QueryResult, Tree, built_in};
 
 /// The queries that do mislead, model-labelled from the stories and the samples' descriptions.
-const MISLEADING: [&str; 11] = [
+const MISLEADING: [&str; 13] = [
     r#"kafka_network_requestchannel_requestqueuesize{pod="broker-a"}"#,
     r#"max by (pod) (kafka_network_requestchannel_requestqueuesize{pod=~"broker-[abc]"})"#,
     r#"kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{pod=~"broker-[abc]"} > 1"#,
     r#"sum by (pod) (rate(container_cpu_usage_seconds_total{pod="broker-a"}[20m]))"#,
+    // Two checks of the lock convoy's playbook, which also read the combined pods.
+    "max by (pod, kubernetes_pod_name, broker, broker_id, instance) (kafka_network_requestchannel_requestqueuesize)",
+    "min by (pod, kubernetes_pod_name, broker, broker_id, instance) (kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent)",
     "message.keyword:*queued.max.requests*",
     "host.name:kafka-node-5",
     "kafka_network_requestchannel_requestqueuesize",
