@@ -176,8 +176,8 @@ test("an approved action returns to the banner when its hypothesis is ruled out,
   await api.call("/actions", { text: "Start the broker", hypothesis: "H-1" });
   await send(ada, "decide-action", { action: "A-1", approve: "true" });
   await api.call("/findings", { stream, text: "It answers.", evidence: ["E-2"], meaning: "rules_out", hypothesis: "H-1" });
-  assert.match(readBanner(await readPage(ada, "")), /To do: Start the broker \(H-1\).*H-1 was ruled out.*Approve again/);
-  assert.match(readDialog(await readPage(ada, "?dialog=decide-action&item=A-1")), /H-1 was ruled out/);
+  assert.match(readBanner(await readPage(ada, "")), /To do: Start the broker \(H-1\).*“A broker was stopped” was ruled out.*Approve again/);
+  assert.match(readDialog(await readPage(ada, "?dialog=decide-action&item=A-1")), /“A broker was stopped” was ruled out/);
   assert.match((await api.call("/items/A-1")).warning, /H-1 was ruled out/);
   await send(ada, "decide-action", { action: "A-1", approve: "true" });
   assert.doesNotMatch(await readPage(ada, ""), /aria-label="Decisions"/);

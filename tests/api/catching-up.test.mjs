@@ -11,6 +11,8 @@ import { createToken, restClient } from "../support/agents.mjs";
 const BUNDLE = fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url));
 const RETURN = "2026-12-13T02:00:00Z";
 
+const OVERTAKEN = "Out of date: “Forced an election to move leadership off dir-1” was done since";
+
 const server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
 after(() => server.stop());
 execFileSync(process.env.INQUEST_BIN, ["import", BUNDLE, "--data", server.data]);
@@ -24,8 +26,8 @@ const readFirstPart = async (at) => (await readIncident("/brief", at)).match(/(S
 
 test("the brief starts with the relapse, above the status that it overtook", async () => {
   const text = await readFirstPart(RETURN);
-  assert.match(text, /Latest note, (9|10) min ago .*slow again right now.*keep dir-1 and dir-2 from leading.*Status, 2 h (39|40) min ago Out of date: A-10 /);
-  assert.match(text, /Next step, [^.]* ago Out of date: A-10 /);
+  assert.match(text, new RegExp(`Latest note, (9|10) min ago .*slow again right now.*keep dir-1 and dir-2 from leading.*Status, 2 h (39|40) min ago ${OVERTAKEN}`));
+  assert.match(text, new RegExp(`Next step, [^.]* ago ${OVERTAKEN}`));
 });
 
 test("its first part shows or names all news of the shift in 300 words", async () => {
@@ -49,12 +51,14 @@ test("the brief's timeline has the attempts that failed", async () => {
 
 test("a status is current until something happens that it did not foresee", async () => {
   assert.doesNotMatch(await readFirstPart("2026-12-13T00:10:00Z"), /Out of date/);
-  assert.deepEqual((await readFirstPart("2026-12-13T00:30:00Z")).match(/Out of date: \S+/g), ["Out of date: F-82"]);
+  const warnings = (await readFirstPart("2026-12-13T00:30:00Z")).match(/Out of date: .*? since/g);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /“Every voter is healthy[^”]*” was retracted/);
 });
 
 for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
   test(`the ${name} dates and flags the status`, async () => {
-    assert.match(await readIncident(page, RETURN), /2 h (39|40) min ago.*Out of date: A-10 was done since/);
+    assert.match(await readIncident(page, RETURN), new RegExp(`2 h (39|40) min ago.*${OVERTAKEN}`));
   });
 
   test(`the ${name} charts the newest run, with its time`, async () => {
@@ -64,6 +68,10 @@ for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
     assert.match(text, /As of 00:27/);
   });
 }
+
+test("the wall prints no citations, since nobody can open them there", async () => {
+  assert.doesNotMatch(await readIncident("/wall", RETURN), /\([EFH]-\d+\)/);
+});
 
 test("open follow-ups past their day are counted, and REST gives their owners and dates", async () => {
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });

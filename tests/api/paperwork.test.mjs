@@ -42,7 +42,8 @@ test("an impact starts no hypothesis, and ends whichever explanation leads", asy
   await record("cause", "The release is slow.");
   await send("rule-out-hypothesis", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
   await record("cause", "The pool is empty.");
-  assert.match(await readText("/hypotheses"), new RegExp(`The pool is empty.*Impact.*${IMPACT}.*The release is slow`, "s"));
+  assert.match(await readText("/hypotheses"), new RegExp(`The pool is empty.*Impact.*${IMPACT}`, "s"));
+  assert.match(await readText("/hypotheses?view=ruled-out"), /The release is slow/);
   assert.match(await readReport(), /Explained in 2 steps/);
 
   await send("retract-claim", { claim: "F-1", why: "It was the staging site." });
@@ -97,7 +98,7 @@ test("a status is out of date once another hypothesis leads", async () => {
   await call("/note", { section: "summary", text: "Leading hypothesis: The release is slow (H-1)." });
   assert.doesNotMatch(await readText(""), /Out of date/);
   for (const text of ["Requests wait.", "No connection is free."]) await record("supports", text, { "meaning[hypothesis]": "The pool is empty." });
-  assert.match(await readText(""), /Out of date: H-2 was in the lead/);
+  assert.match(await readText(""), /Out of date: “The pool is empty” was in the lead/);
 });
 
 test("a trigger's bare time is the one nearest the onset, and is shown with its date", async () => {

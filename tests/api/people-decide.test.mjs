@@ -79,8 +79,8 @@ for (const [name, object] of Object.entries(objections)) {
     await assertCauseStands(incident);
     const { contradictions, retractions } = await incident.loadState();
     assert.deepEqual([Object.keys(contradictions), contradictions["X-1"].sides[0], retractions], [["X-1"], "H-1", {}]);
-    assert.match(await incident.read(""), /Contradicted by X-1/);
-    assert.match(await incident.read("/timeline"), /objects to the root cause H-1/);
+    assert.match(await incident.read(""), /Contradicted by “/);
+    assert.match(await incident.read("/timeline"), /objects to the root cause “/);
   });
 }
 

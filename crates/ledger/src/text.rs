@@ -18,7 +18,7 @@ pub(crate) mod tokens;
 
 pub(crate) use html::write_html;
 pub use html::{Resolver, to_html, to_inline_html};
-pub use lead::{abridge, headline, lead, skip_cited_lines};
+pub use lead::{abridge, drop_citations, headline, lead, skip_cited_lines};
 pub(crate) use log_line::summarize_log_line;
 pub(crate) use markdown::{code_block, code_span, markdown_table, to_source, write_markdown};
 pub use markdown::{escape_markdown, to_markdown};

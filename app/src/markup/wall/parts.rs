@@ -8,7 +8,7 @@ use crate::ui::status::Tone;
 use evidence::time::Micros;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
-use ledger::text::one_line;
+use ledger::text::{drop_citations, one_line};
 
 /// The order in which rows are left out of a column that is too full.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -114,6 +114,11 @@ pub(super) fn draw_warning(text: &str) -> Html {
     const MAX_CHARS: usize = 200;
     let label = draw_label("status", Tone::Warning, Icon::Warn, &shorten(text, MAX_CHARS));
     html! { p class="wall-warning" { (label) } }
+}
+
+/// Markdown as plain text of at most `max_chars`, without the citations that nobody can open here.
+pub(super) fn quote(source: &str, max_chars: usize) -> String {
+    shorten(&drop_citations(&one_line(source, usize::MAX)), max_chars)
 }
 
 /// Shortens plain text. One that fits is not read as markup.

@@ -2,7 +2,7 @@
 
 use super::Screen;
 use super::leads::draw_leads;
-use super::parts::{List, Priority, draw_row, draw_time, draw_warning, shorten};
+use super::parts::{List, Priority, draw_row, draw_time, draw_warning, quote, shorten};
 use crate::markup::changes::facts::draw_icon;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
@@ -13,7 +13,6 @@ use crate::ui::status::Tone;
 use ledger::id::AnyId;
 use ledger::model::event::EntryType;
 use ledger::model::state::State;
-use ledger::text::one_line;
 use ledger::timeline::{Axis, Category, Lanes};
 use ledger::view::cautions::Cautions;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
@@ -104,7 +103,7 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Ht
     origin.extend(
         cautions.find_supplied(entry.id).map(|supplied| format!(" · {}", supplied.description)),
     );
-    let text = one_line(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
+    let text = quote(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
     let mut html = html! {
         span class="meta" { (draw_time(entry.at, screen.now)) " · " (origin) }
         (draw_claim(screen.state, entry.id, &text))
@@ -124,7 +123,7 @@ fn draw_claim(state: &State, id: AnyId, text: &str) -> Html {
         p { s { (text) } }
         p class="wall-retraction" {
             (draw_label("status", Tone::Danger, Icon::Undo, "Retracted")) " "
-            (one_line(&retraction.why, MAX_LINE_CHARS))
+            (quote(&retraction.why, MAX_LINE_CHARS))
         }
     }
 }
@@ -151,7 +150,7 @@ fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
             _ => appearance::of_category(entry.category),
         };
         let title = entry.id.and_then(|id| state.timeline_title(id));
-        let text = one_line(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);
+        let text = quote(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);
         let claim =
             entry.id.map_or_else(|| html! { p { (text) } }, |id| draw_claim(state, id, &text));
         let time = draw_time(entry.occurred.at, screen.now);

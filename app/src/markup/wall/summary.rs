@@ -1,7 +1,9 @@
 //! The status above the charts, and the last action beneath them.
 
 use super::Screen;
-use super::parts::{Priority, draw_age, draw_counter, draw_row, draw_time, draw_warning, shorten};
+use super::parts::{
+    Priority, draw_age, draw_counter, draw_row, draw_time, draw_warning, quote, shorten,
+};
 use crate::format::capitalize;
 use crate::markup::changes::facts::draw_icon;
 use crate::markup::html::{Html, html};
@@ -12,7 +14,7 @@ use crate::ui::icon::Icon;
 use evidence::time::Micros;
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::judge_action;
-use ledger::text::one_line;
+use ledger::text::drop_citations;
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::{Statement, Wall};
 
@@ -52,7 +54,7 @@ pub(super) fn draw_status(wall: &Wall, now: Micros) -> Html {
 fn draw_statement(statement: &Statement) -> Html {
     html! {
         @if let Some(why) = &statement.stale { (draw_warning(&format!("Out of date: {why}"))) }
-        p { (shorten(&statement.text, MAX_STATUS_CHARS)) }
+        p { (shorten(&drop_citations(&statement.text), MAX_STATUS_CHARS)) }
     }
 }
 
@@ -74,7 +76,7 @@ pub(super) fn draw_last_action(
     for note in notes {
         rows += draw_row(Priority::Normal, "", &Html::from(capitalize(&note)));
     }
-    let title = one_line(state.title(action.id).unwrap_or(&action.text), MAX_ACTION_CHARS);
+    let title = quote(state.title(action.id).unwrap_or(&action.text), MAX_ACTION_CHARS);
     let done = action.done.as_ref()?.at;
     Some(html! {
         section class="wall-action" aria-label="Last action" {

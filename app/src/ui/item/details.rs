@@ -67,16 +67,15 @@ pub fn render_evidence_list(
     if lines.is_empty() {
         return view! { <p class="meta">"No evidence cited"</p> }.into_any();
     }
-    let rows =
-        lines.into_iter().map(|EvidenceLine { id, line, reads, language, shown, .. }| {
-            let label = match language {
-                Some(_) => view! { <code class="grow truncate">{reads}</code> }.into_any(),
-                None => view! { <span class="grow">{reads}</span> }.into_any(),
-            };
-            let outcome = render_short_outcome(shown);
-            let supplier = render_supplier(id);
-            view! { <li class="row run-row">{label} {outcome} {supplier} <Chip id line chips/></li> }
-        });
+    let rows = lines.into_iter().map(|EvidenceLine { id, line, reads, shown, .. }| {
+        let title = move || {
+            chips.read().get(&id.into()).map_or_else(|| reads.clone(), |item| item.text.clone())
+        };
+        let label = view! { <span class="grow named-item">{title}</span> };
+        let outcome = render_short_outcome(shown);
+        let supplier = render_supplier(id);
+        view! { <li class="row run-row">{label} {outcome} {supplier} <Chip id line chips/></li> }
+    });
     let label = format!("Evidence of {owner}");
     view! { <ul class="item-list scroll-box" aria-label=label>{rows.collect_view()}</ul> }
         .into_any()

@@ -52,7 +52,12 @@ pub fn abridge(source: &str, limit: usize) -> String {
 /// [`abridge`] as plain text, without citations in parentheses. Only a first clause of more than
 /// twice the limit is cut off.
 pub fn headline(source: &str, limit: usize) -> String {
-    let plain = one_line(source, usize::MAX);
+    let text = drop_citations(&one_line(source, usize::MAX));
+    truncate_words(&abridge(&text, limit), limit.saturating_mul(2))
+}
+
+/// Plain text without the citations that it has in parentheses.
+pub fn drop_citations(plain: &str) -> String {
     let mut parts = plain.split(" (");
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -61,7 +66,7 @@ pub fn headline(source: &str, limit: usize) -> String {
             None => text.extend([" (", part]),
         }
     }
-    truncate_words(&abridge(&text, limit), limit.saturating_mul(2))
+    text
 }
 
 /// Without the cited lines that a text starts with, as **Cite** puts them there.
