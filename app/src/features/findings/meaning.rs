@@ -289,5 +289,5 @@ fn render_warning(dismissal: String) -> AnyView {
 pub(super) fn render_meanings(id: FindingId) -> AnyView {
     let meanings = live_view(Vec::new(), move |live| Some(list_uses(&live.state, id)));
     let text = move || Some(meanings.read().join(", ")).filter(|text| !text.is_empty());
-    (move || text().map(|text| view! { <span class="badge info">{text}</span> })).into_any()
+    (move || text().map(|text| view! { <span class="badge info quoting">{text}</span> })).into_any()
 }
