@@ -1,5 +1,6 @@
 //! The tabs and menu entries of single pages, which the palette finds from any page.
 
+use crate::live::Live;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
 use leptos::prelude::*;
@@ -27,8 +28,12 @@ pub(super) fn list_folded(page: PageContext) -> Vec<MenuItem> {
         items.extend([
             MenuItem::dialog("Add hunch", "new-hunch", &[]),
             MenuItem::dialog("Predict a result", "new-prediction", &[]),
-            MenuItem::dialog("Edit episodes", "set-aside", &[]),
         ]);
+        let live = use_context::<Live>().unwrap_or_default();
+        let has_rules = live.with_displayed(|incident| {
+            incident.is_some_and(|incident| !incident.state.list_lanes().rules.is_empty())
+        });
+        items.extend(has_rules.then(|| MenuItem::dialog("Edit episodes", "set-aside", &[])));
         for (key, name) in page.streams.get() {
             let label = format!("Attach to {name}");
             items.push(MenuItem::dialog(&label, "attach-to-stream", &[("stream", &key.0)]));

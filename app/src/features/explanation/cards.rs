@@ -5,7 +5,7 @@ use crate::features::charts::refresh::keep_current;
 use crate::features::findings::contradictions::ContradictionRows;
 use crate::features::findings::others::render_other_findings;
 use crate::features::hypotheses::list::{
-    HypothesisList, Row, is_ruled_out, next_view, render_status,
+    HypothesisList, is_ruled_out, next_view, render_featured, render_status,
 };
 use crate::features::hypotheses::predictions::render_as_test;
 use crate::features::hypotheses::related::Related;
@@ -108,10 +108,10 @@ pub(super) fn Explanation(
             let button = dialog_button(text, "button push", "steps", &[("item", &id.to_string())]);
             page.can_write().then_some(button)
         };
+        let steps = move || featured.steps.get().map(render_chain_with_authors);
         view! {
             <header class="card-header"><h2>{status}</h2> {edit}</header>
-            <Row id cards reviews is_featured=true/>
-            {move || featured.steps.get().map(render_chain_with_authors)}
+            {render_featured(id, cards, reviews, steps.into_any())}
         }
     };
     let no_story = move || {
@@ -120,6 +120,9 @@ pub(super) fn Explanation(
     let has_root_cause = Memo::new(move |_| {
         cards.read().iter().any(|card| card.status == HypothesisStatus::RootCause)
     });
+    // A further root cause belongs beside the first, above what is still to test.
+    let has_second_cause =
+        move || settled.read().iter().any(|card| card.status == HypothesisStatus::RootCause);
     // The featured hypothesis, until it has passed a test.
     let unproven =
         Memo::new(move |_| featured.id.get().filter(|id| !has_passed_test(&reviews.read(), *id)));
@@ -146,6 +149,7 @@ pub(super) fn Explanation(
                 {render_other_findings(page, others, has_root_cause)}
             </section>
             <div class="stack">
+                <Show when=has_second_cause>{render_other_causes(settled, reviews)}</Show>
                 <Show when=has_work_left>
                     <section class="card" aria-label="Still to test">
                         <header class="card-header"><h2>"Still to test"</h2></header>
@@ -160,13 +164,21 @@ pub(super) fn Explanation(
                         <ContradictionRows rows=loose_contradictions chips/>
                     </section>
                 </Show>
-                <Show when=move || !settled.read().is_empty()>
-                    <section class="card settled" aria-label="Other causes">
-                        <HypothesisList cards=settled reviews/>
-                    </section>
+                <Show when=move || !settled.read().is_empty() && !has_second_cause()>
+                    {render_other_causes(settled, reviews)}
                 </Show>
             </div>
         </div>
+    }
+    .into_any()
+}
+
+fn render_other_causes(
+    cards: Memo<Vec<HypothesisCard>>,
+    reviews: Signal<HypothesisReviews>,
+) -> AnyView {
+    view! {
+        <section class="card settled" aria-label="Other causes"><HypothesisList cards reviews/></section>
     }
     .into_any()
 }

@@ -102,28 +102,56 @@ pub(crate) fn HypothesisList(
     view! { <For each=labels key=|label| *label children=group/> }
 }
 
-#[component]
-pub(crate) fn Row(
+fn follow_row(
     id: HypothesisId,
     cards: Memo<Vec<HypothesisCard>>,
     reviews: Signal<HypothesisReviews>,
-    /// Leaves out the steps, which follow the row with their evidence.
-    #[prop(optional)]
-    is_featured: bool,
-) -> impl IntoView {
-    let context = expect_context::<StreamContext>();
-    let current = Memo::new(move |_| {
+) -> Memo<Option<(HypothesisCard, HypothesisReview)>> {
+    Memo::new(move |_| {
         let card = cards.read().iter().find(|card| card.row.id == id).cloned()?;
-        let mut review = reviews.read().get(&id).cloned().unwrap_or_default();
-        if is_featured {
-            review.steps.clear();
-        }
-        Some((card, review))
-    });
+        Some((card, reviews.read().get(&id).cloned().unwrap_or_default()))
+    })
+}
+
+#[component]
+fn Row(
+    id: HypothesisId,
+    cards: Memo<Vec<HypothesisCard>>,
+    reviews: Signal<HypothesisReviews>,
+) -> impl IntoView {
+    let (context, current) = (expect_context::<StreamContext>(), follow_row(id, cards, reviews));
     move || {
         let (card, review) = current.get()?;
         Some(render_row(&card, &review, context.chips, !context.reads_only.get()))
     }
+}
+
+/// A row whose `steps`, with their evidence, come before its tests.
+pub(crate) fn render_featured(
+    id: HypothesisId,
+    cards: Memo<Vec<HypothesisCard>>,
+    reviews: Signal<HypothesisReviews>,
+    steps: AnyView,
+) -> AnyView {
+    let (context, current) = (expect_context::<StreamContext>(), follow_row(id, cards, reviews));
+    let head = move || {
+        let ((card, review), can_write) = (current.get()?, !context.reads_only.get());
+        let claim = render_claim(&card, &review, context.chips, can_write);
+        Some((claim, can_write.then(|| render_menu(&card, &review))).into_any())
+    };
+    let tests = move || {
+        let (card, mut review) = current.get()?;
+        review.steps.clear();
+        Some(render_tests(&card, &review, context.chips, !context.reads_only.get()))
+    };
+    view! {
+        <article class="featured" id=id.to_string() aria-label=id.to_string()>
+            <div class="row hypothesis">{head}</div>
+            {steps}
+            <div class="featured-tests"><h4 class="group-header">"Tests and findings"</h4> {tests}</div>
+        </article>
+    }
+    .into_any()
 }
 
 pub(crate) fn render_row(
@@ -132,27 +160,36 @@ pub(crate) fn render_row(
     chips: Signal<Chips>,
     can_write: bool,
 ) -> AnyView {
+    let id = card.row.id;
+    view! {
+        <article class="row hypothesis" id=id.to_string() aria-label=id.to_string()>
+            {render_claim(card, review, chips, can_write)}
+            {render_tests(card, review, chips, can_write)}
+            {can_write.then(|| render_menu(card, review))}
+        </article>
+    }
+    .into_any()
+}
+
+/// The statement, with the buttons of the likely next steps.
+fn render_claim(
+    card: &HypothesisCard,
+    review: &HypothesisReview,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
     let (id, status) = (card.row.id, card.status);
-    let class = match status {
-        _ if is_ruled_out(status, review.role) => "row hypothesis ruled-out",
-        _ if status.is_best() => "row hypothesis leading",
-        _ => "row hypothesis",
-    };
     let has_buttons = matches!(status, HypothesisStatus::Leading | HypothesisStatus::Hunch);
     let shortcuts = if can_write && review.role.is_none() { list_shortcuts(status) } else { &[] };
     let shortcuts = shortcuts.iter().map(|(text, class, dialog)| {
         dialog_button(text, class, dialog, &[("item", &id.to_string())])
     });
     view! {
-        <article class=class id=id.to_string() aria-label=id.to_string()>
-            <div>
-                {render_statement(card, review, chips, Some(id_chip(id)))}
-                {(can_write && has_buttons).then(|| render_buttons(card))}
-                <div class="cluster">{shortcuts.collect_view()}</div>
-            </div>
-            {render_tests(card, review, chips, can_write)}
-            {can_write.then(|| render_menu(card, review))}
-        </article>
+        <div>
+            {render_statement(card, review, chips, Some(id_chip(id)))}
+            {(can_write && has_buttons).then(|| render_buttons(card))}
+            <div class="cluster">{shortcuts.collect_view()}</div>
+        </div>
     }
     .into_any()
 }

@@ -23,7 +23,8 @@ pub(super) fn render_milestones(milestones: &[Milestone]) -> AnyView {
         let tone = match milestone {
             Milestone::Onset => Tone::Danger,
             Milestone::Detected | Milestone::Responding => Tone::Info,
-            Milestone::Mitigated | Milestone::Resolved => Tone::Success,
+            Milestone::Mitigated => Tone::Warning,
+            Milestone::Resolved => Tone::Success,
         };
         badge(tone, Icon::Flag, milestone.label())
     };

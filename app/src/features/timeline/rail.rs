@@ -79,7 +79,7 @@ fn FeedRow(feed: Feed, feeds: Memo<Vec<Feed>>, context: StreamContext) -> impl I
             context.chips.read().get(&AnyId::from(feed.evidence)).map(|chip| chip.text.clone());
         Some(view! {
             <div class="grow">
-                <p class="truncate">{query}</p>
+                <p>{query}</p>
                 <p class="meta">"Up to " {short_time(feed.until)} " " {id_chip(feed.evidence)}</p>
             </div>
         })

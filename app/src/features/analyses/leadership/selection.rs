@@ -49,7 +49,7 @@ pub(super) fn form(data: Data) -> AnyView {
     ];
     let summary = select_part(data, |data| match &data.dashboard.page.ask {
         params if params.of.is_empty() => "Choose evidence".to_owned(),
-        params if params.topics.is_empty() => "All topics: filter or compare".to_owned(),
+        params if params.topics.is_empty() => "Filter or compare".to_owned(),
         params => format!("Topics: {}", params.topics),
     });
     let has_error = data.read_untracked().dashboard.page.unread.is_some();
