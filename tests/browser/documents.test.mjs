@@ -76,7 +76,7 @@ test("a follow-up is added, assigned and completed", async () => {
   await follow("Add follow-up");
   await complete("Add", { Task: "Limit the fetch sessions." });
   await openPoints().getByText("Incomplete follow-ups").click();
-  await openPoints().getByText("U-1 has no owner, no due date, no ticket").waitFor();
+  await openPoints().getByText("“Limit the fetch sessions” has no owner, no due date, no ticket").waitFor();
   await sheet.getByText("Manage follow-ups").click();
   await chooseFromMenu(page, "Actions for U-1", "Edit");
   await dialog(page).getByLabel("Priority").selectOption("P1");

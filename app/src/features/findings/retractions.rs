@@ -37,7 +37,6 @@ pub fn RetractionTable(page: Memo<HypothesesPage>) -> impl IntoView {
                 <table class="table wide">
                     <thead>
                         <tr>
-                            <th scope="col">"ID"</th>
                             <th scope="col">"Claim"</th>
                             <th scope="col">"Stream"</th>
                             <th scope="col">"Reason"</th>
@@ -55,10 +54,9 @@ pub fn RetractionTable(page: Memo<HypothesesPage>) -> impl IntoView {
 fn render_row(row: RetractionRow, chips: Signal<Chips>) -> AnyView {
     view! {
         <tr>
-            <td>{id_chip(row.id)}</td>
             <td><s><InlineProse text=row.claim chips/></s> " " <Chip id=row.fallen chips/></td>
             <td>{row.stream.as_ref().map(stream_link)}</td>
-            <td><InlineProse text=row.why chips/> " " {chip_list(row.killed_by, chips)}</td>
+            <td><InlineProse text=row.why chips/> " " {chip_list(row.killed_by, chips)} {id_chip(row.id)}</td>
             <td class="number">{span(row.stood_us)}</td>
         </tr>
     }

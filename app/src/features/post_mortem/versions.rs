@@ -17,7 +17,7 @@ use server_fn::ServerFn;
 pub(super) fn render_badge(page: &PostMortemPage, retractions: &[LaterRetractions]) -> AnyView {
     let newest = page.versions.iter().find(|row| row.profile == page.profile);
     match newest.map(|row| row.version) {
-        None => badge(Tone::Neutral, Icon::Edit, "Draft"),
+        None => badge(Tone::Warning, Icon::Edit, "Draft"),
         Some(version) if list_retracted(retractions, version).is_empty() => {
             badge(Tone::Success, Icon::Ok, &format!("Version {version} published"))
         }

@@ -1,13 +1,13 @@
 //! The time axis that all lanes share, and the markers that cross them. Places and widths are in
 //! percent of the axis.
 
+use super::parts::quote;
 use crate::markup::changes::facts::draw_icon;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use evidence::display::list_ticks;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use ledger::text::one_line;
 use ledger::view::timeline;
 use std::cmp::Reverse;
 
@@ -19,6 +19,8 @@ const LABEL_MARGIN: f64 = 10.0;
 const LABELS_END: f64 = 122.0;
 /// Two such labels fit beside each other.
 const MAX_LABEL_CHARS: usize = 24;
+/// A slightly longer label is worth the room, since it needs no ellipsis.
+const MAX_WHOLE_LABEL_CHARS: usize = 32;
 /// Enough for a label with seconds or a date.
 const TICK_SPACING: f64 = 19.0;
 /// A later tick would run into the word "Now".
@@ -112,7 +114,11 @@ fn list_markers(state: &State) -> Vec<Marker> {
     let active = state.actions.values().rev().filter(|action| !state.is_retracted(action.id));
     let actions = active.filter_map(|action| {
         let at = action.done.as_ref()?.at;
-        let label = one_line(state.title(action.id).unwrap_or(&action.text), MAX_LABEL_CHARS);
+        let title = state.title(action.id).unwrap_or(&action.text);
+        let mut label = quote(title, MAX_WHOLE_LABEL_CHARS);
+        if label.ends_with('…') {
+            label = quote(title, MAX_LABEL_CHARS);
+        }
         Some(Marker { at, label, is_action: true })
     });
     let impact = timeline::onset(state).map(|at| Marker {

@@ -24,6 +24,8 @@ use ledger::rules::incident_start;
 const LEAD_IN_PARTS: i64 = 6;
 /// In the first minute, this still gives the axis a few samples and ticks.
 const MIN_AXIS_SECS: i64 = 300;
+/// On a smaller part of the axis, the changes of leadership cannot be told apart.
+const MIN_HISTORY_PERCENT: f64 = 10.0;
 
 pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
     let (leaders, now) = (screen.leaders.as_ref(), screen.now);
@@ -43,6 +45,7 @@ pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
 
     let mut html = draw_background(screen, lanes, metric.is_some());
     if let Some(axis) = choose_axis(screen, lanes, data, is_live) {
+        let axis = history.map_or(axis, |history| make_room_for(history, axis));
         let mut sections = draw_alerts(screen.state, lanes, &rules, axis, now);
         sections
             .extend(history.and(leaders).map(|leaders| draw_leaders(screen, leaders, Some(axis))));
@@ -119,6 +122,16 @@ fn choose_axis(
     let secs = end.secs() - began.secs();
     let start = end.plus_secs(-(secs + secs / LEAD_IN_PARTS).max(MIN_AXIS_SECS));
     Some(TimeAxis { window: Window { start, end }, is_live })
+}
+
+/// A stored history of some hours would be a sliver among days of alerts, so the axis then begins with
+/// it. The sentence above the lanes still counts the earlier episodes.
+fn make_room_for(history: Window, axis: TimeAxis) -> TimeAxis {
+    if axis.is_live || axis.measure(history) >= MIN_HISTORY_PERCENT {
+        return axis;
+    }
+    let start = history.start.max(axis.window.start);
+    TimeAxis { window: Window { start, ..axis.window }, ..axis }
 }
 
 fn draw_card(screen: &Screen<'_>, card: &ChartCard, others: usize) -> Html {

@@ -98,7 +98,10 @@ fn recall_verdict(state: &State, action: &Action) -> ShownVerdict {
     let (tone, symbol) = appearance::of_action(verdict.choose_shown_status());
     let sentence = match verdict.explain() {
         Some(sentence) => sentence.to_text(),
-        None => verdict.describe_change().unwrap_or_default().replace('`', ""),
+        None => verdict
+            .describe_change()
+            .map(|change| format!("{}.", capitalize(&change.replace('`', ""))))
+            .unwrap_or_default(),
     };
     let label = draw_label("status", tone, symbol, &verdict.name());
     ShownVerdict { label, sentence, notes: verdict.list_caveats() }

@@ -115,7 +115,7 @@ fn describe_earlier_answer(state: &State, question: &Question, result: &RefuterT
 /// The whole answer as plain text. One without words names its evidence.
 pub(super) fn describe_answer(state: &State, answer: &Answer) -> String {
     if let Some(finding) = answer.finding.and_then(|id| state.findings.get(&id)) {
-        return format!("{} ({})", one_line(&finding.text, usize::MAX), finding.id);
+        return one_line(&finding.text, usize::MAX);
     }
     if answer.text.is_empty() {
         let evidence: Vec<String> = answer.evidence.iter().map(ToString::to_string).collect();

@@ -206,7 +206,8 @@ impl ClusterAnalysis {
             (_, Some(Unavailability::DidNotReport)) => "Not reporting",
             (_, None) => self.ranking.as_ref().map(|_| "Unknown")?,
         };
-        Some(Status { tone: Tone::Neutral, label })
+        let is_silent = matches!(broker.out, Some(Unavailability::DidNotReport));
+        Some(Status { tone: if is_silent { Tone::Danger } else { Tone::Neutral }, label })
     }
 
     fn signal_card(&self) -> Option<ChartCard> {

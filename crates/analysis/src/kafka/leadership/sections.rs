@@ -56,10 +56,10 @@ impl Loader<'_> {
             for section in sections.iter_mut().filter(|section| {
                 [Some(&analysis.snapshot.id), Some(other)].contains(&section.cites.first())
             }) {
-                section.remarks.push(format!(
-                    "{} and {other} disagree: see \"{DISAGREEMENT_TITLE}\" below.",
-                    analysis.snapshot.id
-                ));
+                let remark = format!("Another source differs: see \"{DISAGREEMENT_TITLE}\" below.");
+                if !section.remarks.contains(&remark) {
+                    section.remarks.push(remark);
+                }
             }
         }
         sections.extend(build_group_section(analysis));
