@@ -182,7 +182,7 @@ test("marking an incident as mitigated is not offered while its own or a merged 
   await call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
   await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
-  const isOffered = async () => (await read(`/rpc/overview-first-screen?slug=${slug}`)).includes("Mark as mitigated");
+  const isOffered = async () => (await read(`/rpc/overview-first-screen?slug=${slug}`)).includes("Resolve incident");
   assert.equal(await isOffered(), false);
   await open("Fixed", { started: AHEAD - 3660, ended: AHEAD - 3610 });
   assert.equal(await isOffered(), true);

@@ -1,4 +1,4 @@
-// A person names the fix and the periods of impact, and the report has one title.
+// A person ends an incident with its cause, its fix and its impact, and the report has one title.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -41,7 +41,7 @@ test("the failed attempts of a three-day incident are on its timeline, and are n
     assert.ok(!findFix(report).includes(attempt), attempt);
     assert.match(report, new RegExp(`· ${attempt}.*helped for a time`));
   }
-  assert.match(await read(""), /class="chain-role">.{0,200}>9 Dec /);
+  assert.match(await read("/hypotheses"), /class="chain-role">.{0,200}>9 Dec /);
   assert.match(report, /## Key chart\n\n.*directory\\_write\\_seconds/);
 });
 
@@ -60,6 +60,60 @@ test("the named fix replaces the draft until the investigation resumes", async (
   assert.match(await loadFix(), /^Drain the queue/);
   await send("name-fixes", { "answers[lists_actions]": "true" });
   assert.match(await loadFix(), /^No recorded action/);
+});
+
+const addCause = (call, text) => call("/findings", { stream: "metrics", text, evidence: ["E-1"], meaning: "cause", hypothesis: text });
+const countMatches = (text, pattern) => text.match(pattern)?.length ?? 0;
+const NEW_FIX = { "answers[new_fix]": "Drain the queue", "answers[new_fix_at]": toTime(FAULT + 600) };
+
+test("one write concludes a hypothesis, records and names the fix, states the impact and resolves", async () => {
+  const { call, send, read, loadReport } = await openIncident("Once");
+  await addCause(call, "The queue is full.");
+  await addCause(call, "The disk is slow.");
+  for (const text of ["Mail waited.", "Some mail was lost."]) await send("record-finding-with-meaning", { stream: "metrics", text, evidence: "E-1", "meaning[kind]": "impact" });
+  const form = await read("?dialog=resolve");
+  assert.match(form, /name="ending\[conclusions\]\[H-2\]"[^>]*>The disk is slow/);
+  assert.match(form, /name="ending\[impact\]"[^>]*>Mail waited \(F-3\)\. Some mail was lost \(F-4\)\./);
+
+  const conclusions = { "ending[conclusions][H-1]": "A stuck worker filled the queue.", "ending[conclusions][H-2]": "This one is not chosen." };
+  const answers = { "ending[causes][]": "H-1", ...conclusions, "ending[impact]": "Mail was an hour late.", ...NEW_FIX };
+  await assert.rejects(send("resolve-with-fixes", { ...answers, at: toTime(Date.now() / 1000 + HOUR) }), /in the future/);
+  assert.doesNotMatch(await loadReport(), /stuck worker|Drain the queue|an hour late/, "a refusal saves no part");
+
+  await send("resolve-with-fixes", answers);
+  assert.equal((await call("")).status, "resolved");
+  const report = await loadReport();
+  assert.match(report, /## Root cause\n\nA stuck worker filled the queue/);
+  assert.match(report, /## Impact\n\nMail was an hour late/);
+  assert.match(findFix(report), /^Drain the queue/);
+  assert.doesNotMatch(report, /Not confirmed|not chosen|Root cause: /);
+});
+
+test("a cause without a hypothesis is given once, in the person's words", async () => {
+  const { send, loadReport } = await openIncident("Unexplored");
+  const own = { "ending[causes][]": "own", "ending[own_cause]": "A certificate expired." };
+  await assert.rejects(send("resolve-with-fixes", { ...own, "ending[own_cause]": " " }), /the cause is empty/);
+  await assert.rejects(send("resolve-with-fixes", { ...own, ...NEW_FIX, "answers[new_fix_at]": "" }), /the time of the fix is missing/);
+  await send("resolve-with-fixes", own);
+  const report = await loadReport();
+  assert.match(report, /## Root cause\n\nA certificate expired/);
+  assert.equal(countMatches(report, /A certificate expired/g), 1);
+});
+
+test("an unknown cause marks no hypothesis", async () => {
+  const { call, send, loadReport } = await openIncident("Unknown");
+  await addCause(call, "The queue is full.");
+  await send("resolve-with-fixes", { "ending[causes][]": "unknown", "ending[conclusions][H-1]": "The queue is full." });
+  assert.equal((await call("")).status, "resolved");
+  assert.match(await loadReport(), /The cause is not known.*## Root cause\n\nThe queue is full.*Not confirmed/s);
+});
+
+test("resolving replaces no impact that was written after its dialog opened", async () => {
+  const { call, send, read } = await openIncident("Overtaken");
+  const [, endpoint] = (await read("?dialog=resolve")).match(/action="\/rpc\/(resolve-with-fixes\?base=\d+)"/);
+  await send("write-impact", { text: "All mail was lost." });
+  await assert.rejects(send(endpoint, { "ending[causes][]": "unknown", "ending[impact]": "Mail was late." }), /changed the impact to “All mail was lost/);
+  assert.equal((await call("")).status, "investigating");
 });
 
 test("the chosen episodes become the periods of impact", async () => {
@@ -98,9 +152,8 @@ test("a wrong answer resolves nothing, and an episode that goes on is not offere
 test("a second root cause is offered the report's title, which then names neither cause", async () => {
   const { call, send, read, loadReport } = await openIncident("Twice");
   const title = "Two faults stopped the mail";
-  const addCause = (text) => call("/findings", { stream: "metrics", text, evidence: ["E-1"], meaning: "cause", hypothesis: text });
-  await addCause("The queue is full.");
-  await addCause("The disk is slow.");
+  await addCause(call, "The queue is full.");
+  await addCause(call, "The disk is slow.");
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The queue filled up.", title });
   assert.ok((await read("?dialog=root-cause&item=H-2")).includes(`value="${title}"`));
   await send("mark-root-cause", { hypothesis: "H-2", conclusion: "The disk slowed down.", title });

@@ -49,7 +49,7 @@ test("a rule that is set aside stays visible, and prevents mitigation again once
   await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
   await site.notify("noise", buildAlert("Queue", { ended: 600 }), noise);
-  const isOffered = async () => (await loadScreen()).offers.some(({ label }) => label === "Mark as mitigated");
+  const isOffered = async () => (await loadScreen()).offers.some(({ label }) => label === "Resolve incident");
   assert.equal(await isOffered(), false);
 
   const choice = `${(await findRule("Noise")).id} rule`;
