@@ -4,7 +4,6 @@ use crate::api::actions::moved;
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::findings::contradictions::render_contradiction;
 use crate::features::hypotheses::predictions::score_badge;
-use crate::live::live_view;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::list::CollectView;
@@ -58,7 +57,7 @@ fn RelatedChart(
     let [start, done, end] = [before.start, before.end, after.end].map(Micros::millis);
     let query = format!("from={start}&to={end}&noise_from={start}&noise_to={done}");
     let address = chart_url(&slug, id);
-    let title = live_view(line.reads.clone(), move |live| live.state.title(id).map(str::to_owned));
+    let title = move || Some(chips.read().get(&AnyId::from(id))?.text.clone());
     let change = Action::new(move |()| moved(slug.clone(), id, before, after));
     effect(move |_| {
         change.dispatch(());

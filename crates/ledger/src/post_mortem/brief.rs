@@ -20,7 +20,7 @@ use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
 use crate::rules::{
     explanations, find_newest_run, supporting_findings, supporting_results, symptom_results,
 };
-use crate::text::{escape_markdown, single_line};
+use crate::text::{citations, escape_markdown, single_line};
 use crate::timeline::format_occurred;
 use crate::view::action_summary::action_summaries;
 use crate::view::context::claim_text;
@@ -174,6 +174,8 @@ fn describe_step(step: &StepRow) -> String {
     };
     let source = step.finding.map(AnyId::from);
     let source = source.or(step.evidence.first().map(|(id, _)| (*id).into()));
+    let inline = citations(&step.text.0);
+    let source = source.filter(|id| inline.iter().all(|(cited, _)| cited != id));
     format!("{}{} {remark}", single_line(&step.text.0), cite(source)).trim_end().to_owned()
 }
 

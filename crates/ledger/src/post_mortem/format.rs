@@ -7,6 +7,7 @@ use crate::model::state::{Retraction, State};
 use crate::rules::Absence;
 use crate::text::{citations, single_line};
 use evidence::time::Micros;
+use std::collections::BTreeSet;
 
 pub(super) const DEPENDENCY_FLAG: &str = "**Depends on a retracted claim.**";
 
@@ -22,10 +23,8 @@ pub(super) fn cite(ids: impl IntoIterator<Item = impl ToString>) -> String {
 
 /// Puts `text` on one line and appends the citations that it does not contain.
 pub(super) fn with_citations(text: &str, cites: &[Cite]) -> String {
-    let inline = citations(text);
-    let mut others: Vec<_> = cites.iter().map(|cite| cite.id).collect();
-    others.retain(|id| inline.iter().all(|(cited, _)| cited != id));
-    others.dedup();
+    let mut cited: BTreeSet<_> = citations(text).into_iter().map(|(id, _)| id).collect();
+    let others = cites.iter().map(|cite| cite.id).filter(|id| cited.insert(*id));
     format!("{}{}", single_line(text), cite(others))
 }
 

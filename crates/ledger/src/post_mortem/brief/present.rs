@@ -13,6 +13,8 @@ use evidence::time::Micros;
 
 /// About four sentences. The paragraph's ID leads to the rest.
 const MAX_NOTE_CHARS: usize = 400;
+/// As on the overview: a greater age only hides the date.
+const MAX_AGE_SECS: i64 = 30 * 86_400;
 
 pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
     let stale = describe_stale_summary(state);
@@ -71,5 +73,8 @@ fn describe_rules(state: &State, now: Micros) -> Option<String> {
 }
 
 fn add_age(title: &str, written: Micros, now: Micros) -> String {
+    if now.secs() - written.secs() > MAX_AGE_SECS {
+        return format!("{title}, {}", format_time(written));
+    }
     format!("{title}, {} ago", format_duration(now.0.saturating_sub(written.0)))
 }
