@@ -1,4 +1,4 @@
-// From a service to the commit that changed its configuration days before. The expected commit is from samples/rides/truth.json.
+// From a service to the commit that changed its configuration days before. The expected commits are from the recordings' truth.json.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -22,4 +22,20 @@ test("a service's row lists the commits to its configuration until the end of th
   await row.locator(".commit-list").getByText(drain.culprit_commit.slice(0, 12)).waitFor();
   assert.doesNotMatch(await row.locator(".commit-list").innerText(), /Revert|payments/);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
+});
+
+test("a service that no file is named after lists all recent commits", async (context) => {
+  const [metrics, browser] = await Promise.all([serveMetrics("kafka-strimzi"), launchBrowser()]);
+  context.after(() => Promise.all([metrics.stop(), browser.close()]));
+  const [fullDisk] = await listIncidents("kafka-strimzi");
+  const repository = fileURLToPath(new URL("../samples/kafka-strimzi/repo.bundle", import.meta.url));
+  const server = await openFromAlert(fullDisk, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${repository}"\n`);
+  context.after(() => server.stop());
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
+
+  const row = page.locator("#service-events-broker");
+  await row.getByRole("heading").getByRole("link", { name: "events-broker" }).click();
+  await row.getByRole("link", { name: "Show commits" }).click();
+  await row.locator(".commit-list").getByText(fullDisk.culprit_commit.slice(0, 12)).waitFor();
+  assert.deepEqual(complaints, []);
 });

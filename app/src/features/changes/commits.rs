@@ -1,8 +1,9 @@
-//! The commits between the two versions of a deploy, and those to a service's configuration.
+//! The commits between the two versions of a deploy, those around a changed setting, and those to a
+//! service's configuration.
 
 use super::page::Leads;
 use crate::features::code::links::{
-    CodeLinks, LOG_QUERY, choose_code_stream, find_code_run, lacks_revision,
+    CodeLinks, LOG_QUERY, choose_code_stream, find_code_run, lacks_target,
 };
 use crate::features::evidence::notices::render_problems;
 use crate::features::evidence::result::{has_result, load_result, render_result};
@@ -11,7 +12,7 @@ use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
-use api::changes::{Event, keep_own_commits, write_configuration_query};
+use api::changes::{Event, EventKind, keep_own_commits, write_configuration_query};
 use api::records::{ResultContent, ResultView};
 use evidence::display::format_count;
 use evidence::query::code::{abbreviate, field};
@@ -37,14 +38,33 @@ pub(super) struct CommitQuery {
     /// Such as `from 1.2.0 to 1.3.0`.
     scope: String,
     /// Set if the commits are chosen by their time.
-    window: Option<Window>,
-    /// The time around the deploy. The commits to the configuration belong to none.
+    pub window: Option<Window>,
+    /// The time around the change. The commits to the configuration belong to none.
     pub around: Option<Window>,
 }
 
 impl CommitQuery {
-    /// `None` without a code stream or revisions.
+    /// Whether commits can be listed for the change.
+    pub fn applies_to(change: &Event) -> bool {
+        change.kind == EventKind::Setting || change.find_revisions().is_some()
+    }
+
+    /// `None` without a code stream, and for a change that is neither a setting nor has revisions.
     pub fn find(leads: Leads, change: &Event) -> Option<Self> {
+        let around = Some(Window {
+            start: change.at.plus_secs(-change.uncertainty_secs - BEFORE_DEPLOY_SECS),
+            end: change.at.plus_secs(AFTER_DEPLOY_SECS),
+        });
+        if change.kind == EventKind::Setting && !has_replayed_code(leads) {
+            return Some(Self {
+                stream: choose_stream(leads, &change.subject)?,
+                text: LOG_QUERY.to_owned(),
+                service: change.subject.clone(),
+                scope: "around the change of the setting".to_owned(),
+                window: around,
+                around,
+            });
+        }
         let (before, after) = change.find_revisions()?;
         let (old, new) = change.find_versions().unwrap_or((&before, &after));
         Some(Self {
@@ -57,24 +77,24 @@ impl CommitQuery {
                 format!("from {old} to {new}")
             },
             window: None,
-            around: Some(Window {
-                start: change.at.plus_secs(-change.uncertainty_secs - BEFORE_DEPLOY_SECS),
-                end: change.at.plus_secs(AFTER_DEPLOY_SECS),
-            }),
+            around,
         })
     }
 
-    /// The query to use if the repository lacks the deploy's revisions.
+    /// The query to use if the repository lacks the deploy's revisions, or the service's files.
     fn to_fallback(&self) -> Self {
-        let scope = "around the deploy, because its versions were not found in git".to_owned();
-        Self { text: LOG_QUERY.to_owned(), scope, window: self.around, ..self.clone() }
+        let scope = if self.around.is_some() {
+            "around the deploy, because its versions were not found in git".to_owned()
+        } else {
+            format!("to any file in {CONFIGURATION_DAYS} days (none is named after this service)")
+        };
+        let window = self.around.or(self.window);
+        Self { text: LOG_QUERY.to_owned(), scope, window, ..self.clone() }
     }
 
-    /// The commits to a service's configuration in the days before `end`. `None` for a replayed source,
-    /// which has no answer to this query.
+    /// The commits to a service's configuration in the days before `end`.
     pub fn of_configuration(leads: Leads, service: &str, end: Micros) -> Option<Self> {
-        let sources = leads.page.sources.read_untracked();
-        if sources.iter().any(|card| card.recording && card.descriptor().has_code()) {
+        if has_replayed_code(leads) {
             return None;
         }
         Some(Self {
@@ -88,22 +108,27 @@ impl CommitQuery {
     }
 }
 
+/// A replayed source has no answer to a query whose time depends on the scan.
+fn has_replayed_code(leads: Leads) -> bool {
+    let sources = leads.page.sources.read_untracked();
+    sources.iter().any(|card| card.recording && card.descriptor().has_code())
+}
+
 fn choose_stream(leads: Leads, service: &str) -> Option<StreamKey> {
     untrack(|| choose_code_stream(leads.page, &leads.shared.read().code_streams, service))
 }
 
-/// Opening the row runs a deploy's query, if the viewer owns the stream and nobody has run it. Any other
-/// query runs only after a click that asks for it.
+/// Opening the row runs a change's query or a fallback, if the viewer owns the stream and nobody has
+/// run it. Any other query runs only after a click that asks for it.
 pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
     let live = use_context::<Live>().unwrap_or_default();
-    let CommitQuery { stream, text, window, around, .. } = query.clone();
+    let CommitQuery { stream, text, window, .. } = query.clone();
     let needs_fallback = Memo::new(move |_| {
         let has_failed = |state: &State| {
             find_code_run(state, &stream, &text, window)
-                .is_some_and(|(id, _)| lacks_revision(state, id))
+                .is_some_and(|(id, _)| lacks_target(state, id))
         };
-        around.is_some()
-            && is_open.get()
+        is_open.get()
             && live.with_displayed(|incident| {
                 incident.is_some_and(|incident| has_failed(&incident.state))
             })
@@ -138,7 +163,8 @@ fn render_query(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyV
         untrack(|| {
             let CommitQuery { stream, text, around, .. } = query.get_value();
             let is_owner = leads.page.header.read().me.owns.contains(&stream);
-            let is_wanted = take_own_run_request(&text) || is_owner && around.is_some();
+            let is_automatic = around.is_some() || text == LOG_QUERY;
+            let is_wanted = take_own_run_request(&text) || is_owner && is_automatic;
             if run.get().is_none() && is_wanted && links.may_query() {
                 links.open(&text, None);
             }

@@ -117,7 +117,8 @@ fn find_scan(leads: Leads, change: &Event) -> Option<Scan> {
 pub(super) fn render_items(leads: Leads, change: &Event) -> Option<AnyView> {
     let (axis, scan, change) = (leads.axis.get()?, find_scan(leads, change)?, change.clone());
     let commits = CommitQuery::find(leads, &change).map(|query| {
-        let links = CodeLinks::new(leads.page, query.stream, None).with_fallback(query.around);
+        let links = CodeLinks::new(leads.page, query.stream, None);
+        let links = links.within(query.window).with_fallback(query.around);
         links.render_as("menu-item", query.text, "Show commits".to_owned())
     });
     let source = render_source(leads, &change, &scan);

@@ -64,13 +64,15 @@ pub(super) fn render_details(
     .into_any()
 }
 
-/// The query for the commits of the service's last deploy before the impact, or else of its first
-/// deploy.
+/// The query for the commits of the service's last deploy or setting before the impact, or else of its
+/// first one. A deploy is preferred, because its commits are known exactly.
 pub(super) fn choose_commits(leads: Leads, axis: Axis, service: &Service) -> Option<CommitQuery> {
-    let mut deploys = service.events.iter().filter(|event| event.find_revisions().is_some());
+    let mut changes = service.events.iter().filter(|event| CommitQuery::applies_to(event));
     let is_before =
         |event: &&Event| event.at.plus_secs(-event.uncertainty_secs) <= axis.find_impact();
-    CommitQuery::find(leads, deploys.clone().rfind(is_before).or_else(|| deploys.next())?)
+    let earlier = changes.clone().filter(is_before);
+    let last = earlier.max_by_key(|event| event.find_revisions().is_some());
+    CommitQuery::find(leads, last.or_else(|| changes.next())?)
 }
 
 /// Lists the signals that the service's sentences mention, then the other signals that moved, then

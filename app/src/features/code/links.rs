@@ -54,10 +54,10 @@ pub(crate) fn find_code_run(
     Some((id, is_usable && !state.is_retracted(id)))
 }
 
-/// Whether the query failed because the repository lacks a tag or commit that it names.
-pub(crate) fn lacks_revision(state: &State, id: EvidenceId) -> bool {
+/// Whether the query failed because the repository lacks a tag, commit or path that it names.
+pub(crate) fn lacks_target(state: &State, id: EvidenceId) -> bool {
     let reason = state.evidence.get(&id).and_then(|record| record.summary()?.reason.as_ref());
-    reason.is_some_and(|reason| reason.code == "unknown_revision")
+    reason.is_some_and(|reason| matches!(reason.code.as_str(), "unknown_revision" | "unknown_path"))
 }
 
 /// The links of the results on a stream's page, which provides them as context.
@@ -116,7 +116,7 @@ impl CodeLinks {
                 let is_ready =
                     state.has(id.into()) && (fallback.is_none() || !state.is_pending(id));
                 let names_revision = state.find_run(id)?.query.ask.text() != LOG_QUERY;
-                is_ready.then(|| names_revision && lacks_revision(state, id))
+                is_ready.then(|| names_revision && lacks_target(state, id))
             });
             let Some(is_missing) = is_missing else { return };
             links.awaited.set(None);

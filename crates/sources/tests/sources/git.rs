@@ -122,6 +122,8 @@ async fn a_release_leads_to_its_commits_and_their_lines() {
     );
     assert_eq!(code.read("grep redemptions checkout-v1.2.0").await.outcome, Outcome::NoData);
     assert_eq!(code.read_failure("grep redemptions -- servises").await, "unknown_path");
+    assert_eq!(code.read("grep unheard-of -- *.js *.cobol").await.outcome, Outcome::NoData);
+    assert_eq!(code.read_failure("grep unheard-of -- *.ada *.cobol").await, "unknown_path");
 }
 
 #[tokio::test]

@@ -134,16 +134,21 @@ async fn search(
     large_files::read_without(repository, &arguments, &listing, record).await
 }
 
-/// Git finds nothing in a misspelled path, which must not pass for an empty result.
+/// Git finds nothing in a misspelled path, which must not pass for an empty result. Patterns are
+/// alternatives, such as `*.yml *.yaml`, so one of them is enough.
 async fn check_paths(
     repository: &Repository,
     commits: &[&str],
     paths: &[String],
 ) -> Result<(), Problem> {
-    for path in paths {
-        let arguments = [&["rev-list", "--max-count=1"], commits, &["--", path]].concat();
+    let (patterns, literals): (Vec<&str>, Vec<&str>) =
+        paths.iter().map(String::as_str).partition(|path| path.contains('*'));
+    let groups = literals.chunks(1).chain((!patterns.is_empty()).then_some(patterns.as_slice()));
+    for group in Vec::from_iter(groups) {
+        let arguments = [&["rev-list", "--max-count=1"], commits, &["--"], group].concat();
         if repository.read(&arguments).await?.is_empty() {
-            return Err(Cause::UnknownPath.with(format!("No commit has a path \"{path}\".")));
+            let named = group.join("\" or \"");
+            return Err(Cause::UnknownPath.with(format!("No commit has a path \"{named}\".")));
         }
     }
     Ok(())
