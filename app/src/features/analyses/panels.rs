@@ -3,6 +3,7 @@
 use super::controls::write_button;
 use super::page::ShownAnalysis;
 use crate::features::charts::menu::chart_menu;
+use crate::live::live_view;
 use crate::ui::analysis_links::{SETTING_PREFIX, join_ids};
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
@@ -13,6 +14,7 @@ use api::analyses::ResultTable;
 use api::charts::{ChartCard, ChartLinks};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::chip::Chips;
+use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 
 /// A result in one sentence, with a line for each caveat.
@@ -46,13 +48,22 @@ fn header(title: &str, subtitle: &str, tools: AnyView) -> AnyView {
 pub(super) fn chart_columns(charts: Vec<ChartCard>, chips: Signal<Chips>) -> AnyView {
     let column = |ChartCard { title, figure, detail, warning, html, links, .. }| {
         let warning = warning.map(|text| badge(Tone::Warning, Icon::Warn, &text));
-        let cited = chip_list([links.pin.evidence], chips);
+        let source = name_source(links.pin.evidence, chips);
         let menu = chart_menu(&title, ChartLinks { page: String::new(), ..links });
-        let header =
-            header(&title, &format!("{figure} {detail}"), (warning, cited, menu).into_any());
-        view! { <div>{header} <div class="card-body" inner_html=html></div></div> }
+        let header = header(&title, &format!("{figure} {detail}"), (warning, menu).into_any());
+        view! { <div>{header} <div class="card-body" inner_html=html></div> {source}</div> }
     };
     view! { <div class="columns">{charts.into_iter().map(column).collect_view()}</div> }.into_any()
+}
+
+/// Names the evidence of a chart. Two charts of one page may count different partitions.
+pub(super) fn name_source(id: EvidenceId, chips: Signal<Chips>) -> AnyView {
+    // The chips of an analysis hold the query, so the title comes from the state.
+    let title = live_view(None, move |incident| Some(item_title(&incident.state, id)));
+    view! {
+        <p class="chart-source meta">"Evidence: " {move || title.get()} " " {chip_list([id], chips)}</p>
+    }
+    .into_any()
 }
 
 /// A collapsed row at the bottom of a card.

@@ -173,14 +173,14 @@ fn link_after_search(search: Search) {
         let Some(evidence) = search.started() else { return };
         let url = url.get_untracked();
         let is_current = |pair: &&str| {
-            !["language", "text", "from", "to", "search", "scope", "q"]
+            !["language", "text", "from", "to", "search", "scope", "q", "recorded"]
                 .contains(&pair.split('=').next().unwrap_or_default())
         };
         let kept: Vec<_> = url.split('&').filter(is_current).collect();
         let new = with_param(&kept.join("&"), "e", &evidence.to_string());
         // Navigating loads the page's data again, which only a linked result, search or question needs.
         let is_set = |name: &str| find_param(&url, name).is_some_and(|value| !value.is_empty());
-        if is_set("e") || is_set("text") || is_set("q") {
+        if is_set("e") || is_set("text") || is_set("q") || is_set("recorded") {
             navigate(&new, NavigateOptions { replace: true, scroll: false, ..Default::default() });
         } else if let Ok(history) = window().history() {
             let state = history.state().unwrap_or_default();

@@ -4,7 +4,7 @@ use super::Data;
 use super::slider::time_slider;
 use crate::features::analyses::controls::{select_part, write_button};
 use crate::features::analyses::panels::{
-    card, chart_columns, disclosure, finding_button, note_list,
+    card, chart_columns, disclosure, finding_button, name_source, note_list,
 };
 use crate::features::charts::chart::Chart;
 use crate::features::charts::inline::create_hover_target;
@@ -120,7 +120,10 @@ impl Sections {
             let params = [("text", text.as_str()), ("sides", &join_ids(&section.cites))];
             write_button("Record contradiction", "kafka-contradiction", &params)
         });
-        let tools = (chip_list(section.cites.clone(), self.chips), contradiction, menu).into_any();
+        let mut cites = section.cites.iter().copied();
+        let source = if is_history { cites.next() } else { None };
+        let source = source.map(|id| name_source(id, self.chips));
+        let tools = (chip_list(cites, self.chips), contradiction, menu).into_any();
         let table =
             (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
                 .into_any();
@@ -130,6 +133,7 @@ impl Sections {
         let body = view! {
             <div class="card-body stack tight">
                 {charts.into_iter().map(draw).collect_view()}
+                {source}
                 <p>{summary}</p>
                 {note_list(remarks)}
             </div>
