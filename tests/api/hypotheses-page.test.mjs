@@ -31,7 +31,7 @@ test("a hypothesis is still to test until it has passed a test", async () => {
   const readCard = async () => (await readPage()).match(/<section[^>]*aria-label="Still to test".*?<\/section>/s)?.[0];
 
   await call("/findings", { stream, text: "A broker is gone.", evidence: [await runQuery("up")], meaning: "cause", hypothesis: "A broker was stopped." });
-  assert.match(await readCard(), /What would prove H-1 wrong\?/);
+  assert.match(await readCard(), /What would prove this explanation wrong\?/);
 
   await server.ada.send("add-refuter", { slug: server.slug, hypothesis: "H-1", stream, observation: "All brokers report." });
   assert.match(await readCard(), /Next test/);
@@ -42,7 +42,7 @@ test("a hypothesis is still to test until it has passed a test", async () => {
 
   await call("/findings", { stream, text: "The scrapes are late.", evidence, meaning: "supports", hypothesis: "The network is slow." });
   assert.match(await readCard(), /The network is slow/);
-  assert.doesNotMatch(await readCard(), /What would prove H-1/);
+  assert.doesNotMatch(await readCard(), /What would prove/);
 });
 
 test("support for a ruled-out hypothesis is a warning, then a contradiction until it is reopened or kept", async () => {
@@ -72,7 +72,7 @@ test("the finding form preselects a question only if the query was run for it", 
   assert.match(await readOption((await call("/queries", { stream, query: "up", question, ...window })).id), /selected/);
 });
 
-test("every finding is on the page, whatever its meaning and whatever became of it and its hypothesis", async () => {
+test("every finding is on one of the tabs, whatever its meaning and whatever became of it and its hypothesis", async () => {
   const retract = (claim) => call("/retractions", { claim, reason: "It overstates." });
   const fates = {
     open: async () => {},
@@ -98,9 +98,47 @@ test("every finding is on the page, whatever its meaning and whatever became of 
     }
   }
 
-  const main = await readMain();
+  const main = (await readMain()) + (await readMain("/hypotheses?view=ruled-out"));
   const struck = main.match(/<s>.*?<\/s>/gs).join();
   assert.deepEqual(expected.filter(({ text }) => !main.includes(text)), []);
   assert.deepEqual(expected.filter(({ text, isRetracted }) => struck.includes(text) !== isRetracted), []);
   assert.match(main, /class="finding-author">Ada[^<]* · /);
+});
+
+/** The markup of a hypothesis's row, or `undefined` if the page has none. */
+const findRow = (page, id) => page.match(new RegExp(`<article[^>]*aria-label="${id}".*?</article>`, "s"))?.[0];
+const findRegion = (page, name) => page.match(new RegExp(`<section[^>]*aria-label="${name}".*?</section>`, "s"))?.[0];
+
+test("a prediction is listed among the tests of its hypothesis, or else as still to test", async () => {
+  const { hypothesis } = await call("/hypotheses", { text: "A cache is cold.", tests: [{ stream, refuted_if: "It is warm." }] });
+  const predict = (text, id) => server.ada.send("seal-prediction", { slug: server.slug, stream, text, about: "the next hour", hypothesis: id });
+  await predict("The hit rate rises.", hypothesis.id);
+  await predict("The lag falls.", "");
+  const page = await readMain();
+  assert.match(findRow(page, hypothesis.id), /The hit rate rises\..*dialog=score/s);
+  assert.doesNotMatch(findRow(page, hypothesis.id), /The lag falls/);
+  assert.match(findRegion(page, "Still to test"), /The lag falls\./);
+});
+
+test("an open contradiction is shown on its claim, or else in a card, until it is explained", async () => {
+  const { id, new_hypothesis: hypothesis } = await recordFinding("The disks are busy.", "supports", "The disks are slow.");
+  const [first, second] = [await runQuery("up == 0"), await runQuery("up == 1")];
+  const flag = (text, sides) => server.ada.send("note-contradiction", { slug: server.slug, text, sides });
+  await flag("Busy and idle at once.", `${id} ${first}`);
+  await flag("Up and down at once.", `${first} ${second}`);
+  const page = await readMain();
+  const row = findRow(page, hypothesis);
+  assert.match(row, /The disks are busy\..*Busy and idle at once\./s);
+  assert.match(findRegion(page, "Open contradictions"), /Up and down at once\./);
+  assert.doesNotMatch(findRegion(page, "Open contradictions"), /Busy and idle/);
+
+  await server.ada.send("explain-contradiction", { slug: server.slug, contradiction: row.match(/X-\d+/)[0], text: `Two different disks, as ${second} shows.` });
+  assert.doesNotMatch(await readMain(), /Busy and idle/);
+  assert.match(await readMain("/hypotheses?view=contradictions"), /Busy and idle/);
+});
+
+test("a hypothesis that is ruled out moves to the second tab", async () => {
+  const { new_hypothesis: hypothesis } = await recordFinding("The clocks agree.", "rules_out", "A clock drifted.");
+  assert.equal(findRow(await readMain(), hypothesis), undefined);
+  assert.match(findRow(await readMain("/hypotheses?view=ruled-out"), hypothesis), /A clock drifted\..*The clocks agree\./s);
 });

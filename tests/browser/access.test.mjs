@@ -8,6 +8,7 @@ import { desk, post, signIn } from "./desk.mjs";
 import { inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
 let browser, server, source;
 before(async () => {
@@ -245,7 +246,7 @@ test("in a browser, an account follows a join link as itself", async () => {
 test("in a browser, the coordinator sees who used each link and revokes one", async () => {
   const slug = await newIncident();
   const { context, page, complaints } = await server.open(browser, server.ada, `/i/${slug}/people`);
-  await page.getByRole("link", { name: "Create link" }).click();
+  await chooseFromMenu(page, "Invite", "Create invite links");
   await page.getByRole("radio", { name: "Reader" }).check();
   await page.getByRole("button", { name: "Create link" }).click();
   const secret = (await page.getByRole("textbox", { name: "invite link" }).inputValue()).split("/").pop();

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { acceptDrafts } from "./overview.mjs";
+import { showMoreOptions } from "./recording.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
@@ -91,6 +93,7 @@ test("one dialog records and measures an action, whose metric then has one answe
   await page.getByLabel("Describe the action").fill("Restart");
   await page.getByLabel("Already done").check();
   await page.getByLabel("Time (UTC)").fill(iso(RESTART));
+  await showMoreOptions(page.getByRole("dialog"));
   await page.getByLabel("Metric to watch").selectOption("query");
   await page.getByLabel("PromQL").fill(QUERY);
   await page.getByLabel("It should").selectOption("down");
@@ -136,9 +139,9 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   assert.doesNotMatch(await page.locator("body").innerText(), /Inbox|Coordinator|Thread dumps|Who is doing what/);
   const readStatuses = async () => (await (await server.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
-  await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
+  await Promise.all([page.waitForEvent("load"), acceptDrafts(page)]);
   assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Recovered (metric chosen afterwards)."]);
-  await page.locator(".sidebar").getByText("More").click();
-  assert.ok(await page.getByRole("link", { name: "Thread dumps" }).isVisible());
+  await page.locator(".sidebar").getByRole("link", { name: "Search" }).click();
+  await page.getByRole("dialog").getByRole("link", { name: "Thread dumps" }).waitFor();
   await context.close();
 });

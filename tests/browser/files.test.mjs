@@ -7,8 +7,9 @@ import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { createToken, restClient } from "../support/agents.mjs";
 import { startIdleServer, upload } from "../support/load.mjs";
+import { openFromPalette } from "../support/navigation.mjs";
 import { findBarriers, launchBrowser, startServer } from "./support.mjs";
-import { dialog, submitDialog } from "./ui.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
 let inquest, browser;
 before(async () => {
@@ -80,12 +81,35 @@ test("a log is paged, searched, cited and moved to its time zone", async () => {
   assert.deepEqual(complaints, []);
 });
 
+test("Attach uploads chosen files, and the palette's dialog takes a drop for its own stream", async () => {
+  await inquest.ada.send("open-stream", { slug: inquest.slug, name: "Support", source: "" });
+  const { page, context, complaints } = await open("s/prometheus");
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), chooseFromMenu(page, "Attach", "Choose files")]);
+  await chooser.setFiles({ name: "chosen.txt", mimeType: "text/plain", buffer: Buffer.from("Chosen from the menu") });
+  await page.getByRole("list", { name: "Uploads" }).getByText("Added").waitFor();
+
+  await openFromPalette(page, "attach to support");
+  const form = dialog(page, "Attach to Support");
+  const dataTransfer = await page.evaluateHandle(() => {
+    const transfer = new DataTransfer();
+    transfer.items.add(new File(["Dropped on the dialog"], "dropped.txt", { type: "text/plain" }));
+    return transfer;
+  });
+  await form.getByText("Drop or paste evidence").dispatchEvent("drop", { dataTransfer });
+  await form.getByText("Added").waitFor();
+  const records = Object.values((await readState()).evidence);
+  const listStreams = (name) => records.filter((record) => JSON.stringify(record).includes(name)).map(({ stream }) => stream);
+  assert.deepEqual(["chosen.txt", "dropped.txt"].map(listStreams), [["prometheus"], ["support"]]);
+  await context.close();
+  assert.deepEqual(complaints, []);
+});
+
 test("a paste with a secret waits for confirmation, and a failed upload can be retried", async () => {
   const { page, context } = await open("s/prometheus");
   const { seq } = await readState();
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.evaluate(() => navigator.clipboard.writeText("acks=all\nssl.key.password=hunter22"));
-  await page.getByText("Drop or paste evidence").click();
+  await page.locator("summary", { hasText: "Attach" }).click();
   await page.keyboard.press("ControlOrMeta+V");
   const uploads = page.getByRole("list", { name: "Uploads" });
   await uploads.getByText("a password or key on line 2").waitFor();

@@ -81,7 +81,7 @@ test("whoever coordinates gives a stream to somebody else", async () => {
   const [id, name] = await owner.locator("option").first().evaluate((option) => [option.value, option.textContent]);
   await owner.selectOption(id);
   await submitDialog(dialog(page), "Assign");
-  await page.locator(".sidebar [aria-current] small", { hasText: name }).waitFor();
+  await page.locator(".stream-owner", { hasText: name }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });

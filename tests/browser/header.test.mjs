@@ -102,7 +102,7 @@ test("severity and status change from their badges", async () => {
 test("Kafka views can be hidden and shown repeatedly", async () => {
   for (const [item, state] of [["Hide", "hidden"], ["Show", "visible"], ["Hide", "hidden"]]) {
     await chooseFromMenu(page, "Incident actions", `${item} Kafka views`);
-    await page.locator(".sidebar").getByText("Request path").waitFor({ state });
+    await page.locator(".sidebar").getByText("Kafka", { exact: true }).waitFor({ state });
   }
 });
 

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { openHypothesesView } from "../support/navigation.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
@@ -25,11 +26,14 @@ test("a new hypothesis needs a test, whose verdict rules it out in a second brow
   const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
   await row(page, "H-7").getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "E-72");
-  const verdict = dialog(page).getByLabel("It rules out");
+  const verdict = dialog(page).getByLabel("It rules the hypothesis out");
   assert.ok(await verdict.evaluate((field) => field.validity.valueMissing));
   await verdict.check();
   await submitDialog(dialog(page), "Answer");
-  await lead.page.getByRole("heading", { name: "Ruled out 2" }).waitFor();
+  await row(lead.page, "H-7").waitFor({ state: "detached" });
+  const ruledOut = await openHypothesesView(lead.page, "Ruled out");
+  await ruledOut.getByRole("heading", { name: "Ruled out 2" }).waitFor();
+  await row(ruledOut, "H-7").waitFor();
   await Promise.all([context.close(), lead.context.close()]);
   assert.deepEqual(complaints, []);
 });
@@ -58,16 +62,17 @@ test("a hypothesis is edited, marked as the root cause and ruled out on its own 
 });
 
 test("a result is disputed, answered again from an earlier finding, and becomes a contributing factor", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${path}?view=ruled-out`);
   const hypothesis = row(page, "H-7");
   await chooseFromMenu(hypothesis, /^Actions for the result/, "Dispute");
   await dialog(page).getByLabel("Why is the result wrong or weak?").fill("E-72 shows no disks.");
   await submitDialog(dialog(page), "Dispute and reopen");
+  await openHypothesesView(page, "Explanation");
   await hypothesis.getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "F-16");
   await dialog(page).getByLabel("It agrees with").check();
   await submitDialog(dialog(page), "Answer");
-  await hypothesis.getByText("Fits the evidence, but has not passed a test").waitFor();
+  await hypothesis.getByText("Has not passed a test").waitFor();
 
   await chooseFromMenu(hypothesis, "Actions for H-7", "Mark as contributing factor");
   await dialog(page).getByLabel("How did it contribute?").fill("They slowed the recovery.");
@@ -87,16 +92,16 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByLabel("Meaning").selectOption("effect");
   assert.equal(await picked.textContent(), "Choose a hypothesis");
   await drawer.getByRole("combobox", { name: "Hypothesis" }).selectOption({ label: "A new hypothesis" });
-  await drawer.getByText("it starts a new one").waitFor();
+  await drawer.getByText("starts a new hypothesis as an effect").waitFor();
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
   await drawer.getByLabel("Meaning").selectOption("rules_out");
   await drawer.getByRole("textbox", { name: "New hypothesis" }).fill("A saturated link");
   assert.equal(await picked.textContent(), "Choose a hypothesis");
   await drawer.getByRole("button", { name: "Record finding" }).click();
-  await drawer.getByText(/F-\d+ saved: Rules out H-\d+/).waitFor();
+  await drawer.getByText(/F-\d+ saved: Rules out “A saturated link”/).waitFor();
   await page.keyboard.press("Escape");
-  const ruledOut = page.getByRole("region", { name: "Ruled out" }).getByRole("article").filter({ hasText: "A saturated link" });
+  const ruledOut = (await openHypothesesView(page, "Ruled out")).getByRole("article").filter({ hasText: "A saturated link" });
   assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);
   await context.close();
   assert.deepEqual(complaints, []);
@@ -112,7 +117,7 @@ for (const javaScriptEnabled of [true, false]) {
     await page.getByLabel("Meaning").selectOption("supports");
     assert.equal(await warning.isVisible(), false);
     await picker.selectOption("H-5");
-    assert.match(await picker.locator(":checked").textContent(), /^H-5 \(Ruled out\): Retry <storm>/);
+    assert.match(await picker.locator(":checked").textContent(), /^Retry <storm> \(Ruled out, H-5\)/);
     await warning.waitFor();
     await page.getByLabel("Meaning").selectOption("rules_out");
     await warning.waitFor({ state: "hidden" });
@@ -129,7 +134,7 @@ test("support for a ruled-out hypothesis reaches the coordinator's overview, whe
   await page.getByRole("button", { name: "Record finding" }).click();
 
   const conflict = lead.page.getByRole("region", { name: "Contradiction about H-5" });
-  assert.match(await conflict.innerText(), /supports H-5, which was ruled out.*Retries double the load.*Every batch is sent twice.*F-16/s);
+  assert.match(await conflict.innerText(), /was ruled out has support.*Retries double the load.*Every batch is sent twice.*F-16/s);
   assert.deepEqual(await findBarriers(lead.page), []);
   await conflict.getByRole("link", { name: "Reopen H-5" }).click();
   await submitDialog(dialog(lead.page), "Reopen");

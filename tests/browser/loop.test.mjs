@@ -65,13 +65,14 @@ for (const [what, stream, address, expected] of [
 ]) {
   test(`from ${what} to the result: two keys`, async () => {
     const { context, page, complaints } = await open(room.ada, `/i/${room.slug}/s/${stream}`);
-    await page.getByRole("link", { name: "Import URL or curl" }).click();
+    await chooseFromMenu(page, "Browse", "Import URL or curl");
     await page.getByLabel("URL or curl command").fill(address());
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: "Run", exact: true }).and(page.locator(":focus")).waitFor();
     const result = await runWithKey(page, "Enter");
+    await result.getByText("Show query").click();
     await result.getByText(expected, { exact: true }).last().waitFor();
-    await result.getByRole("tab", { name: "Raw" }).waitFor();
+    await result.getByRole("tablist", { name: "Result view" }).waitFor();
     await context.close();
     assert.deepEqual(complaints, []);
   });
@@ -94,7 +95,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   const result = await runWithKey(page, "Control+Enter");
   await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");
   assert.equal(await result.getByLabel("Question it answers").inputValue(), "Q-2");
-  const verdict = result.getByRole("group", { name: "Result of the test of H-1" }).getByLabel("It rules out H-1");
+  const verdict = result.getByRole("group", { name: /What is the result of the test/ }).getByLabel("It rules the hypothesis out");
   assert.ok(await verdict.evaluate((radio) => radio.validity.valueMissing));
   assert.deepEqual(await findBarriers(page), []);
 
@@ -127,7 +128,7 @@ test("a log line is cited with one click, and each kind of attachment has a dial
     "Code reference": { Title: "Retry loop", Repository: "shop", Commit: "0a1b2c3", Path: "src/retry.rs" },
     Statement: { "What was said": "Nobody deployed", "Who said it": "Kim" },
   })) {
-    await chooseFromMenu(page, "Text, link or code", kind);
+    await chooseFromMenu(page, "Attach", kind);
     for (const [name, value] of Object.entries(fields)) await dialog(page).getByRole("textbox", { name }).fill(value);
     await submitDialog(dialog(page), "Add evidence");
     await page.getByRole("heading", { name: Object.values(fields)[0] }).waitFor();

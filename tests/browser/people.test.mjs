@@ -69,7 +69,7 @@ test("the coordinator changes a role, removes a member and adds them again", asy
   await assert.rejects(server.ben.send("write-paragraph", { slug: "checkout", text: "Hello." }), /403/);
   await act("Ben", "Remove from incident", "Remove");
   await row("Ben").waitFor({ state: "detached" });
-  await chooseFromMenu(page, "Add person or agent", "Add a person");
+  await chooseFromMenu(page, "Invite", "Add a person");
   await submitDialog(dialog(page), "Add person");
   await act("Ben", "Assign a stream", "Assign");
   await row("Ben Person Investigator Prometheus").waitFor();
@@ -87,7 +87,7 @@ test("a handover swaps the successor's stream, and an administrator can take com
 });
 
 test("an agent connects with the configuration shown, until its token is revoked", async () => {
-  await chooseFromMenu(page, "Add person or agent", "Connect an agent");
+  await chooseFromMenu(page, "Invite", "Connect an agent");
   await dialog(page).getByLabel("Name").fill("<i>Robot</i>");
   await page.getByLabel("Query budget").fill("25");
   await page.getByRole("button", { name: "Create token" }).click();

@@ -202,7 +202,7 @@ test("the coordinator creates a private incident, adds a member and opens it to 
   assert.equal(await canRead(server.ben, slug), false);
 
   await page.getByRole("link", { name: "People", exact: true }).first().click();
-  await chooseFromMenu(page, "Add person or agent", "Add a person");
+  await chooseFromMenu(page, "Invite", "Add a person");
   await dialog(page).getByRole("combobox").selectOption({ label: "Ben" });
   await submitDialog(dialog(page), "Add person");
   assert.deepEqual([await canRead(server.ben, slug), await canRead(otto, slug)], [true, false]);

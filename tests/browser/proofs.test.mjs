@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { openHypothesesView } from "../support/navigation.mjs";
 import { until } from "./desk.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
@@ -30,12 +31,12 @@ test("a zero is unverified until a control of the same shape finds a known event
   const { id } = await room.ada.run(room.slug, query("sum(errors)", "13"));
   await assert.rejects(send("run-query", { ...query("sum(other)", "09"), control_of: id }), /component/);
   const { context, page, complaints } = await open(`/${id}`);
-  await page.getByText("Absence unverified").first().waitFor();
+  await page.getByText("Unverified zero.").first().waitFor();
   await page.getByRole("link", { name: /^Run a control/ }).click();
   await dialog(page).getByLabel("From (UTC)").fill("2026-09-10 09:00");
   await dialog(page).getByLabel("To (UTC)").fill("2026-09-10 09:10");
   await dialog(page).getByRole("button", { name: "Run control" }).click();
-  await page.getByText("Absence verified").first().waitFor();
+  await page.getByText(/^Verified zero/).first().waitFor();
   assert.equal(await page.getByText("Unverified zero", { exact: true }).count(), 0);
   await context.close();
   assert.deepEqual(complaints, []);
@@ -55,7 +56,7 @@ test("a prediction is submitted with its query and scored beside the result", as
   await page.getByText("Prediction matched").first().waitFor();
 
   await page.getByRole("link", { name: /^Hypotheses/ }).click();
-  await page.getByRole("tab", { name: "Predictions" }).click();
+  await openHypothesesView(page, "All predictions");
   await page.getByText("Matched: 1 of 1").waitFor();
   await page.getByRole("main").getByRole("link", { name: "P-1" }).click();
   await dialog(page, "P-1").getByText("vector(6)").waitFor();
@@ -70,7 +71,7 @@ test("a contradiction stays on the overview until it is explained", async () => 
   await dialog(page).getByLabel("What conflicts").fill("Errors at nine, none at one.");
   for (const id of ["E-1", "E-2"]) await pickItem(dialog(page), id);
   await submitDialog(dialog(page), "Flag contradiction");
-  const overview = await open("");
+  const overview = await open("?tab=questions");
   const listed = overview.page.getByRole("region", { name: "Contradictions" }).getByText("Errors at nine");
   await listed.waitFor();
 

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { openKafkaTab } from "../support/navigation.mjs";
 import { hydrated } from "./demo.mjs";
 import { openQuery } from "./leadership.mjs";
 import { openIncident } from "../support/operator.mjs";
@@ -143,10 +144,10 @@ test("a new incident leads through leadership and the queue map to a finding in 
   await server.ada.send("resolve-incident", { slug, summary: "The load ended.", at: "2026-12-24 23:49" });
   const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
-  await page.getByRole("img", { name: /^Partitions led: broker-24 1(19|28)/ }).waitFor();
+  const count = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker^="broker-24"]');
+  assert.match(await count.innerText(), /^1(19|28)$/);
 
-  await page.getByRole("link", { name: "Request path" }).click();
-  await page.getByRole("heading", { name: "Request path" }).waitFor();
+  await openKafkaTab(page, "Request path");
   const form = await openQuery(page, ...CONVOY.map(iso));
   await form.getByLabel("Baseline start").fill(iso(HEALTHY[0]));
   await form.getByLabel("Baseline end").fill(iso(HEALTHY[1]));

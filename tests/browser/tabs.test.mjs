@@ -21,7 +21,7 @@ async function openSeven(permissions) {
   }
   await page.goto(`${demo.address}/i/lock-convoy`);
   await hydrated(page);
-  await page.getByRole("link", { name: "Leadership", exact: true }).click();
+  await page.getByRole("link", { name: "Kafka", exact: true }).click();
   await page.getByRole("heading", { name: "Leadership", level: 1 }).waitFor();
   return { context, page, behind, complaints };
 }

@@ -43,10 +43,10 @@ async function pointAt(page, fraction) {
 test("entries are listed, grouped, filtered and downloaded", async (t) => {
   const page = await open(t, `${hours(12, 18)}&lanes=broker`);
   const names = (await marks(page)).join("\n");
-  assert.match(names, /^10 Sep 13:18 to 15:49, impact M-12: broker-a blocked/m);
+  assert.match(names, /^10 Sep 13:18 to 15:49, impact M-12: broker-a was blocked/m);
   assert.match(names, /^10 Sep 17:41:14, mitigation A-2: Stop the 8/m);
   assert.ok((await page.locator(".timeline svg > text").allTextContents()).includes("broker A"));
-  assert.match(await entry(page, "Node restored").innerText(), /15:31–15:49\s+Mitigation.*E-75/s);
+  assert.match(await entry(page, "We restored the node").innerText(), /15:31–15:49\s+Mitigation.*E-75/s);
   await entry(page, /17:56.*mitigated.*added automatically/is).waitFor();
 
   const download = async (name) => {
@@ -59,8 +59,8 @@ test("entries are listed, grouped, filtered and downloaded", async (t) => {
   assert.ok(svg.startsWith("<svg xmlns=") && svg.includes("Timeline of lock-convoy") && !svg.includes("var(--"));
 
   await chooseFromMenu(page, "Filter by stream", "Application logs");
-  await entry(page, "Node restored").waitFor({ state: "detached" });
-  await entry(page, "Last failed batch").waitFor();
+  await entry(page, "We restored the node").waitFor({ state: "detached" });
+  await entry(page, "A batch failed for the last time").waitFor();
 });
 
 test("earlier views show only the entries recorded by then", async () => {
@@ -144,16 +144,47 @@ test("pins and clusters also work without JavaScript", async (t) => {
   await pin(plain.page, "M-9", false).waitFor();
   await plain.page.getByRole("link", { name: /^Zoom in on/ }).first().click();
   await plain.page.waitForURL(/from=/);
-  await entry(plain.page, "Cluster upgraded").waitFor({ state: "detached" });
+  await entry(plain.page, "We upgraded the cluster").waitFor({ state: "detached" });
   await plain.context.close();
+});
+
+test("one menu holds the order and the grouping, and marks the current choices", async (t) => {
+  const page = await open(t);
+  await chooseFromMenu(page, "View", "Order by time recorded");
+  await page.waitForURL(/by=recorded/);
+  await chooseFromMenu(page, "View", "Group by stream");
+  await page.waitForURL(/by=recorded&lanes=stream/);
+  await page.locator(".view-menu [aria-current]", { hasText: "Group by stream" }).waitFor({ state: "attached" });
+  assert.deepEqual(await page.locator(".view-menu [aria-current]").allTextContents(), ["Order by time recorded", "Group by stream"]);
+});
+
+test("an entry's menu appears on hover or focus, and always on a touchscreen", async (t) => {
+  const findMenu = (page) => entry(page, "").first().locator(".menu-anchor");
+  const readOpacity = (page) => findMenu(page).evaluate((menu) => getComputedStyle(menu).opacity);
+  const page = await open(t);
+  assert.equal(await readOpacity(page), "0");
+  await findMenu(page).locator("summary").focus();
+  assert.equal(await readOpacity(page), "1");
+  await page.getByLabel("Timeline entry").focus();
+  await entry(page, "").first().hover();
+  assert.equal(await readOpacity(page), "1");
+
+  const touch = await demo.open(browser, "demo-coordinator", path, { hasTouch: true, isMobile: true });
+  t.after(() => touch.context.close());
+  assert.equal(await readOpacity(touch.page), "1");
 });
 
 test("a gap is sent to a stream as a question, once", async (t) => {
   const page = await open(t, hours(12, 14));
-  await chooseFromMenu(page, "Gap length", "30 minutes");
-  const gap = rows(page, "Longest gaps", "12:45 to 13:18");
+  const gap = dialog(page, "Longest gaps").getByRole("listitem").filter({ hasText: "12:45 to 13:18" });
+  const showGaps = async () => {
+    await chooseFromMenu(page, "View", "Longest gaps");
+    await chooseFromMenu(page, "Gap length", "30 minutes");
+  };
+  await showGaps();
   await gap.getByRole("link", { name: "Ask a stream" }).click();
   await submitDialog(dialog(page), "Ask");
+  await showGaps();
   await gap.getByRole("link", { name: /^Q-\d+/ }).waitFor();
   assert.equal(await gap.getByText("Ask a stream").count(), 0);
 });
@@ -272,7 +303,7 @@ test("forty pasted lines across midnight are added together, or not at all", asy
   const added = (await storedEntries()).filter(({ text }) => /^line \d+$/.test(text));
   assert.deepEqual(added.map(({ occurred }) => occurred.at / 1000), times);
   await page.getByRole("button", { name: "Show earlier entries" }).click();
-  await entry(page, "Cluster upgraded").waitFor();
+  await entry(page, "We upgraded the cluster").waitFor();
 });
 
 test("the post-mortem's timeline appendix contains the chart", async () => {

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { openFromPalette } from "../support/navigation.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers } from "./support.mjs";
 import { chooseFromMenu, dialog, replaceQuery, submitDialog } from "./ui.mjs";
@@ -63,7 +64,7 @@ test("a person saves a trap from a retracted finding, finds it, confirms it and 
   assert.deepEqual(await findBarriers(page), []);
   await submitDialog(form, "Save trap");
 
-  await page.getByRole("link", { name: "Traps", exact: true }).click();
+  await openFromPalette(page, "traps");
   await page.getByRole("link", { name: "Show all" }).click();
   await page.getByRole("article", { name: "renamed-jvm-metric" }).waitFor();
   await page.getByRole("searchbox", { name: "Search traps" }).fill("PODS useless");

@@ -7,7 +7,6 @@ import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { chooseFromMenu } from "./ui.mjs";
 
 const ROLLBACK = "Roll back rating-service to 2.7.1, restart rating-02 once it has drained, and then tell support that <b>quotes</b> work again, but only after five minutes without a slow request";
 
@@ -44,7 +43,7 @@ test("it follows the status, and says when that is out of date", async () => {
   assert.ok(fontSize >= 32, `${fontSize} px`);
 
   await send("rule-out", { hypothesis: "H-1", question: "Q-1", text: "Its CPU is at 12%.", evidence: "E-2" });
-  await panel("Status").getByText(/Out of date: H-1.*ruled out/).waitFor();
+  await panel("Status").getByText(/Out of date: “The database is overloaded” was ruled out/).waitFor();
   await panel("Hypotheses").filter({ hasText: /Ruled out\s*The database is overloaded/ }).waitFor();
   await assertFits(page);
 });
@@ -64,7 +63,7 @@ test("an action is whole, and a long text shows that it was shortened", async ()
 
 test("any page leads to it, and Escape leads back", async () => {
   const coordinator = await server.open(browser, server.ada, `/i/${server.slug}/people`);
-  await chooseFromMenu(coordinator.page, "Incident actions", "Wall display");
+  await coordinator.page.getByRole("link", { name: "Wall display" }).click();
   await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
   await coordinator.page.keyboard.press("Escape");
   await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();
@@ -84,7 +83,7 @@ test("full screen ends even if Escape comes before it has begun", async () => {
     const allowed = new Promise((resolve) => (window.allowFullscreen = resolve));
     document.documentElement.requestFullscreen = () => allowed.then(enter).then(() => (window.hasEntered = true));
   });
-  await chooseFromMenu(coordinator.page, "Incident actions", "Wall display");
+  await coordinator.page.getByRole("link", { name: "Wall display" }).click();
   await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
   await coordinator.page.keyboard.press("Escape");
   await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();

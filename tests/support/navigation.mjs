@@ -1,18 +1,8 @@
 // Reaches the pages and views that have no link in the sidebar.
 
-/** @typedef {import("playwright-core").Page} Page */
+import { chooseFromMenu } from "../browser/ui.mjs";
 
-/**
- * Opens the menu that has the given label, and chooses one of its items.
- * @param {Page | import("playwright-core").Locator} scope
- * @param {string} label
- * @param {string} item
- */
-export async function chooseFromMenu(scope, label, item) {
-  const menu = scope.getByRole("group", { name: label, exact: true });
-  await menu.locator("summary").click();
-  await menu.locator(".menu-item").filter({ hasText: item }).click();
-}
+/** @typedef {import("playwright-core").Page} Page */
 
 /**
  * Opens the Kafka page from the sidebar, and then one of its tabs.
