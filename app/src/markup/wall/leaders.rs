@@ -8,6 +8,7 @@ use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
 use crate::ui::appearance;
+use crate::ui::count::grouped;
 use api::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
 use evidence::display::format_value;
 use evidence::time::Window;
@@ -131,7 +132,7 @@ fn draw_state(state: BrokerState, text: &str) -> Html {
 fn draw_count(broker: &BrokerLeaders) -> Html {
     html! {
         b data-broker=(broker.name) {
-            @if let Some(led) = broker.led { (led) } @else { (draw_meta("No data")) }
+            @if let Some(led) = broker.led { (grouped(led)) } @else { (draw_meta("No data")) }
         }
     }
 }
@@ -143,11 +144,11 @@ fn draw_history(broker: &BrokerLeaders, plot: Plot, read: Window) -> Html {
     let period = |span: &Span| Window { start: span.start, end: span.end };
     let earlier = broker.spans.iter().filter(|span| {
         Some(span.led) != broker.led
-            && plot.axis.measure(period(span)) >= LEVEL_SCALE * measure_text(&span.led.to_string())
+            && plot.axis.measure(period(span)) >= LEVEL_SCALE * measure_text(&grouped(span.led))
     });
     if let Some(span) = earlier.max_by_key(|span| span.led.abs_diff(broker.led.unwrap_or_default()))
     {
-        let label = html! { span class="sr-only" { "Earlier " } (span.led) };
+        let label = html! { span class="sr-only" { "Earlier " } (grouped(span.led)) };
         html += plot.axis.draw_period(period(span), "wall-level", &label);
     }
     html
@@ -168,8 +169,10 @@ fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> Html {
     let worst = brokers.iter().map(|broker| broker.state).max().unwrap_or_default();
     let counts = || brokers.iter().filter_map(|broker| broker.led);
     let range = match counts().min().zip(counts().max()) {
-        Some((least, most)) if least == most => html! { b { (most) } " " (draw_meta("each")) },
-        Some((least, most)) => html! { b { (least) "–" (most) } },
+        Some((least, most)) if least == most => {
+            html! { b { (grouped(most)) } " " (draw_meta("each")) }
+        }
+        Some((least, most)) => html! { b { (grouped(least)) "–" (grouped(most)) } },
         None => draw_meta("No data"),
     };
     let curves = plot.map(|plot| {
