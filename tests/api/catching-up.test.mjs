@@ -69,6 +69,12 @@ for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
   });
 }
 
+test("the wall mutes and dates a figure once the incident has moved on", async () => {
+  const readWall = async (query) => (await server.ada.get(`/i/service-directory-is-slow/wall${query}`)).text();
+  assert.doesNotMatch(await readWall(`?at=${RETURN}`), /data-overtaken/);
+  assert.match(await readWall(""), /data-overtaken.*As of [^<]*, before the incident was resolved/s);
+});
+
 test("the wall prints no citations, since nobody can open them there", async () => {
   assert.doesNotMatch(await readIncident("/wall", RETURN), /\([EFH]-\d+\)/);
 });
