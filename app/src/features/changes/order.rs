@@ -1,6 +1,6 @@
 //! The order of events above the ranked rows. Each answer has a menu of what can be done with it.
 
-use super::actions::render_menu;
+use super::actions::{render_menu, render_record};
 use super::events::{render_chip, render_items};
 use super::page::Leads;
 use super::scene::open_linked_row;
@@ -11,7 +11,7 @@ use crate::markup::changes::answers::{
 use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use api::changes::{Answer, Question};
+use api::changes::{Answer, Question, ScanKind, quote_text};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
@@ -77,9 +77,14 @@ fn list_rows(leads: Leads, axis: Axis, question: Question) -> Vec<Row> {
 }
 
 fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {
-    let Answer { key, title, change, .. } = answer;
-    let chip = change.as_ref().and_then(render_chip);
-    let items = ViewFn::from(move || untrack(|| render_items(leads, change.as_ref()?)));
+    let (key, title) = (answer.key.clone(), answer.title.clone());
+    let chip = answer.change.as_ref().and_then(render_chip);
+    let items = ViewFn::from(move || {
+        untrack(|| match &answer.change {
+            Some(change) => render_items(leads, change),
+            None => offer_finding(leads, &answer),
+        })
+    });
     let menu = render_menu(leads, &key, &title, items);
     view! {
         <li class="answer" class:dismissed=move || leads.is_dismissed(&key)>
@@ -88,6 +93,21 @@ fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {
         </li>
     }
     .into_any()
+}
+
+/// Drafts a finding from the log pattern or the metric behind an answer.
+fn offer_finding(leads: Leads, answer: &Answer) -> Option<AnyView> {
+    let pattern = leads.view.read().patterns.iter().find(|lead| lead.key == answer.key).cloned();
+    if let Some(lead) = pattern {
+        let scan = leads.find_scan(lead.evidence, ScanKind::Logs)?;
+        return render_record(&scan, &lead.draft_finding(), lead.evidence);
+    }
+    let signal = answer.chart.as_ref().filter(|signal| signal.link.is_empty())?;
+    let evidence = signal.evidence?;
+    let scan = leads.find_scan(evidence, ScanKind::Metrics)?;
+    let citation = signal.row.map(|row| format!(" ({evidence}:{row})")).unwrap_or_default();
+    let text = format!("{}: {}{citation}.", quote_text(&answer.service), signal.draft_clause());
+    render_record(&scan, &text, evidence)
 }
 
 fn open_link(leads: Leads, event: &MouseEvent) {
