@@ -27,6 +27,12 @@ const VERDICTS: [(&str, &str); 2] = [("rules_out", "Rules out…"), ("supports",
 /// For a finding that is already recorded.
 pub(crate) fn render_meaning_fields() -> AnyView {
     let meaning = MeaningFields::new(Signal::stored(None));
+    // The list is in view, so its only candidate can be preselected.
+    let choices = meaning.choices.get_untracked();
+    let mut candidates = choices.iter().filter(|choice| choice.dismissal.is_none());
+    if let (Some(only), None) = (candidates.next(), candidates.next()) {
+        meaning.chosen.set(Some(only.id));
+    }
     view! {
         {meaning.render_kind(true)}
         <div class="finding-options">{meaning.render_details()}</div>
@@ -182,7 +188,8 @@ impl MeaningFields {
                 None => NEW.to_owned(),
             }
         };
-        let option = move |id| render_choice(id, choices, default);
+        let preselected = self.chosen.get_untracked();
+        let option = move |id| render_choice(id, choices, default, preselected == Some(id));
         let new_option =
             move || is_unplaced.get().then(|| view! { <option value="">{NEW}</option> });
         let placeholder = move || {
@@ -269,12 +276,13 @@ fn render_choice(
     id: HypothesisId,
     choices: Memo<Vec<HypothesisChoice>>,
     repeated: Signal<Option<HypothesisId>>,
+    is_selected: bool,
 ) -> AnyView {
     let find = move || choices.read().iter().find(|choice| choice.id == id).cloned();
     let label = move || find().map(|choice| choice.label).unwrap_or_default();
     let dismissal = move || find()?.dismissal;
     let is_repeated = move || repeated.get() == Some(id);
-    view! { <option value=id.to_string() data-dismissal=dismissal hidden=is_repeated>{label}</option> }.into_any()
+    view! { <option value=id.to_string() data-dismissal=dismissal hidden=is_repeated selected=is_selected>{label}</option> }.into_any()
 }
 
 fn render_warning(dismissal: String) -> AnyView {
