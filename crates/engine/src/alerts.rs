@@ -48,7 +48,7 @@ use ledger::model::command::{CommandResult, NewStream};
 use ledger::model::state::State;
 use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::rules::episodes::LevelChoice;
-use ledger::rules::root_cause;
+use ledger::rules::{leading_hypothesis, passed_tests, root_cause};
 use ledger::view::timeline;
 use serde_json::json;
 
@@ -157,11 +157,16 @@ impl Alerts for Engine {
         let has_ended_since = is_overdue && current.find_first_look_status(now) != Some(status);
         report.view.is_running = status == FirstLookStatus::Running && !has_ended_since;
         report.drift = Box::pin(self.load_drift_chart(&ledger, state)).await;
-        if root_cause(state).is_some() {
+        // A recorded incident keeps its fix back until the cause is found, so as not to give it away.
+        let is_concluded = root_cause(state).is_some();
+        let is_tested = leading_hypothesis(state).is_some_and(|best| passed_tests(state, best) > 0);
+        if is_concluded || is_tested {
             let fix = state
                 .find_alert_metric()
                 .and_then(|effect| self.sources.find_recorded_fix(&effect));
             report.fix = fix.map(|fix| KnownFix { text: fix.text, done_at: fix.done_at });
+        }
+        if is_concluded {
             return Ok(Some(report));
         }
         let leads = self.find_leads(&ledger, state, status).await?;
