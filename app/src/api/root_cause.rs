@@ -10,6 +10,7 @@ use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
@@ -88,6 +89,28 @@ pub async fn mark_root_cause(
     let batch =
         self::trigger::add_trigger(commands, Into::into, &slug, hypothesis, dated, &trigger)
             .await?;
+    execute(slug, command_id, batch).await
+}
+
+/// Adds `conclusion` as a hypothesis that `findings` support, and marks it as a root cause, in one write.
+#[server(prefix = "/rpc", endpoint = "state-cause")]
+pub async fn state_cause(
+    slug: Slug,
+    command_id: CommandId,
+    conclusion: String,
+    #[server(default)] findings: BTreeMap<String, String>,
+) -> Result<CommandResult, ApiError> {
+    use super::request::{execute, invalid};
+
+    if findings.is_empty() {
+        return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));
+    }
+    let hypothesis = Command::NoteHunch { text: conclusion.clone() };
+    let batch = api::batch::Batch::creating(hypothesis, move |id| {
+        let set = |attribute, value: &str| Command::set_attribute(Some(id), attribute, value);
+        let supports = findings.values().map(|finding| set(Attribute::SupportedBy, finding));
+        supports.chain([set(Attribute::Conclusion, &conclusion)]).collect()
+    });
     execute(slug, command_id, batch).await
 }
 

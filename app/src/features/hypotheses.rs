@@ -9,6 +9,7 @@ pub(crate) mod predictions;
 mod rating;
 pub(crate) mod related;
 mod reopening;
+pub(crate) mod state_cause;
 pub(crate) mod summary;
 mod test_results;
 mod trigger;

@@ -10,6 +10,7 @@ use crate::features::findings::contradictions::ContradictionList;
 use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::Predictions;
 use crate::features::hypotheses::related::Related;
+use crate::features::hypotheses::state_cause;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::as_of::fetched_time;
@@ -61,9 +62,21 @@ pub fn HypothesesPage() -> impl IntoView {
     in_frame(page, || Tab::Hypotheses, render)
 }
 
+/// Someone who has findings but no hypothesis often knows the cause already.
+fn render_main_actions(offers_conclusion: bool) -> AnyView {
+    let class = if offers_conclusion { "button" } else { "button primary" };
+    let conclusion = offers_conclusion
+        .then(|| dialog_button(state_cause::TITLE, "button primary", state_cause::DIALOG, &[]));
+    view! { {dialog_button("New hypothesis", class, "new-hypothesis", &[])} {conclusion} }
+        .into_any()
+}
+
 fn render(context: PageContext, loaded: Loaded) -> AnyView {
     let Loaded { board, matrix, reviews, requested, steps, others } = loaded;
     let me = context.me();
+    let has_findings = live_view(others.iter().any(state_cause::is_unused), |live| {
+        Some(!state_cause::list_unused_findings(&live.state).is_empty())
+    });
     let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
     let chips = Signal::from(Memo::new(move |_| board.read().page.chips.clone()));
     provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
@@ -106,7 +119,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
                 <div class="cluster push">
                     <a class="button" href=context.path("playbooks")>"Playbook checks"</a>
                     <Show when=move || context.can_write()>
-                        {dialog_button("New hypothesis", "button primary", "new-hypothesis", &[])}
+                        {move || render_main_actions(has_findings.get() && cards.read().is_empty())}
                     </Show>
                     {more}
                 </div>

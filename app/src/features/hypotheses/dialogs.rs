@@ -1,7 +1,7 @@
 //! Dialogs for hypotheses, ratings and predictions.
 
 use super::conclusion::{conclude, is_concluded};
-use super::{rating, reopening};
+use super::{rating, reopening, state_cause};
 use crate::api::hypotheses::{
     AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch,
     ProposeHypothesis, RateEvidence, RelateHypothesis,
@@ -35,6 +35,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let item: Option<&Hypothesis> = item.map(AsRef::as_ref);
     Some(match request.name {
         "new-hypothesis" => propose(request, item),
+        state_cause::DIALOG => state_cause::build(state),
         "new-hunch" => add_hunch(),
         "edit-hypothesis" if is_concluded(state, item?.id) => conclude(request, item?),
         "edit-hypothesis" => {
@@ -73,9 +74,14 @@ fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
         .unwrap_or_default()
         .to_owned();
     let (action, name) = (Submission::to::<ProposeHypothesis>(), format!("propose{id}"));
+    let has_findings = !state_cause::list_unused_findings(request.state).is_empty();
+    let shortcut = (hunch.is_none() && has_findings).then(|| {
+        let link = dialog_button(state_cause::TITLE, "link", state_cause::DIALOG, &[]);
+        notice(Tone::Info, view! { "Do your findings already show the cause? " {link} })
+    });
     let form = view! {
         <DialogForm action name submit="Add hypothesis">
-            {hidden("hunch", id)}
+            {hidden("hunch", id)} {shortcut}
             <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
             <TestFields streams stream/>
         </DialogForm>

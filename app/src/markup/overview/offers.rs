@@ -8,6 +8,7 @@ use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, KnownFix, Present};
 use api::changes::{Event, EventKind, Start, StartKind};
 use evidence::time::Micros;
+use ledger::id::FindingId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
@@ -26,6 +27,7 @@ pub(super) fn list_offers(
         offer_relapse(state, present),
         leads.and_then(|leads| offer_rollback(state, leads)),
         offer_correction(present),
+        offer_conclusion(state),
     ];
     offers.into_iter().flatten().collect()
 }
@@ -140,6 +142,19 @@ pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Op
         _ => "Scan the first episode",
     };
     (can_scan && !is_scanned).then(|| label.to_owned())
+}
+
+/// For someone who has recorded findings, but has given none of them a meaning.
+fn offer_conclusion(state: &State) -> Option<Offer> {
+    let is_open = state.incident.as_ref()?.state != IncidentState::Resolved;
+    let is_unused = |id: &FindingId| !state.is_retracted(*id) && !state.describes_impact(*id);
+    (is_open && state.hypotheses.is_empty() && state.findings.keys().any(is_unused)).then(|| {
+        Offer {
+            label: "State the cause".to_owned(),
+            dialog: dialog_url("state-cause", &[]),
+            ..Offer::default()
+        }
+    })
 }
 
 /// A repair usually follows the first hypothesis, or another repair that was not enough.
