@@ -34,8 +34,13 @@ pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
 /// The key column and both value columns, if the table has exactly those and is not over time.
 pub(super) fn paired_columns(table: &Table) -> Option<(usize, [usize; 2])> {
     let [key] = list_columns(table, ColumnRole::Key)[..] else { return None };
-    let values = list_columns(table, ColumnRole::Value).try_into().ok()?;
-    (table.rows.len() > 1 && !table.is_over_time()).then_some((key, values))
+    let values: [usize; 2] = list_columns(table, ColumnRole::Value).try_into().ok()?;
+    // Two columns of times, such as a first and a last occurrence, give no bar.
+    let has_number =
+        |row: &Vec<Cell>| values.iter().any(|column| row.get(*column).and_then(number).is_some());
+    let is_drawn =
+        table.rows.len() > 1 && !table.is_over_time() && table.rows.iter().any(has_number);
+    is_drawn.then_some((key, values))
 }
 
 fn list_columns(table: &Table, role: ColumnRole) -> Vec<usize> {
