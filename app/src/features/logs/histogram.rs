@@ -183,15 +183,21 @@ fn follow_markers(window: Window) -> Memo<Vec<Marker>> {
     })
 }
 
-/// A label ends at its line, and may take the space back to the previous one.
+/// A label ends at its line, and may take the space back to the previous one. The last label starts
+/// at its line instead, if there is more space after it.
 fn render_markers(chart: &Chart, markers: Vec<Marker>) -> Vec<AnyView> {
+    let count = markers.len();
     let mut previous = chart.window.start;
-    let render = |Marker { at, label }| {
-        let style = chart.place(Window { start: previous, end: at });
+    let render = |(index, Marker { at, label }): (usize, Marker)| {
+        let before = Window { start: previous, end: at };
+        let after = Window { start: at, end: chart.window.end };
+        let is_after = index + 1 == count && after.end.0 - at.0 > at.0 - previous.0;
+        let style = chart.place(if is_after { after } else { before });
+        let class = if is_after { "log-marker after truncate" } else { "log-marker truncate" };
         previous = at;
-        view! { <span class="log-marker truncate" style=style>{label}</span> }
+        view! { <span class=class style=style>{label}</span> }
     };
-    markers.into_iter().map(render).collect_view()
+    markers.into_iter().enumerate().map(render).collect_view()
 }
 
 fn render_ticks(chart: &Chart) -> Vec<AnyView> {
