@@ -151,6 +151,8 @@ function makeInteractive(marks, slug, signal) {
 function isShown(number, claim) {
   const outcome = getOutcome(number);
   if (claim.closest("h3, a, .summary-draft")) return outcome === "contradicted";
+  // The narrow column of the note marks only the numbers in doubt. The note at full width, and an entry's own page, mark all.
+  if (OUTCOMES[outcome].mark === "confirmed" && claim.closest(".with-rail:not(.note-expanded) .note")) return false;
   return outcome !== "untraced" || claim.closest(".is-own-claim") !== null;
 }
 
