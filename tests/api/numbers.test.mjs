@@ -163,7 +163,7 @@ test("the drafted Impact and status keep the numbers of their findings confirmed
   const cause = await record("The cache holds 4,170 cards.", "cause", "cards=4170\n");
   await record("In all, 323 bookings failed.", "impact", "failed=323\n", cause.new_hypothesis);
   const page = await (await server.ada.get(`/i/${server.slug}`)).text();
-  const drafts = [...page.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);
+  const drafts = [...page.matchAll(/name="(?:impact|status|next_step)" value="([^"]*)"/g)].map(([, text]) => text);
   const checked = [];
   for (const text of drafts) checked.push(...outcomes(await person.call("/note", { text })));
   assert.deepEqual(checked, ["323 found", "4,170 found"]);

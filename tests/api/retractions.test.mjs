@@ -46,7 +46,7 @@ function readPart(html, opening, closing) {
 }
 const readBanner = (html) => readPart(html, 'aria-label="Decisions"', "</section>");
 const readDialog = (html) => readPart(html, "<dialog", "</dialog>");
-const countWarnings = (text) => text.split("Depends on a retracted claim: F-1").length - 1;
+const countWarnings = (text) => text.split("Depends on a retracted claim: “A broker is gone for good”").length - 1;
 
 const retracted = await investigate("Retracted");
 const { dependents } = await retracted.retract();
@@ -63,8 +63,8 @@ test("the root cause and both actions depend on a finding that was only a step",
 test("the banner, the badge of the root cause, the Actions tab and the drafts carry the warning", async () => {
   const overview = await retracted.readPage("?tab=actions");
   assert.equal(countWarnings(readBanner(overview)), 2);
-  assert.match(readPart(overview, 'aria-label="Investigation"', "<ol"), /Root causeDepends on a retracted claim: F-1/);
-  assert.equal(countWarnings(readPart(overview, 'aria-label="Note and actions"', "</main>")), 2);
+  assert.match(readPart(overview, 'aria-label="Hypotheses"', "</li>"), /Root cause.*Depends on a retracted claim: “A broker/);
+  assert.equal(countWarnings(readPart(overview, 'aria-label="Note and actions"', "</section>")), 2);
   const summary = readPart(overview, 'aria-label="Summary"', "</section>");
   assert.match(summary, /Root cause: A broker was stopped \(H-1\)\. Depends on a retracted claim: F-1/);
   assert.match(summary, /Decide: Restart the broker \(based on F-1\) \(A-1\)\. Depends on a retracted claim: F-1/);
@@ -95,7 +95,7 @@ test("an action that was approved before the retraction returns to the banner un
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);
   await retract();
   const overview = await readPage("");
-  assert.match(readBanner(overview), /To do: Restart the broker.*Depends on a retracted claim: F-1/);
+  assert.match(readBanner(overview), /To do: Restart the broker.*Depends on a retracted claim: “A broker/);
   assert.match(readPart(overview, "Ben does", "</section>"), /Depends on a retracted claim/);
   await send("affirm-claims", { claims: "A-1 H-1", why: "The broker is still down." });
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);

@@ -26,6 +26,7 @@ for (const [endpoint, field, others] of [
   ["write-stand", "text"],
   ["set-next-step", "text"],
   ["accept-drafts", "status"],
+  ["update-summary", "status", { impact: "Second" }],
   ["edit-incident", "title"],
   ["accept-for-customers", "text", { title: "Delays" }],
   ["set-key-figures", "owner"],

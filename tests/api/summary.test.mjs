@@ -30,17 +30,18 @@ async function investigate(title) {
   await record("Orders wait.", "impact", "H-1");
   const readPage = async () => (await server.ada.get(`/i/${slug}`)).text();
   const readSummary = async () => (await readPage()).match(/aria-label="Summary".*?<\/section>/s)[0];
-  return { call, record, readPage, readSummary, send: (endpoint, values) => server.ada.send(endpoint, { slug, ...values }) };
+  const readState = async () => (await (await server.ada.get(`/i/${slug}/state`)).json()).state;
+  return { call, record, readState, readPage, readSummary, send: (endpoint, values) => server.ada.send(endpoint, { slug, ...values }) };
 }
 
-const listDrafts = (html) => [...html.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);
+const listDrafts = (html) => [...html.matchAll(/name="(?:impact|status|next_step)" value="([^"]*)"/g)].map(([, text]) => text);
 const stripTags = (html) => html.replaceAll(/<[^>]*>/g, "");
 
 test("the title and the drafted status name the cause", async () => {
   const { readPage } = await investigate("Titled");
   const page = await readPage();
   assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1).`);
-  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`H-1${CAUSE}.`));
+  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${CAUSE}. H-1`));
 });
 
 test("a draft that extends the status shows only what it adds", async () => {
@@ -65,12 +66,25 @@ test("one form accepts every draft, with the whole action", async () => {
   assert.deepEqual(listDrafts(await readSummary()), []);
 });
 
+test("one form updates the summary, and saves only the texts that have changed", async () => {
+  const { call, send, readState } = await investigate("Updated");
+  const texts = { status: "We look.\nIt is slow.", impact: "Orders wait.", next_step: "Restart it." };
+  await send("update-summary", texts);
+  const { seq } = await readState();
+  await send("update-summary", { ...texts, status: "We look.\r\nIt is slow." });
+  assert.equal((await readState()).seq, seq);
+  await send("update-summary", { ...texts, impact: "Orders fail.", next_step: "" });
+  const [briefing, { stand }] = [await call("/briefing"), await readState()];
+  assert.deepEqual([briefing.impact, briefing.next_step ?? "", stand.length], ["Orders fail.", "", 1]);
+  await assert.rejects(send("update-summary", { ...texts, status: "" }), /the status summary is empty/);
+});
+
 test("a status whose hypothesis was ruled out says so, and its new draft ends the warning", async () => {
   const { call, record, readSummary, send } = await investigate("Stale");
   await send("write-stand", { text: listDrafts(await readSummary())[1] });
   await record("The volume is attached.", "rules_out", "H-1");
   const summary = await readSummary();
-  assert.match(stripTags(summary), /Out of date: H-1 was ruled out on /);
+  assert.match(stripTags(summary), new RegExp(`Out of date: “${CAUSE}” was ruled out on `));
   const { warnings, incident } = await call("/briefing");
   assert.match(warnings[0], /^`summary`: H-1 was ruled out on /);
   assert.match(incident.summary_warning, /^H-1 was ruled out on /);
@@ -84,5 +98,5 @@ test("the running note shows who recorded a finding, and its verdict", async () 
   const { record, readPage } = await investigate("Noted");
   await record("The network is idle.", "rules_out", "The network is slow.");
   const [entry] = (await readPage()).match(/<article id="F-4".*?<\/article>/s);
-  assert.match(stripTags(entry), /Ada.*Rules out H-2.*The network is idle\./s);
+  assert.match(stripTags(entry), /Ada.*The network is idle\..*F-4.*Rules out “The network is slow”/s);
 });

@@ -102,7 +102,6 @@ test("the browser shows of ten times what the server shows of them", async () =>
     await plain.goto(`${demo.address}${room}?at=${at}`);
     const served = await plain.locator("article.note-entry, .overview-main .row").evaluateAll((all) => all.map((entry) => entry.textContent.replaceAll(/\s+/g, "")));
     await other.close();
-    // The steps come from the server, a moment after the rest.
     await until(`the rows of ${at}`, async () => (await page.evaluate(entries)).length === served.length);
     assert.deepEqual(await page.evaluate(entries), served, at);
   }
@@ -158,7 +157,7 @@ for (const path of [room, `${room}/hypotheses`]) {
     await settled(page);
     const asked = [];
     // Charts and proofs are drawn from stored evidence, which only the server has.
-    page.on("request", (request) => /\/(chart-cards|rpc\/steps)/.test(request.url()) || asked.push(request.url()));
+    page.on("request", (request) => /\/(chart-cards|overview-leaders|rpc\/steps)/.test(request.url()) || asked.push(request.url()));
     for (let step = 0; step < 30; step += 1) await page.keyboard.press(step % 10 === 9 ? "PageUp" : "ArrowRight");
     await page.waitForURL(/\?at=/);
     await settled(page);

@@ -7,6 +7,8 @@ import { after, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
 import { inquest } from "../support/operator.mjs";
+import { openNoteTab, showWork, updateStatus } from "./overview.mjs";
+import { resolveIncident, showFindingOptions, showMoreOptions } from "./recording.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
@@ -75,7 +77,7 @@ async function openIncident({ ada, ben, cleo }) {
   await ada.getByRole("button", { name: "Create incident" }).click();
   await ada.getByRole("region", { name: "Summary" }).getByText(DESCRIPTION).waitFor();
   await hydrated(ada);
-  assert.equal(await ada.getByRole("link", { name: "Leadership" }).count(), 0);
+  assert.equal(await ada.getByRole("link", { name: /Kafka|Leadership/ }).count(), 0);
   await follow(ada, "Add impact");
   await submit(ada, "Save", { Impact: IMPACT });
   for (const page of [ben, cleo]) {
@@ -89,14 +91,15 @@ async function openIncident({ ada, ben, cleo }) {
 async function answerFirstQuestion({ ada, ben }) {
   await follow(ada, "Ask a question");
   await submit(ada, "Ask", { Question: "How many requests fail per second?" });
-  const openItems = ada.getByRole("region", { name: "Who is doing what" });
+  const openItems = (await showWork(ada)).getByText("How many requests");
   await openItems.waitFor();
   const card = await runQuery(ben, "sum by (code) (rate(checkout_errors_total[2m]))", "E-1");
+  await showFindingOptions(card);
   await card.getByLabel("Question it answers").selectOption("Q-1");
   await recordFinding(card, "Errors rose to 20 per second with release 4.12.");
   await openItems.waitFor({ state: "detached" });
   await recordFinding(card, "The errors look like database timeouts.");
-  await card.getByRole("button", { name: /^Pin/ }).first().click();
+  await chooseFromMenu(card, "Chart options for E-1", "Pin to overview");
   await ada.getByRole("heading", { name: /^checkout_errors_total/ }).waitFor();
 }
 
@@ -108,10 +111,12 @@ async function ruleOutDatabase({ ada, ben }) {
   }
   await ada.getByText(`Check whether: ${TEST}`).waitFor();
   const card = await runQuery(ben, "database_cpu_percent", "E-2");
+  await showFindingOptions(card);
   await card.getByLabel("Question it answers").selectOption("Q-2");
-  await card.getByLabel("It rules out").check();
+  await card.getByLabel("It rules the hypothesis out").check();
   await recordFinding(card, "Database CPU stayed at 12%.");
-  await ada.getByRole("region", { name: "Hypotheses" }).getByText("Ruled out").waitFor();
+  await ada.getByRole("region", { name: "Hypotheses" }).getByText("1 was ruled out").waitFor();
+  await openNoteTab(ada, "Running note");
   await chooseFromMenu(ada, "Actions for F-2", "Retract");
   await pickItem(dialog(ada), "F-3");
   await submit(ada, "Retract", { Reason: "The database was idle." });
@@ -119,9 +124,8 @@ async function ruleOutDatabase({ ada, ben }) {
 }
 
 async function rollBack({ ada, cleo }) {
-  await follow(ada, "Edit current status");
-  await submit(ada, "Save", { "Current status": "Rolling back." });
-  const screenshot = [...(await cleo.locator(".overview-charts").screenshot())];
+  await updateStatus(ada, { status: "Rolling back." });
+  const screenshot = [...(await cleo.locator(".overview-chart").screenshot())];
   await cleo.getByLabel("New note").fill(NOTE);
   await cleo.getByLabel("New note").evaluate((area, bytes) => {
     const clipboardData = new DataTransfer();
@@ -136,6 +140,7 @@ async function rollBack({ ada, cleo }) {
   await cleo.getByRole("tab", { name: "Actions" }).click();
   await cleo.getByRole("tabpanel", { name: "Actions" }).getByRole("link", { name: "Add action" }).click();
   await dialog(cleo).getByLabel("Already done").check();
+  await showMoreOptions(dialog(cleo));
   await dialog(cleo).getByLabel("Outcome").selectOption("improved");
   await submit(cleo, "Add action", { "Describe the action": "Rolled back to release 4.11", Time: minutesAgo(15) });
   await cleo.getByRole("tabpanel", { name: "Actions" }).getByText(/Improved.*reported/i).waitFor();
@@ -143,7 +148,7 @@ async function rollBack({ ada, cleo }) {
 
 async function confirmCause({ ada, ben }) {
   await navigate(ben, "Overview");
-  await chooseFromMenu(ben, "Actions for Q-3", "Answer");
+  await chooseFromMenu(await showWork(ben), "Actions for Q-3", "Answer");
   await pickItem(dialog(ben), "E-1");
   assert.equal(await dialog(ben).locator("[name=observed]:invalid").count(), 3, "a verdict is required");
   await dialog(ben).getByLabel("It agrees with").check();
@@ -160,9 +165,10 @@ async function handOverAndResolve({ ada, ben }) {
   await dialog(ada).getByLabel("New owner of Metrics").selectOption({ label: "Cleo" });
   await submit(ada, "Hand over");
   await ben.getByText("Ada made you the coordinator.").waitFor();
-  await ben.getByRole("navigation").getByRole("link", { name: /Metrics.*Cleo/ }).waitFor();
+  await navigate(ben, "Metrics");
+  await ben.locator(".stream-owner").getByText("Cleo").waitFor();
   await chooseFromMenu(ben, "Status", "Resolved");
-  await submit(ben, "Resolve", { Summary: SUMMARY });
+  await resolveIncident(ben, { summary: SUMMARY });
   await navigate(ben, "Timeline");
   for (const entry of ["Ada opened the incident", "Ben took over coordination", "Incident resolved"]) {
     await ben.getByRole("listitem").getByText(entry).waitFor();

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { listOverlaps } from "../support/overlaps.mjs";
 import { until } from "./desk.mjs";
+import { showWork, updateStatus } from "./overview.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
@@ -40,7 +41,7 @@ test("the faulty service and its deploy are on the first screen, beside no empty
   assert.match(await region("Leads").innerText(), /Order of events.*Leads, not causes.*As of .*rating-02/s);
   assert.equal(await region("Alert").getByText("2.8.0").count(), 0);
   assert.deepEqual(await listBelowFold(page.locator(".answer")), []);
-  assert.deepEqual(await listCards(page), ["Alert", "Leads", "Note and actions"]);
+  assert.deepEqual(await listCards(page), ["Alert", "Leads", "Summary", "Note and actions"]);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
 });
 
@@ -82,7 +83,7 @@ test("one click on a lead shows its result and starts solo mode, which can be un
   await page.goBack();
 });
 
-test("with a hypothesis, the leads and the alert's present stay", async () => {
+test("with a hypothesis, the alert stays on top and the leads move to the end", async () => {
   const title = await listAnswers("Where it fails").getByRole("heading").first().innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
@@ -90,12 +91,12 @@ test("with a hypothesis, the leads and the alert's present stay", async () => {
   await submitDialog(dialog(page), "Add hypothesis");
   await region("Hypotheses").getByText("The canary leaks memory").waitFor();
   await region("Leads").getByRole("heading", { name: title }).waitFor();
-  await region("Who is doing what").getByText("Its heap is flat").waitFor();
-  assert.deepEqual(await listCards(page), ["Hypotheses", "Alert", "Timeline", "Leads", "Who is doing what", "Note and actions"]);
+  await (await showWork(page)).getByText("Its heap is flat").waitFor();
+  assert.deepEqual(await listCards(page), ["Alert", "Summary", "Note and actions", "Timeline", "Hypotheses", "Leads"]);
   assert.deepEqual(complaints, []);
 });
 
-test("long texts, pinned charts and pending decisions leave the hypotheses on the first screen", async () => {
+test("long texts, pinned charts and pending decisions leave the alert, the decisions and the questions on the first screen", async () => {
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
   const long = "Quotes take several seconds in every region, and some customers give up before they see a price. ".repeat(3);
   for (const endpoint of ["write-impact", "write-stand", "set-next-step", "propose-action", "propose-action"]) await send(endpoint, { text: long });
@@ -105,19 +106,17 @@ test("long texts, pinned charts and pending decisions leave the hypotheses on th
   await region("Decisions").waitFor();
   const rows = region("Hypotheses").getByRole("listitem");
   assert.equal(await rows.count(), 3);
-  assert.deepEqual(await listBelowFold(rows), []);
-  assert.deepEqual(await listBelowFold(region("Who is doing what").getByRole("listitem").nth(1)), []);
+  assert.deepEqual(await listBelowFold(region("Alert").or(region("Summary")).or(region("Decisions"))), []);
+  assert.deepEqual(await listBelowFold((await showWork(page)).getByRole("listitem").nth(1)), []);
 });
 
 test("a new incident without an alert has no empty card", async (context) => {
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
   const opened = await site.open(browser, site.ada, `/i/${site.slug}`);
-  assert.deepEqual(await listCards(opened.page), ["First steps", "Timeline", "Note and actions"]);
-  await opened.page.getByRole("link", { name: "Add next step" }).click();
-  await dialog(opened.page).getByRole("textbox").fill("Check the queue.");
-  await submitDialog(dialog(opened.page), "Save");
+  assert.deepEqual(await listCards(opened.page), ["Summary", "First steps", "Note and actions", "Timeline"]);
+  await updateStatus(opened.page, { nextStep: "Check the queue." });
   await region("Summary", opened.page).getByText("Check the queue.").waitFor();
-  assert.deepEqual(await region("Summary", opened.page).getByRole("heading").allInnerTexts(), ["Next step"]);
+  assert.deepEqual(await region("Summary", opened.page).getByRole("term").allInnerTexts(), ["Next step"]);
 });
 
 test("an alert's labels and name stay text", async (context) => {

@@ -67,8 +67,8 @@ test("arrow keys move through menus and tabs", async () => {
   await expectFocus("[href='?dialog=ask']");
   await press("Escape");
   await expectFocus("[aria-label=Add]:not([open]) summary");
-  await page.getByRole("tab", { name: "How it happened" }).press("ArrowRight");
-  await page.getByRole("tabpanel", { name: "Hypotheses" }).waitFor();
+  await page.getByRole("tab", { name: "Running note" }).press("ArrowRight");
+  await page.getByRole("tabpanel", { name: "Open questions" }).waitFor();
 });
 
 test("an ID previews on focus and opens the drawer", async () => {

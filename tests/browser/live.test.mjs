@@ -7,7 +7,8 @@ import { toTime } from "../support/alerts.mjs";
 import { startLiveSite } from "../support/live.mjs";
 import { until } from "./desk.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { dialog, openDialog, submitDialog } from "./ui.mjs";
+import { updateStatus } from "./overview.mjs";
+import { chooseFromMenu, dialog, openDialog, submitDialog } from "./ui.mjs";
 
 /** A verdict needs up to 20 seconds of data, and the next reading comes within 15 more. */
 const PATIENCE_MS = 90_000;
@@ -55,8 +56,11 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.equal((await call("")).status, "investigating", "nothing is recorded until a person chooses");
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
-  await page.getByRole("button", { name: "Accept current status" }).click();
-  await card.getByRole("link", { name: "Mark as mitigated" }).click();
+  // The dialog that resolves the incident asks for what the drafts would say.
+  await card.getByRole("link", { name: "Resolve incident" }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /^Accept/ }).count(), 0);
+  await updateStatus(page, {});
+  await chooseFromMenu(page, "Status", "Mark as mitigated");
   await submitDialog(dialog(page), "Change status");
 
   const wall = (await site.open(browser, site.ben, `/i/${slug}/wall`)).page;

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { hydrated, readState } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
+import { chooseFromNoteMenu, openNoteTab } from "./overview.mjs";
 import { findBarriers } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
@@ -20,16 +21,64 @@ afterEach(() => {
   assert.deepEqual(all.filter((text) => !text.includes("ERR_INTERNET_DISCONNECTED")), []);
 });
 
-test("the overview fits 1440x900", async () => {
+/** The controls that are in the window and not scrolled away. One that is transparent until its row is pointed at counts too. */
+function listControlsInView() {
+  const controls = document.querySelectorAll("main :is(a[href], button, input, select, textarea, summary, [role=button], [role=application])");
+  const isInView = (control) => {
+    if (!control.checkVisibility()) return false;
+    const [box, scroller] = [control, control.closest("[role=tabpanel]") ?? document.body].map((element) => element.getBoundingClientRect());
+    return box.top < Math.min(scroller.bottom, innerHeight) && box.bottom > Math.max(scroller.top, 0);
+  };
+  return [...controls].filter(isInView).map((control) => control.ariaLabel ?? control.textContent.trim());
+}
+
+test("the overview fits 1440x900, with at most 35 controls and four whole entries of the note", async () => {
   await waitForScripts();
-  const text = await page.getByRole("main").innerText();
-  for (const part of [/Impact/, /Current status/, /Next step/, /Timeline/, /Running note/, /How it happened/, /Hypotheses/, /Who is doing what/]) {
-    assert.match(text, part);
-  }
-  assert.ok(text.indexOf("Impact") < text.indexOf("Running note"));
-  assert.equal(await page.locator(".overview-charts .card:has(svg)").count(), 2);
+  await page.locator("main .checked").first().waitFor();
+  const cards = await page.locator("main section.card").evaluateAll((all) => all.map((card) => card.ariaLabel));
+  assert.deepEqual(cards, ["Summary", "Note and actions", "Leadership per broker", "Timeline", "Hypotheses"]);
   const size = await page.locator("html").evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight }));
   assert.deepEqual(size, viewport);
+  const controls = await page.evaluate(listControlsInView);
+  assert.ok(controls.length <= 35, `${controls.length} controls: ${controls.join(" | ")}`);
+  const isWhole = (entry) => !entry.querySelector(".folded") && entry.getBoundingClientRect().bottom <= entry.parentElement.getBoundingClientRect().bottom;
+  const entries = (await page.getByRole("article").all()).slice(0, 4);
+  assert.deepEqual(await Promise.all(entries.map((entry) => entry.evaluate(isWhole))), [true, true, true, true]);
+});
+
+test("leadership has a lane for each broker, with the counts of the newest reading", async () => {
+  const card = page.getByRole("region", { name: "Leadership per broker" });
+  assert.match(await card.innerText(), /As of 10 Sep 18:00/);
+  assert.equal(await card.locator(".wall-curve svg").count(), 10);
+  assert.equal(await card.locator('[data-broker="broker-a"]').innerText(), "981");
+});
+
+test("a phone has the note on its first screen, with four entries and a link to the others", async (t) => {
+  const phone = await demo.open(browser, "demo-metrics", OVERVIEW, { viewport: { width: 390, height: 844 } });
+  t.after(() => phone.context.close());
+  const entries = phone.page.getByRole("article");
+  const { y, height } = await entries.first().boundingBox();
+  assert.ok(y + height <= 844, `the first entry ends at ${y + height}`);
+  assert.deepEqual([await entries.count(), await phone.page.locator("html").evaluate((root) => root.scrollWidth)], [4, 390]);
+  assert.deepEqual(await findBarriers(phone.page), []);
+  await phone.page.getByRole("link", { name: "Show the whole note" }).click();
+  await entries.nth(10).waitFor();
+});
+
+test("no tab of the note has barriers in either theme", async () => {
+  for (const [colorScheme, tab] of [["dark", "Open questions"], ["light", "Open questions"], ["dark", "Running note"], ["light", "Running note"]]) {
+    await page.emulateMedia({ colorScheme });
+    await openNoteTab(page, tab);
+    assert.deepEqual(await findBarriers(page), [], `${tab}, ${colorScheme}`);
+  }
+});
+
+test("an open contradiction is among the open questions", async () => {
+  await openNoteTab(page, "Open questions");
+  await chooseFromMenu(page.getByRole("region", { name: "Contradictions" }), "Actions for X-2", "Explain");
+  await dialog(page).getByRole("textbox").first().waitFor();
+  await page.keyboard.press("Escape");
+  await openNoteTab(page, "Running note");
 });
 
 test("the header's clock stops when the incident is mitigated", async () => {
@@ -38,13 +87,14 @@ test("the header's clock stops when the incident is mitigated", async () => {
 });
 
 test("the note expands to full width and reaches its first entry", async () => {
-  await page.getByRole("link", { name: "Expand note" }).click();
-  await page.getByRole("link", { name: "Collapse note" }).waitFor();
+  await chooseFromNoteMenu(page, "Open at full width");
+  await page.getByRole("region", { name: "Summary" }).waitFor({ state: "hidden" });
   assert.ok((await page.locator("#note").boundingBox()).width > 1100);
+  await page.locator("#note .checked.confirmed").first().waitFor();
   await page.getByRole("link", { name: "Show earlier entries" }).click();
   await page.locator("#N-1").waitFor();
-  await page.getByRole("link", { name: "Collapse note" }).click();
-  await page.getByRole("link", { name: "Expand note" }).waitFor();
+  await chooseFromNoteMenu(page, "Back to the overview");
+  await page.getByRole("region", { name: "Summary" }).waitFor();
 });
 
 test("citations and mentions are completed, and the draft survives a reload", async () => {
@@ -99,18 +149,20 @@ test("concurrent edits are both kept until someone chooses one", async () => {
 });
 
 test("a pass is started, and ended with a summary", async () => {
-  await chooseFromMenu(page, "Start or end a pass of the investigation", "Start a new pass");
+  await chooseFromNoteMenu(page, "Start a new pass");
   await dialog(page).getByLabel("Title").fill("Recovery");
   await submitDialog(dialog(page), "Start pass");
   await page.getByRole("heading", { name: /^Pass \d+: Recovery$/ }).waitFor();
-  await chooseFromMenu(page, "Start or end a pass of the investigation", "End pass");
+  await chooseFromNoteMenu(page, "End pass");
   await dialog(page).getByLabel("Conclusions").fill("Publishing has recovered.");
   await submitDialog(dialog(page), "End pass");
+  await chooseFromNoteMenu(page, "Show pass summaries");
   await page.locator(".pass-summary", { hasText: "Publishing has recovered." }).click();
   await page.getByText("Publishing has recovered.").waitFor();
 });
 
 test("a question is asked, reassigned, and closed with what would be needed", async () => {
+  await openNoteTab(page, "Open questions");
   await page.getByRole("link", { name: "Ask a question" }).click();
   await dialog(page).getByRole("textbox", { name: "Question" }).fill("Was broker-a swapping at 13:18?");
   await submitDialog(dialog(page), "Ask");

@@ -9,6 +9,7 @@ import { gunzipSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
 import { inquest } from "../support/operator.mjs";
+import { showWork } from "./overview.mjs";
 import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 
@@ -19,12 +20,12 @@ const TICKETS = "https://tracker.example/new?title={title}&body={description}";
 const RECORDS = {
   "connection-leak": {
     shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
-    charts: ["E-8", "E-4"],
+    charts: ["E-8"],
     proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "| **checkout-2** | **1.3.0** | **8** |"],
   },
   "slow-tenant": {
     shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],
-    charts: ["E-1", "E-5"],
+    charts: ["E-1"],
     proof: ["ctx.fields.stock_source", "166 of 166 live searches"],
   },
 };
@@ -95,7 +96,7 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
     for (const phrase of shown) assert.ok(text.includes(phrase), `${phrase}: ${text}`);
     assert.doesNotMatch(text, /[0-9a-f]{8}-[0-9a-f]{4}|\|/, "an ID or a regular expression");
     assert.deepEqual(await page.locator(".chart-cards .card-header .chip").allInnerTexts(), charts);
-    for (const selector of [".chart-cards", ".strip", ".overview-hypotheses li"]) await assertOnFirstScreen(selector);
+    for (const selector of [".chart-cards", ".key-entries", ".overview-hypotheses li"]) await assertOnFirstScreen(selector);
     assert.deepEqual(complaints, []);
   });
 
@@ -123,7 +124,7 @@ test("a decision is in the banner until it is made, and then becomes a task", as
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("region", { name: "Decisions" }).getByRole("link", { name: "Approve" }).first().click();
   await submitDialog(dialog(page, "Review A-1"), "Save decision");
-  await page.getByRole("region", { name: "Who is doing what" }).getByText("Fetch stock levels in one batch").waitFor();
+  await (await showWork(page)).getByText("Fetch stock levels in one batch").waitFor();
   assert.equal(await page.getByRole("region", { name: "Decisions" }).getByRole("listitem").count(), 1);
   const { hint } = await ada.send("resolve-incident", { slug: slugs["slow-tenant"], summary: "The tenant switched back." });
   assert.equal(hint, "A-1 is not done yet. A-2 still awaits a decision.");
@@ -137,7 +138,7 @@ test("a step's time of day is on the day of a past incident", async () => {
   assert.equal(await dialog(page, "Steps of H-1").getByLabel("Time (UTC)").first().inputValue(), "25 Dec 2026 21:59:45");
 });
 
-test("written steps show their proof on the overview, however many charts are pinned", async () => {
+test("written steps show their proof or say that they have none, and every pinned chart stays visible", async () => {
   const slug = slugs["connection-leak"];
   await open(`${slug}/steps/H-1`);
   await page.getByRole("link", { name: "Write steps" }).click();
@@ -154,10 +155,14 @@ test("written steps show their proof on the overview, however many charts are pi
 
   for (const evidence of ["E-1", "E-3", "E-4", "E-5", "E-8"]) await ada.send("pin-chart", { slug, evidence, pinned: "true" });
   await open(slug);
+  assert.deepEqual(await page.locator(".chart-cards .card-header .chip").allInnerTexts(), ["E-1", "E-3", "E-4", "E-5", "E-8"]);
+  for (const selector of [".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
+  assert.deepEqual(await findBarriers(page), []);
+
+  await open(`${slug}/hypotheses`);
   const steps = page.locator(".chain > li");
-  assert.match(await steps.first().innerText(), /Customers retry\s+No evidence yet/);
-  assert.ok(await steps.locator("svg.spark").count());
-  for (const selector of [".chain > li:last-child", ".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
+  assert.match(await steps.first().innerText(), /Customers retry.*No evidence yet/s);
+  assert.ok(await steps.locator(".proof svg").count());
   await ada.send("retract-claim", { slug, claim: "F-13", killed_by: "E-16", why: "It was another commit." });
   await steps.filter({ hasText: "b70c870" }).locator(".status", { hasText: /^Retracted$/ }).waitFor();
   assert.deepEqual([...(await findBarriers(page)), ...complaints], []);

@@ -6,6 +6,7 @@ import { startOnCallServer } from "../support/absence.mjs";
 import { buildGroup } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
 import { hydrated } from "./demo.mjs";
+import { resolveIncident } from "./recording.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
@@ -52,17 +53,17 @@ async function arriveWithQuery(context, person, slug) {
 }
 
 async function writeStatusAndResolve(page) {
-  await link(page, /^(Add|Edit current) status$/).click();
-  await dialog(page).locator("textarea").fill(STATUS);
+  await link(page, /^(Write a status|Update)$/).click();
+  await dialog(page).getByRole("textbox", { name: "Current status" }).fill(STATUS);
   await submitDialog(dialog(page), "Save");
   await page.getByRole("region", { name: "Summary" }).getByText(STATUS).waitFor();
   await chooseFromMenu(page, "Status", "Mark as resolved");
-  await dialog(page).getByLabel("Summary").fill("A stuck consumer was restarted.");
-  await submitDialog(dialog(page), "Resolve");
+  await resolveIncident(page, { cause: "A consumer was stuck." });
 }
 
 async function publish(page, slug) {
-  await link(page, "Post-mortem").click();
+  await page.goto(`${server.address}/i/${slug}/post-mortem`);
+  await hydrated(page);
   await link(page, "Publish").click();
   await submitDialog(dialog(page), "Publish");
   const { incident, published } = await server.loadState(slug);
@@ -101,10 +102,14 @@ test("a member has the status controls only while the coordinator is away", asyn
   const { slug } = server;
   await clock.shift("+30m");
   const ben = await visit(context, server.ben, `/i/${slug}`);
-  assert.equal(await link(ben, /^(Take over|Add impact|Add next step)/).count(), 0);
+  assert.equal(await link(ben, /^(Take over|Add impact)/).count(), 0);
+  assert.equal(await link(ben, "Write a status").getAttribute("href"), "?dialog=edit-status");
   await writeStatusAndResolve(ben);
+  await ben.goto(`${server.address}/i/${slug}`);
+  await hydrated(ben);
+  await link(ben, /^Update$/).waitFor();
   const ada = await arriveWithNote(context, server.ada, slug);
-  await link(ben, "Edit current status").waitFor({ state: "detached" });
+  await link(ben, /^Update$/).waitFor({ state: "detached" });
   await link(ada, /^Inbox/).click();
   await dialog(ada).getByText("Ben set the status").waitFor();
 });

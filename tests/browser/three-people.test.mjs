@@ -7,6 +7,8 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
+import { acceptDrafts, openNoteTab, showWork } from "./overview.mjs";
+import { showFindingOptions } from "./recording.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, failWithPage, replaceQuery, submitDialog } from "./ui.mjs";
@@ -40,6 +42,7 @@ const ACTION = `${ROLLBACK} (H-2)`;
 const WRONG_STEP = "The mail provider rejects every message";
 const OBJECTION = "Skipped recipients never reach the provider";
 const NOTE = "Lena disputes F-7 in X-1, so please look again";
+const CONFLICT = "Contradiction: a hypothesis that was ruled out has support";
 const CONCESSION = "The chart shows no rejections";
 const CONCLUSION = "The release renamed optedIn to consent, so notification-service took every recipient as opted out and sent nothing";
 const REPORT_TITLE = "A renamed field stopped all notifications";
@@ -148,6 +151,7 @@ function draftFinding(person, card, { text, meaning, hypothesis, verdict }) {
   return act(person, async () => {
     await card.getByRole("textbox", { name: "Finding" }).fill(text);
     if (meaning) await card.getByLabel("Meaning").selectOption(meaning);
+    if (hypothesis) await showFindingOptions(card);
     if (hypothesis) await card.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
     if (verdict) await card.getByRole("radio", { name: verdict }).check();
   });
@@ -186,12 +190,13 @@ function expectText(locator, shown, absent = []) {
   });
 }
 
-/** Runs in the page. Each message is its heading, its text and its further lines. */
+/** Runs in the page. Each message is its heading, its text without the ID, and its further lines. */
 function readMessages(elements) {
   return elements.map((element) => {
     const [first, ...details] = element.querySelectorAll(".grow > p");
     const heading = first.querySelector("b").textContent;
-    return [heading, first.textContent.slice(heading.length).trim(), ...details.map((line) => line.textContent)];
+    const words = [...first.childNodes].filter((node) => node.nodeType !== Node.COMMENT_NODE && !node.matches?.(".chip")).map((node) => node.textContent);
+    return [heading, words.join("").slice(heading.length).trim(), ...details.map((line) => line.textContent)];
   });
 }
 
@@ -218,8 +223,14 @@ function expectInboxes({ forAda, forMax, forLena, onAdasPage }) {
 }
 
 const main = ({ page }) => page.getByRole("main");
-const status = (person) => region(person, "Summary").locator("> div", { has: person.page.getByRole("heading", { name: "Current status" }) });
+const owner = ({ page }) => page.locator(".stream-owner");
+const status = (person) => region(person, "Summary").locator(".summary-status");
 const readChatCopy = ({ page }) => page.getByRole("button", { name: "Copy for chat" }).getAttribute("data-copy");
+
+/** Reads the list of each person's tasks, and returns to the note. */
+async function expectWork(person, shown, absent) {
+  await expectText(await showWork(person.page), shown, absent).finally(() => openNoteTab(person.page, "Running note"));
+}
 
 /** The text of the report as it is printed. */
 async function readPrinted(profile) {
@@ -246,17 +257,18 @@ step("each engineer arrives at a brief with their own stream and a first task", 
   await expectText(region(max, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${METRICS}`], [CODE]);
   await expectText(region(lena, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${CODE}`], [METRICS]);
   for (const engineer of [max, lena]) await expectText(region(engineer, "Your first task"), [/Check this lead|Look for what changed/]);
-  await expectText(ada.page.getByRole("navigation", { name: "Incident" }), [`${METRICS} Max`, `${CODE} Lena`]);
   await expectInboxes({});
   await goTo(max, METRICS);
   await goTo(lena, CODE);
+  await expectText(owner(max), ["You"]);
+  await expectText(owner(lena), ["You"]);
 });
 
 step("a question reaches only the owner of its stream", async () => {
   await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: `${METRICS} (Max)` }, submit: "Ask" });
 
   await expectInboxes({ forMax: [["Ada asks you", QUESTION]] });
-  await expectText(region(ada, "Who is doing what"), [`${MAX} Q-1 ${QUESTION}`], ["Lena"]);
+  await expectWork(ada, [`${MAX} ${QUESTION} Q-1`], ["Lena"]);
 });
 
 step("its answer, a wrong claim, reaches only the coordinator", async () => {
@@ -264,7 +276,7 @@ step("its answer, a wrong claim, reaches only the coordinator", async () => {
   await recordFinding(max, card, { id: "F-1", text: WRONG_CLAIM });
 
   await expectInboxes({ forAda: [[`${MAX} answered`, `${WRONG_CLAIM} (F-1)`, `Asked: ${QUESTION}`]] });
-  await expectText(region(ada, "Who is doing what"), [], [QUESTION]);
+  await expectWork(ada, [], [QUESTION]);
 });
 
 step("an action that rests on the claim waits for the coordinator", async () => {
@@ -311,23 +323,23 @@ step("both engineers hear that the action was declined, and why", async () => {
 step("a test says what it would rule out", async () => {
   await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Refuted if": RIVAL_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add hypothesis" });
 
-  await expectInboxes({ forMax: [["Ada asks you to test H-1", `Check whether: ${RIVAL_TEST}`, `If so, it rules out H-1: ${RIVAL}`]] });
+  await expectInboxes({ forMax: [["Ada asks you to test a hypothesis", `Check whether: ${RIVAL_TEST}`, `If so, it rules out: ${RIVAL}`]] });
 });
 
 step("its result reaches the others with the verdict first", async () => {
   const card = await queryForQuestion(max, 'sum(rate(kafka_consumergroup_current_offset{consumergroup="notification-service"}[1m]))');
-  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "It rules out" });
+  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "It rules the hypothesis out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
-  await expectText(region(ada, "Hypotheses"), [`${RIVAL} Ruled out`]);
+  await expectText(region(ada, "Hypotheses"), [`1 was ruled out as the root cause. Ruled out ${RIVAL}`]);
 });
 
 step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
   const card = await runQuery(max, 'count(app_build_info{application="shipment-service",version="4.13.0"})');
   await recordFinding(max, card, { id: "F-3", text: TRIGGER, meaning: "trigger" });
   await expectText(status(ada), [`Draft Leading hypothesis: ${TRIGGER}`]);
-  await act(ada, (page) => press(page, "Accept current status"));
+  await act(ada, (page) => acceptDrafts(page));
 
   await expectText(status(ada), [`Leading hypothesis: ${TRIGGER}`], ["Draft", "Out of date"]);
   await expectText(region(wall, "Status"), [`Leading hypothesis: ${TRIGGER}`], ["Out of date"]);
@@ -343,17 +355,17 @@ step("the coordinator gives H-2 a weak test", async () => {
   });
   await goTo(ada, "Overview");
 
-  await expectInboxes({ forMax: [["Ada asks you to test H-2", `Check whether: ${WEAK_TEST}`, `If so, it rules out H-2: ${TRIGGER}`]] });
+  await expectInboxes({ forMax: [["Ada asks you to test a hypothesis", `Check whether: ${WEAK_TEST}`, `If so, it rules out: ${TRIGGER}`]] });
 });
 
 step("the test rules H-2 out, and no status still calls it leading", async () => {
   const card = await queryForQuestion(max, 'sum by (status) (rate(http_server_requests_seconds_count{uri="/internal/shipments/{number}/recipient"}[1m]))');
-  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "It rules out" });
+  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "It rules the hypothesis out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
-  await expectText(status(ada), ["Out of date: H-2 was ruled out", /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
-  await expectText(region(wall, "Status"), ["Out of date: H-2 was ruled out"]);
+  await expectText(status(ada), [`Out of date: “${TRIGGER}” was ruled out`, /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
+  await expectText(region(wall, "Status"), [`Out of date: “${TRIGGER}” was ruled out`]);
   await region(wall, "Hypotheses").filter({ hasText: `Ruled out${TRIGGER}` }).waitFor();
   const copy = await readChatCopy(ada);
   assert.match(copy, /^Status .*: Out of date\. H-2 was ruled out/m);
@@ -372,17 +384,19 @@ step("the other engineer is warned before recording a trigger and a cause for H-
     await saveFinding(lena, card, id);
   }
 
-  await expectText(region(ada, "Contradiction about H-2"), ["F-5 and F-6 support H-2, which was ruled out", /F-6 by Lena/, CAUSE, WEAK_RESULT]);
-  await expectText(region(wall, "Hypotheses"), ["F-5 and F-6 support H-2"]);
-  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", CAUSE]] });
+  await expectText(region(ada, "Contradiction about H-2"), [CONFLICT, /Finding by Lena/, CAUSE, WEAK_RESULT]);
+  await expectText(region(wall, "Hypotheses"), [/support .*, which was ruled out/]);
+  await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
 });
 
 step("every finding is on the Hypotheses page, with its author", async () => {
   await goTo(lena, "Hypotheses");
+  await lena.page.getByRole("tab", { name: "Ruled out" }).click();
 
   await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} Max`, `${COMMIT} Lena`, `${CAUSE} Lena`, WEAK_RESULT]);
   await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT], ["No explanation yet"]);
-  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", CAUSE]] });
+  await lena.page.getByRole("tab", { name: "Explanation" }).click();
+  await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
 });
 
 step("the coordinator reopens H-2, and the test returns as disputed, with the reason", async () => {
@@ -391,9 +405,9 @@ step("the coordinator reopens H-2, and the test returns as disputed, with the re
     await complete(page, { fill: { Reason: DISPUTE }, submit: "Reopen" });
   });
 
-  await expectText(region(ada, "Who is doing what"), ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
+  await expectWork(ada, ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
   for (const person of [ada, lena]) await expectText(main(person), [CAUSE], ["Contradiction:"]);
-  const details = [`If so, it rules out H-2: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled out H-2): ${WEAK_RESULT} (F-4)`];
+  const details = [`If so, it rules out: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled the hypothesis out): ${WEAK_RESULT} (F-4)`];
   await expectInboxes({
     forMax: [["Ada disputed your answer", `Check whether: ${WEAK_TEST}`, ...details]],
     forLena: [["Reopened by Ada", CAUSE, `Reason: ${DISPUTE}`]],
@@ -403,7 +417,7 @@ step("the coordinator reopens H-2, and the test returns as disputed, with the re
 step("an inconclusive answer starts with that verdict", async () => {
   await act(max, async (page) => {
     await follow(strip(max), "Answer");
-    await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "Inconclusive", submit: "Answer" });
+    await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "inconclusive", submit: "Answer" });
   });
 
   await expectInboxes({ forAda: [["Inconclusive for H-2", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
@@ -423,10 +437,11 @@ step("a dispute is a task for the finding's author and the coordinator", async (
 });
 
 step("the disputed finding is marked on each screen, in the drafts and in print", async () => {
-  for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`], ["Fits the evidence"]);
-  await expectText(region(ada, "Investigation"), ["F-7 is disputed", /Contradictions ?1/]);
-  await expectText(status(ada), ["Out of date: F-7 was disputed", /Draft .*A finding is disputed/]);
-  await expectText(region(wall, "Hypotheses"), ["F-7 is disputed"]);
+  for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`]);
+  await expectText(region(ada, "Hypotheses"), [/is disputed/]);
+  await expectText(ada.page.locator("#F-7"), ["Nobody has settled this dispute yet."]);
+  await expectText(status(ada), [`Out of date: “${WRONG_STEP}” was disputed`, /Draft .*A finding is disputed/]);
+  await expectText(region(wall, "Hypotheses"), [`“${WRONG_STEP}” is disputed`]);
   assert.match(await readChatCopy(ada), new RegExp(`F-7: ${WRONG_STEP} \\(disputed\\)`));
   assert.match(await readPrinted("internal"), new RegExp(`${WRONG_STEP}[^A-Z]*Disputed`));
   assert.match(await readPrinted("management"), /based on a disputed finding/);
@@ -489,7 +504,7 @@ step("its approval tells everyone who is to do it", async () => {
 
   await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
   await expectText(strip(lena), [], ["Take", "Start", "Mark done"]);
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "To do"]);
+  await expectWork(ada, [`${MAX} ${ACTION} A-2`, "To do"]);
 });
 
 step("a page with a task in its strip has no barriers", async () => {
@@ -500,7 +515,7 @@ step("a page with a task in its strip has no barriers", async () => {
 step("the overview shows that the assignee has taken it", async () => {
   await act(max, () => press(strip(max), "Start"));
 
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], ["To do"]);
+  await expectWork(ada, [`${MAX} ${ACTION} A-2`, "In progress"], ["To do"]);
   await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
 });
 
@@ -510,7 +525,7 @@ step("the others hear that it is done", async () => {
   const done = [`Done by ${MAX}`, ACTION];
   await expectInboxes({ forAda: [done], forLena: [done] });
   await expectText(region(wall, "Last action"), [ROLLBACK]);
-  await expectText(region(ada, "Who is doing what"), [], [ROLLBACK]);
+  await expectWork(ada, [], [ROLLBACK]);
 });
 
 step("the printed report starts with the conclusion, and has the retracted step only as ruled out", async () => {
@@ -535,7 +550,9 @@ step("a handover leaves no stream without an owner", async () => {
     forMax: [["Ada handed coordination to you", `${METRICS}: Ada. ${CODE}: ${LENA}.`, "As coordinator you ask questions, and run no queries."]],
     forLena: [[`${MAX} now coordinates`, `${METRICS}: Ada. ${CODE}: you.`]],
   });
-  for (const { page } of [ada, max, lena]) await expectText(page.getByRole("navigation", { name: "Incident" }), [`${METRICS} Ada`, `${CODE} Lena`]);
+  await expectText(owner(max), ["Ada"]);
+  await goTo(lena, CODE);
+  await expectText(owner(lena), ["You"]);
   await expectText(main(max), ["You coordinate, so you ask instead of querying. Ada runs this stream's queries."]);
 });
 

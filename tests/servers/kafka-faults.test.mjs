@@ -98,7 +98,9 @@ test("four recorded faults", async (context) => {
     assert.deepEqual(["Partitions led", "Key chart"].map((name) => findSection(wall, name).includes("<svg")), [false, true]);
     assert.match(findSection(wall, "Status"), /1\smin ago/);
     assert.ok(findSection(wall, "Order of events") && findSection(wall, "Running note"));
-    assert.match((await quota.load("overview-leaders?")).html, /data-steady/);
+    const overview = await (await replay.server.ada.get(`/i/${quota.slug}`)).text();
+    const cards = [...overview.matchAll(/<section[^>]* aria-label="(Alert|Leads|Leadership per broker)"/g)].map(([, name]) => name);
+    assert.deepEqual(cards, ["Alert", "Leads", "Leadership per broker"]);
   });
 
   await context.test("an election is advised only once the controller is back", async () => {

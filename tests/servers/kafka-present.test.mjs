@@ -42,7 +42,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const reading = await readAt("07:02:00");
     assert.equal(reading.headline, "kafka-2 is missing, and the other brokers lead 42 partitions.");
     assert.doesNotMatch(describe(reading), /election|skew|even share/);
-    assert.match(await loadCard(), /Live .* kafka-1 20 .*kafka-2 0 Not reporting kafka-3 22 .*Even share 14/);
+    assert.match(await loadCard(), /Live .* kafka-1 .*20 .*kafka-2 Not reporting .*0 kafka-3 .*22 .*Even share 14/);
   });
 
   await context.test("somebody without a stream shares the reading, and cannot store it", async () => {
@@ -55,7 +55,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
 
   await context.test("a starting broker is not blocked", async () => {
     await readAt("07:08:07");
-    assert.match(await loadCard(), /kafka-2 0 Starting/);
+    assert.match(await loadCard(), /kafka-2 Starting .*0 kafka-3/);
   });
 
   await context.test("the election shows after one more query, and a finding keeps what was on the screen", async () => {
@@ -65,7 +65,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const after = await readAt("07:10:20");
     assert.equal(countQueries() - sent, 1);
     assert.doesNotMatch(describe(after), /election|no partitions/);
-    assert.match(await loadCard(), /kafka-1 14 .*kafka-2 14 .*kafka-3 14 /);
+    assert.match(await loadCard(), /kafka-1 .*14 kafka-2 .*14 kafka-3 .*14 /);
 
     const draft = readDraft(await store(ada, "leadership", before));
     assert.match(draft.text, /^At 1 Jan 07:09 UTC: kafka-3 leads 22 of 42 partitions.* kafka-2 leads no partitions/);
@@ -106,7 +106,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     relay.isBroken = true;
     await replay.playUntil(at("07:27:20"));
     const card = await until("the failure", () => loadCard().then((text) => text.includes("metrics could not be read") && text));
-    assert.match(card, /^ Partitions led As of 1 Jan 07:27 UTC kafka-1 14 /);
+    assert.match(card, /^ As of 1 Jan 07:27 .* kafka-1 .*14 kafka-2/);
   });
 
   await context.test("a redacted broker ends the live figures, and the page says why", async () => {

@@ -248,7 +248,7 @@ const opened = await page.evaluate(async () => {
     return took;
   };
   for (let round = 0; round < 20; round += 1) {
-    await follow("Overview", ".strip", ".strip");
+    await follow("Overview", ".key-entries", ".key-entries");
     millis.push(await follow("Timeline", ".timeline svg", ".entries"));
   }
   return millis;
