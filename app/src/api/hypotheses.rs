@@ -94,6 +94,7 @@ pub async fn look_for(
 ) -> Result<CommandResult, ApiError> {
     let state = super::load_snapshot(&slug, None).await?.state;
     const MAX_QUOTED_CHARS: usize = 300;
+    let evidence = super::request::pick_or_cite(evidence, &text);
     let (cited, mut evidence, mut text) = (parse_any_ids(&evidence)?, Vec::new(), text);
     for id in cited {
         match id {

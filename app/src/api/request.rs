@@ -15,9 +15,9 @@ use ledger::model::command::{CommandResult, Expectation, NewRefuter, NewTimeline
 use ledger::model::event::{Direction, Observed, Occurred, Precision, Provenance};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
-use ledger::text::quote_unknown_ids;
+use ledger::text::{citations, quote_unknown_ids};
 use leptos::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -168,6 +168,15 @@ pub(crate) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(
 /// Parses IDs separated by commas, semicolons or spaces.
 pub(crate) fn parse_evidence_ids(text: &str) -> Result<Vec<EvidenceId>, ApiError> {
     parse_ids(text, "read evidence ids", "E-17")
+}
+
+/// The `picked` IDs of an answer, or else the evidence that its `text` cites.
+pub(super) fn pick_or_cite(picked: String, text: &str) -> String {
+    non_blank(picked).unwrap_or_else(|| {
+        let cited = citations(text).into_iter().map(|(id, _)| id);
+        let evidence = BTreeSet::from_iter(cited.filter(|id| matches!(id, AnyId::EvidenceId(_))));
+        Vec::from_iter(evidence.iter().map(ToString::to_string)).join(" ")
+    })
 }
 
 /// Parses evidence IDs with optional line numbers: `E-17, E-28:4`.

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{
-    execute, incident_times, non_blank, parse_evidence_ids, parse_optional_window,
+    execute, incident_times, non_blank, parse_evidence_ids, parse_optional_window, pick_or_cite,
 };
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
@@ -77,15 +77,11 @@ pub async fn answer_question(
     slug: Slug,
     command_id: CommandId,
     question: QuestionId,
-    evidence: String,
+    #[server(default)] evidence: String,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(
-        slug,
-        command_id,
-        Command::AnswerQuestion { question, evidence: parse_evidence_ids(&evidence)?, text },
-    )
-    .await
+    let evidence = parse_evidence_ids(&pick_or_cite(evidence, &text))?;
+    execute(slug, command_id, Command::AnswerQuestion { question, evidence, text }).await
 }
 
 #[server(prefix = "/rpc", endpoint = "close-question")]

@@ -100,8 +100,6 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
         .map(str::to_owned)
         .or(latest.map(|record| record.id.to_string()))
         .unwrap_or_default();
-    // An inconclusive test needs no evidence.
-    let required = verdict.is_none();
     let kinds = if verdict.is_some() { "EF" } else { "E" };
     let form = view! {
         <DialogForm action name=format!("answer-{id}") submit="Answer">
@@ -110,7 +108,7 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
             <TextAreaField name="text" label="Answer" rows=2/>
             {number_hints()}
             {verdict}
-            <ItemPicker name="evidence" label="Evidence" kinds value required/>
+            <ItemPicker name="evidence" label="Evidence" kinds value/>
         </DialogForm>
     };
     Dialog::new(format!("Answer {id}"), form)
