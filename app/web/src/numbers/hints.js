@@ -30,6 +30,9 @@ export function followDraft(hints, slug, signal) {
     const content = create("div", {}, ...render(numbers, findField, claim.cites.length > 0 || hasCitation(claim.text)));
     // A screen reader announces every change.
     if (content.textContent !== hints.textContent) hints.replaceChildren(...content.childNodes);
+    // A warning below the window's edge would be missed. Nothing scrolls unless somebody is typing.
+    const isTyping = document.activeElement === form.elements.namedItem("text");
+    if (isTyping && hints.textContent) (form.querySelector(".finding-submit") ?? hints).scrollIntoView({ block: "nearest" });
   };
   /** @param {Event} [event] */
   const schedule = (event) => {
