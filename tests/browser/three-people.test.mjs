@@ -393,7 +393,7 @@ step("every finding is on the Hypotheses page, with its author", async () => {
   await goTo(lena, "Hypotheses");
   await lena.page.getByRole("tab", { name: "Ruled out" }).click();
 
-  await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} Max`, `${COMMIT} Lena`, `${CAUSE} Lena`, WEAK_RESULT]);
+  await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} F-3 Max`, `${COMMIT} F-5 Lena`, `${CAUSE} F-6 Lena`, WEAK_RESULT]);
   await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT], ["No explanation yet"]);
   await lena.page.getByRole("tab", { name: "Explanation" }).click();
   await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
@@ -420,7 +420,7 @@ step("an inconclusive answer starts with that verdict", async () => {
     await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "inconclusive", submit: "Answer" });
   });
 
-  await expectInboxes({ forAda: [["Inconclusive for H-2", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
+  await expectInboxes({ forAda: [["Inconclusive for “The field optedIn is now consent…”", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
 });
 
 step("a dispute is a task for the finding's author and the coordinator", async () => {
