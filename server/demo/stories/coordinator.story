@@ -593,7 +593,7 @@ coordinator by demo-coordinator
 2026-09-11T09:18:00Z set
     fixes A-2
     post_mortem_owner SRE lead
-    key_figures 1.85M | Most failed batches in a day
+    key_figures 1.85M | Peak daily failed batches
     key_figures 40 hours | Longest consumer delay
     key_figures 36 hours | Events sent again
 
@@ -644,42 +644,42 @@ coordinator by demo-coordinator
 
 # The follow-ups have no due dates, because any date would pass while people still run the demo.
 2026-09-11T09:20:00Z follow-up U-1 of H-6 by Data platform
-    text Shard the replication job across 16 members.
+    text Shard the replication job across 16 members
     ticket https://tickets.example.org/browse/REPL-118
 
 2026-09-11T09:20:00Z set U-1
     priority P1
 
 2026-09-11T09:21:00Z follow-up U-2 of F-11 by Kafka team
-    text Alert when a consumer reads more than 300 partitions.
+    text Alert when a consumer reads more than 300 partitions
     ticket https://tickets.example.org/browse/KOPS-641
 
 2026-09-11T09:21:00Z set U-2
     priority P2
 
 2026-09-11T09:22:00Z follow-up U-3 of F-16 by Kafka team
-    text Alert when a broker stalls or leadership is uneven.
+    text Alert when a broker stalls or leadership is uneven
     ticket https://tickets.example.org/browse/KOPS-642
 
 2026-09-11T09:22:00Z set U-3
     priority P1
 
 2026-09-11T09:23:00Z follow-up U-4 of F-23 by Publisher team
-    text Keep message.timeout.ms below the batch timeout.
+    text Keep message.timeout.ms below the batch timeout
     ticket https://tickets.example.org/browse/PUB-307
 
 2026-09-11T09:23:00Z set U-4
     priority P2
 
 2026-09-11T09:24:00Z follow-up U-5 of Q-25 by Publisher team
-    text Add a dead-letter path to the upstream queue.
+    text Add a dead-letter path to the upstream queue
     ticket https://tickets.example.org/browse/PUB-308
 
 2026-09-11T09:24:00Z set U-5
     priority P1
 
 2026-09-11T09:25:00Z follow-up U-6 of X-2 by SRE
-    text Reconcile the two p99 readings for 17:43.
+    text Reconcile the two p99 readings for 17:43
     ticket https://tickets.example.org/browse/PUB-309
 
 2026-09-11T09:25:00Z set U-6

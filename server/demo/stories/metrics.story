@@ -315,8 +315,8 @@ metrics queries prometheus-main by demo-metrics
     This metric always reads 0 on a broker that is also a controller.
 
 2026-09-10T14:25:00Z finding F-18 on E-38 E-67
-    Requests wait 2.5 to 4.2 s in broker-a's queue. Its queue and handler metrics are wrong, because
-    it is also a controller.
+    The request log shows waits of 2.5 to 4.2 s in broker-a's queue. Its queue and handler metrics
+    are wrong, because it is also a controller.
 
 2026-09-10T14:48:30Z run E-70
     from 2026-09-10T12:40:00Z to 2026-09-10T14:48:00Z

@@ -26,11 +26,12 @@ responders by demo-responders
 2026-09-10T12:30:00Z set E-26
     title Ops on the three rebalances
 
-2026-09-10T13:05:00Z statement E-31 by Ops on-call stated 2026-09-10T12:50:00Z first-hand
-    The storage controller on node 5 failed. broker-i and broker-j are down until it is replaced.
+2026-09-10T13:05:00Z link E-31 url https://grafana.example.org/d/storage/node-5
+    The storage controller of node 5 has failed, so broker-i and broker-j are down.
+    why Another team owns this dashboard, and its source is not configured here.
 
 2026-09-10T13:05:00Z set E-31
-    title Ops on the storage failure
+    title Storage dashboard of node 5
 
 2026-09-10T13:20:00Z hunch H-3
     The node with the failed storage controller may be involved.
@@ -147,6 +148,15 @@ responders by demo-responders
 2026-09-10T17:47:30Z set E-90
     title Ops on p99 latency
 
-2026-09-10T18:10:00Z link E-102 url https://grafana.example.org/d/replication/lag?from=1789059600000&to=1789063200000
-    Replication lag dashboard
-    why Another team owns it, and its source is not configured here.
+2026-09-10T18:10:00Z paste E-102
+    Replication consumers after the stop
+    | $ kubectl --namespace replication get deployments
+    | NAME           READY   UP-TO-DATE   AVAILABLE
+    | replicator-1   0/0     0            0
+    | replicator-2   0/0     0            0
+    | replicator-3   0/0     0            0
+    | replicator-4   0/0     0            0
+    | replicator-5   0/0     0            0
+    | replicator-6   0/0     0            0
+    | replicator-7   0/0     0            0
+    | replicator-8   0/0     0            0
