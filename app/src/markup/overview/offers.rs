@@ -11,7 +11,7 @@ use evidence::time::Micros;
 use ledger::id::FindingId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
-use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
+use ledger::rules::{explanations, incident_start, list_impact_periods};
 
 /// The recorded time of an action may be off by this much.
 const SAME_ACTION_SECS: i64 = 120;
@@ -179,6 +179,18 @@ pub(super) fn offer_known_fix(state: &State, fix: &KnownFix) -> Option<Offer> {
     })
 }
 
+/// Whether there is an explanation, and an action was recorded as done at or after `since`. The
+/// explanation need not be marked as the root cause, because resolving asks for that.
+fn has_recorded_fix(state: &State, since: Micros) -> bool {
+    let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
+    let actions = state.actions.values().filter(|action| !state.is_retracted(action.id));
+    let mut done = actions.filter_map(|action| action.done.as_ref());
+    is_open
+        && state.past_onset().is_none()
+        && !explanations(state).is_empty()
+        && done.any(|done| done.recorded.at >= since)
+}
+
 pub(super) fn offer_status(
     state: &State,
     present: Option<&Present>,
@@ -194,7 +206,7 @@ pub(super) fn offer_status(
     let may_be_over = match present.filter(|present| present.problem.is_none()) {
         Some(present) => present.find_recovery().is_some(),
         None if incident.state == IncidentState::Mitigated => !state.may_alerts_fire(),
-        None => may_be_mitigated(state),
+        None => has_recorded_fix(state, incident.state_since) && !state.may_alerts_fire(),
     };
     let (label, dialog) = match incident.state {
         IncidentState::Mitigated if has_relapsed => {
