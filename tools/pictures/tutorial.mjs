@@ -72,12 +72,15 @@ export const TUTORIAL = {
     await you.choose("Tested by", "Metrics", you.dialog);
     await you.submit("Add test");
     await you.click("Metrics", you.sidebar);
+    await you.click("Browse");
+    await you.click("Recorded queries");
     await you.click("nodejs_eventloop_delay_max");
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
-    await you.choose("Question it answers", "Answers Q-1", you.main);
-    await you.check("It agrees with H-1");
     await you.choose("Meaning", "Effect", you.main);
+    await you.click("Change", you.main.getByRole("article"));
+    await you.choose("Question it answers", "Test", you.main);
+    await you.check("It agrees with the hypothesis");
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
     await recordFinding(you, "F-4");
   },
@@ -92,28 +95,30 @@ export const TUTORIAL = {
     await recordFinding(you, "F-5");
   },
 
-  async Conclude(you) {
-    await you.click("Hypotheses", you.sidebar);
-    await you.click("Mark as root cause");
-    const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
-    await you.fill("How did the trigger cause the impact?", conclusion, you.dialog);
-    await you.fill("Title of the report", "Voucher checks blocked pricing, and seat maps failed", you.dialog);
-    await you.choose("Trigger", "pricing 3.5.0", you.dialog);
-    await you.submit("Mark as root cause");
-    await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
-    await you.main.locator(".proof").nth(4).waitFor();
-    await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
-  },
-
   async "Measure the fix"(you) {
     await you.click("Overview", you.sidebar);
     await you.click("Record the fix");
     await you.submit("Measure");
-    await you.click("Actions");
+    await you.click("Actions", you.main.getByRole("tablist"));
     await you.see("Improved so far", you.main.getByRole("tabpanel", { name: "Actions" }));
     await you.takePicture("tutorial-fix", you.main);
-    await you.click("Mark as mitigated");
-    await you.submit("Change status");
+  },
+
+  async "Resolve the incident"(you) {
+    await you.click("Resolve incident");
+    await you.see("What caused it?", you.dialog);
+    const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
+    await you.fill("How did it cause the impact?", conclusion, you.dialog);
+    await you.choose("Trigger", "pricing 3.5.0", you.dialog);
+    await you.see("What fixed it?", you.dialog);
+    await you.see("What was the impact?", you.dialog);
+    await you.click("Resolve and open the report", you.dialog);
+    await you.page.waitForURL("**/post-mortem");
+    await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
+    await you.click("Hypotheses", you.sidebar);
+    await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
+    await you.main.locator(".proof").nth(4).waitFor();
+    await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
   },
 
   async "Export the post-mortem"(you) {
@@ -126,6 +131,7 @@ export const TUTORIAL = {
     await you.see("Open points");
     await you.main.getByRole("heading", { level: 1 }).click();
     await you.takePicture("post-mortem", you.main, you.main.getByRole("figure").first());
+    await you.see("Publish");
     await you.click("Export");
     await you.click("HTML");
   },
