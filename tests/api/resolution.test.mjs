@@ -100,6 +100,19 @@ test("a cause without a hypothesis is given once, in the person's words", async 
   assert.equal(countMatches(report, /A certificate expired/g), 1);
 });
 
+test("a cause is stated from findings without a test, which the report says", async () => {
+  const { call, send, read, loadReport } = await openIncident("Stated");
+  for (const text of ["The queue is full.", "A worker is stuck."]) await call("/findings", { stream: "metrics", text, evidence: ["E-1"] });
+  const boxes = (await read("?dialog=state-cause")).match(/<input [^>]*name="findings\[[^>]*>/g);
+  assert.deepEqual(boxes.map((box) => [box.match(/value="(.*?)"/)[1], box.includes(" checked")]), [["F-1", true], ["F-2", true]]);
+  const conclusion = "A stuck worker filled the queue.";
+  await assert.rejects(send("state-cause", { conclusion }), /no finding is chosen/);
+  await send("state-cause", { conclusion, "findings[1]": "F-2" });
+  assert.match(await loadReport(), /## Root cause\n\nA stuck worker filled the queue.*has not passed a test/s);
+  assert.doesNotMatch(await loadReport(), /Not confirmed/);
+  assert.deepEqual((await read("?dialog=state-cause")).match(/value="F-\d"/g), ['value="F-1"']);
+});
+
 test("an unknown cause marks no hypothesis", async () => {
   const { call, send, loadReport } = await openIncident("Unknown");
   await addCause(call, "The queue is full.");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { waitForIdle } from "../support/idle.mjs";
 import { serveSamples } from "./prometheus.mjs";
+import { showMoreOptions } from "./recording.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, openDialog, submitDialog } from "./ui.mjs";
@@ -86,6 +87,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   assert.equal(await form.getByLabel("Time (UTC)").isVisible(), false);
   await form.getByLabel("Already done").check();
   await form.getByLabel("Time (UTC)").fill(DONE);
+  await showMoreOptions(form);
   await form.getByLabel("Outcome").selectOption("No effect");
   await submitDialog(form, "Add action");
   await page.getByRole("region", { name: "Entries" }).getByRole("link", { name: "A-2" }).click();

@@ -111,8 +111,8 @@ test("an incident is opened, investigated and exported by keyboard alone", async
     await row.getByRole("link", { name: "Record result" }).waitFor();
     await follow(page, "Record result");
     await inDialog(page, async () => {
-      await tabTo(page, "It rules out");
-      await page.keyboard.press(index === 0 ? "Space" : "ArrowDown");
+      await tabTo(page, "It agrees with");
+      await page.keyboard.press(index === 0 ? "ArrowDown" : "Space");
       await into(page, "Evidence", "E-1");
       await page.keyboard.press("Enter");
     });

@@ -6,7 +6,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { recordFinding, resolveIncident, showFindingOptions } from "./recording.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { dialog } from "./ui.mjs";
+import { dialog, openDialog, submitDialog } from "./ui.mjs";
 
 const room = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
@@ -48,10 +48,14 @@ test("a finding asks for a sentence and a meaning, and says what its folded fiel
 
 test("a wrong number is pointed out above the button, which still records the finding", async (context) => {
   const { page } = await open(context, "/E-1");
-  await page.getByRole("textbox", { name: "Finding" }).fill("Broker 1 had 8,640 leaders.");
+  await page.setViewportSize({ width: 1440, height: 500 });
+  const sentence = page.getByRole("textbox", { name: "Finding" });
+  await sentence.evaluate((field) => field.scrollIntoView({ block: "end" }));
+  await sentence.fill("Broker 1 had 8,640 leaders.");
   const button = page.getByRole("button", { name: "Record finding anyway" });
   const [below, warning] = [await button.boundingBox(), await page.getByText("differs from the cited evidence").boundingBox()];
   assert.ok(warning.y + warning.height <= below.y);
+  assert.ok(below.y < page.viewportSize().height, "the warning has been scrolled into view");
   await button.click();
   await page.getByText("F-2 saved").waitFor();
 });
@@ -73,4 +77,14 @@ test("the dialog that resolves the incident takes an unrecorded fix, and opens t
   const { y, height } = await page.getByRole("link", { name: "Publish" }).boundingBox();
   assert.ok(y + height < page.viewportSize().height, "Publish is on the first screen");
   assert.deepEqual(complaints, []);
+});
+
+test("an answer whose text cites its evidence needs none picked", async (context) => {
+  const { ids: [question] } = await room.ada.send("ask-question", { slug: room.slug, stream: "prometheus", text: "Who leads most?" });
+  const { page } = await open(context, "");
+  const opened = await openDialog(page, "answer", { item: question });
+  await opened.getByRole("textbox", { name: "Answer" }).fill("The first broker does (E-1).");
+  await submitDialog(opened, "Answer");
+  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  assert.deepEqual(state.questions[question].answers.at(-1).evidence, ["E-1"]);
 });

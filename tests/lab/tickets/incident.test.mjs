@@ -74,7 +74,8 @@ async function investigate(page, act) {
     await act(card.getByRole("textbox", { name: "Finding", exact: true }), "fill", text);
     if (cite) await act(cite, "click");
     await act(card.getByLabel("Meaning"), "selectOption", meaning);
-    if (hypothesis) await act(card.getByLabel("New hypothesis"), "fill", hypothesis);
+    if (hypothesis && meaning !== "rules_out") await press("Change", card.locator(".finding-defaults"));
+    if (hypothesis) await act(card.getByRole("textbox", { name: "New hypothesis" }), "fill", hypothesis);
     const [response] = await Promise.all([page.waitForResponse(/record-finding/), press("Record finding", card)]);
     assert.ok(response.ok(), await response.text());
   }
