@@ -69,10 +69,12 @@ test("a file that an agent sends to an upload URL is the agent's", async () => {
 });
 
 test("pages name the supplier on the evidence, under a step and on each citation", async () => {
-  for (const path of [`/${typed}`, `/${cause.id}`, "", "/hypotheses"]) {
+  for (const path of [`/${typed}`, `/${cause.id}`, "/hypotheses"]) {
     assert.match(await readPage(path), /class="status caution warning">(<[^>]*>)*Supplied by the agent Scout, unverified/, path);
   }
-  assert.match(await readPage(`/${calculated}`), /class="status caution warning">(<[^>]*>)*From data supplied by the agent Scout/);
+  for (const path of [`/${calculated}`, ""]) {
+    assert.match(await readPage(path), /class="status caution warning">(<[^>]*>)*From data supplied by the agent Scout/, path);
+  }
   const findChip = async (id) => (await readPage("/N-1")).match(new RegExp(`<a [^>]*data-item="${id}"[^>]*>`))[0];
   assert.match(await findChip(pasted), /title="Supplied by Ada"/);
   assert.doesNotMatch(await findChip(fetched), /title=/);

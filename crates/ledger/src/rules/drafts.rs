@@ -332,7 +332,9 @@ fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
     let tests = hypotheses.iter().flat_map(|hypothesis| &hypothesis.refuters);
     let mut questions = tests.filter_map(|test| state.questions.get(&test.question));
     let test: &Question = questions.find(|question| state.is_open(question))?;
-    Some(Draft::filler(format!("Check: {}", cite(&test.text, test.id.into()))))
+    // A test is worded as an observation, which would read as bad news on its own.
+    let test = cite(&test.text, test.id.into());
+    Some(Draft::filler(format!("Check: this test could rule out the hypothesis: {test}")))
 }
 
 /// What replaces a written next step when no action is pending and the explanation has no open test.

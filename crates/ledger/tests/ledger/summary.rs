@@ -193,6 +193,8 @@ fn a_next_step_is_stale_once_its_question_is_answered() {
         window: None,
     };
     coordinate(&mut fixture, Command::AddRefuters { hypothesis: H1, refuters: vec![test] });
+    let draft = "Check: this test could rule out the hypothesis: It was full before (Q-3).";
+    assert_eq!(draft_summary(&fixture.state).next_step.as_deref(), Some(draft));
     write_next_step(&mut fixture, "Check Q-3.");
     let evidence = vec![fixture.run_query(evidence::reading::Outcome::Value, "9")];
     let text = "It was not.".to_owned();
