@@ -63,7 +63,7 @@ fn the_question_in_the_url_is_preselected() {
 #[test]
 fn each_outcome_has_its_own_label() {
     for (id, label) in [("E-1", "0.68 to 0.75"), ("E-2", "Unverified zero"), ("E-3", "No data")] {
-        assert!(extract(&card(id), "class=\"headline\"", "</p>").contains(label), "{id}");
+        assert!(extract(&card(id), "class=\"headline", "</p>").contains(label), "{id}");
     }
 }
 
@@ -77,7 +77,7 @@ fn problems_are_explained_above_the_result() {
         ("E-5", "2 of 5 shards did not answer"),
         ("E-6", "cancelled"),
     ] {
-        assert!(extract(&card(id), "class=\"notice", "class=\"result\"").contains(text), "{id}");
+        assert!(extract(&card(id), "class=\"notice", "class=\"result").contains(text), "{id}");
     }
 }
 
