@@ -27,7 +27,7 @@ fn a_retraction_is_shown_next_to_its_claim() {
 fn a_paragraph_citing_a_retracted_claim_is_flagged() {
     let html = entry("N-1");
     assert!(
-        html.contains("Depends on a retracted claim") && html.contains("chip flagged"),
+        html.contains("Depends on a retracted claim") && html.contains("chip retracted"),
         "{html}"
     );
 }
@@ -68,7 +68,7 @@ fn the_coordinator_can_change_state_and_severity() {
     assert!(
         html.contains("dialog=change-status")
             && html.contains("dialog=change-severity")
-            && html.contains("dialog=edit-impact"),
+            && html.contains("dialog=update-status"),
         "{html}"
     );
 }
@@ -77,7 +77,7 @@ fn the_coordinator_can_change_state_and_severity() {
 fn others_can_change_only_the_status_an_hour_after_the_coordinator_last_wrote() {
     let html = page("ana", OVERVIEW);
     assert!(html.contains("dialog=change-status"));
-    assert!(!html.contains("dialog=change-severity") && !html.contains("dialog=edit-impact"));
+    assert!(!html.contains("dialog=change-severity") && !html.contains("dialog=update-status"));
 }
 
 #[test]
@@ -103,11 +103,9 @@ fn the_title_counts_items_that_need_attention() {
 #[test]
 fn a_question_unseen_for_more_than_five_minutes_stands_out() {
     // The question was asked just after 16:00, and the page is rendered at 17:00.
-    let html = page("cora", OVERVIEW);
-    assert!(
-        extract(&html, "Which listener is starved?", "</li>").contains("Unread")
-            && html.contains("metrics · 59m")
-    );
+    let html = page("cora", &format!("{OVERVIEW}?tab=questions"));
+    let row = extract(&html, "Which listener is starved?", "</li>");
+    assert!(["Unread", "metrics", "59\u{a0}min"].iter().all(|part| row.contains(part)), "{row}");
 }
 
 #[test]
