@@ -126,7 +126,7 @@ test("a report that is published before its fix is measured", async (context) =>
   gate = createGate();
   await send("record-action", { text: "Add consumers (H-1)", at: toTime(fixed) });
   const overview = await (await site.ada.get(`/i/${slug}`)).text();
-  const [, draft] = overview.match(/name="text" value="(Root cause: [^"]*Done: [^"]*)"/);
+  const [, draft] = overview.match(/name="status" value="(Root cause: [^"]*Done: [^"]*)"/);
   await send("write-part", { part: "summary", text: draft });
   await publish("management");
   const published = await read("version=1");
