@@ -275,7 +275,7 @@ step("its answer, a wrong claim, reaches only the coordinator", async () => {
   const card = await queryForQuestion(max, "sum(rate(notifications_sent_total[1m]))");
   await recordFinding(max, card, { id: "F-1", text: WRONG_CLAIM });
 
-  await expectInboxes({ forAda: [[`${MAX} answered`, `${WRONG_CLAIM} (F-1)`, `Asked: ${QUESTION}`]] });
+  await expectInboxes({ forAda: [[`${MAX} answered`, WRONG_CLAIM, `Asked: ${QUESTION}`]] });
   await expectWork(ada, [], [QUESTION]);
 });
 
@@ -407,7 +407,7 @@ step("the coordinator reopens H-2, and the test returns as disputed, with the re
 
   await expectWork(ada, ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
   for (const person of [ada, lena]) await expectText(main(person), [CAUSE], ["Contradiction:"]);
-  const details = [`If so, it rules out: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled the hypothesis out): ${WEAK_RESULT} (F-4)`];
+  const details = [`If so, it rules out: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled the hypothesis out): ${WEAK_RESULT}`];
   await expectInboxes({
     forMax: [["Ada disputed your answer", `Check whether: ${WEAK_TEST}`, ...details]],
     forLena: [["Reopened by Ada", CAUSE, `Reason: ${DISPUTE}`]],
