@@ -120,7 +120,7 @@ test("an Impact that is shown without its citation keeps its numbers confirmed, 
 test("a draft that cites nothing says so, instead of missing its numbers in the evidence", async (context) => {
   const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}`);
   context.after(() => profile.close());
-  await page.getByRole("link", { name: "Edit impact" }).click();
+  await page.getByRole("link", { name: "Update", exact: true }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("textbox", { name: "Impact" }).fill("35% of calls fail, after 9 s.");
   await dialog.getByText("This text cites no evidence").waitFor();
