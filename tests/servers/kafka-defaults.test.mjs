@@ -87,7 +87,7 @@ test("a cluster with a slow follower", async (context) => {
   await context.test("another system's broker does not bring up the Kafka pages", async () => {
     for (const [title, isShown] of [["A broker is down", true], ["A RabbitMQ broker is down", false]]) {
       const opened = await ada.send("open-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "", solo: "on" });
-      assert.equal((await (await ada.get(`/i/${opened}`)).text()).includes(`/i/${opened}/queue-map`), isShown, title);
+      assert.equal((await (await ada.get(`/i/${opened}`)).text()).includes(`/i/${opened}/leadership`), isShown, title);
     }
   });
 });
