@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { connectBridge, connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { openNoteTab } from "../browser/overview.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { launchBrowser } from "../browser/support.mjs";
 
@@ -55,7 +56,9 @@ test("a coordinator and four investigators run one investigation", { timeout: 24
     await lead.call("start_pass", { title: "Is it the producer?" });
     await lead.call("ask_question", { stream: "app-logs", text: "After how long do batches fail?", ...TAIL });
     const { id: question, window } = await waiting;
+    await openNoteTab(page, "Open questions");
     await appears("After how long do batches fail?");
+    await openNoteTab(page, "Running note");
     assert.match((await appLogs.call("describe_source", { filter: "duration" })).names[0], /^duration_ms/);
     const aggs = { duration: { terms: { field: "duration_ms" }, aggs: { batches: { sum: { field: "count" } } } } };
     const query = JSON.stringify({ size: 0, query: { term: { event: "batch_failed" } }, aggs });
