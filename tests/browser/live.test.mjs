@@ -73,7 +73,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+, and the failure returned at/s);
   await wallChart.filter({ hasText: /1 firing.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
-  await wall.getByText(/Out of date: A-2 was followed by another outage/).waitFor({ timeout: PATIENCE_MS });
+  await wall.getByText(/Out of date: “Roll back to 1\.0\.0” was followed by another outage/).waitFor({ timeout: PATIENCE_MS });
   assert.match(await (await site.ada.get("/")).text(), /Out of date: A-2 was followed by another outage/);
   assert.ok(Date.parse((await call("/briefing")).leads.as_of) / 1000 < fixed);
   await card.getByRole("link", { name: "Mark as investigating" }).click();
