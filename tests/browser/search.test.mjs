@@ -34,7 +34,7 @@ test("part of a metric's name finds its queries, by keyboard alone", async () =>
 
 test("a query is shown with its result and the search words highlighted", async () => {
   await visit("/search?q=partition_leader+count");
-  const hit = results.filter({ has: page.getByRole("link", { name: /^E-55 / }) });
+  const hit = results.filter({ has: page.getByRole("link", { name: / E-55$/ }) });
   const marked = await hit.locator("mark").allInnerTexts();
   assert.deepEqual(new Set(marked.map((word) => word.toLowerCase())), new Set(["partition_leader", "count"]));
   assert.match(await hit.innerText(), /8 series, 77 to 864/);
@@ -52,7 +52,7 @@ test("a search term that is too short says so", async () => {
 
 test("an ID in any case leads to its item", async () => {
   await visit("/search?q=e-55");
-  await results.getByRole("link", { name: /^E-55 / }).click();
+  await results.getByRole("link", { name: / E-55$/ }).click();
   await page.waitForURL("**/i/lock-convoy/E-55");
 });
 
