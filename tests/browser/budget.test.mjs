@@ -85,7 +85,7 @@ test("a page whose code does not come stays as the server made it; one that was 
   // The war room needs none of it.
   await page.goto(`${demo.address}/i/lock-convoy`);
   await hydrated(page);
-  await page.getByRole("link", { name: "Hypotheses", exact: true }).click();
+  await page.getByRole("navigation", { name: "Incident" }).getByRole("link", { name: "Hypotheses", exact: true }).click();
   await page.getByText("Could not load this page").waitFor();
   await context.unroute(/split_investigation/);
   await page.getByRole("link", { name: "Reload" }).click();

@@ -52,7 +52,7 @@ test("thirty brokers", async (context) => {
   let page = await openWall();
 
   await context.test("in the first minute, the two that moved have lanes, and the others share one", async () => {
-    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17.*kafka-23.*2400.*28 other brokers\s*1200 each/ }).waitFor();
+    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17.*kafka-23.*2,400.*28 other brokers\s*1,200 each/ }).waitFor();
     // No controller gives the total, which must not keep the counts from being live.
     await see(page, /^Now$/);
     assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);

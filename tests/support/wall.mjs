@@ -12,7 +12,7 @@ const RETRY_MS = 100;
 export function readLeaderCounts(page) {
   return page.evaluate(() => {
     const counts = [...document.querySelectorAll(".wall-display [data-broker]")];
-    return Object.fromEntries(counts.map(({ dataset, textContent }) => [dataset.broker, /^\d+$/.test(textContent) ? Number(textContent) : null]));
+    return Object.fromEntries(counts.map(({ dataset, textContent }) => [dataset.broker, /^[\d,]+$/.test(textContent) ? Number(textContent.replaceAll(",", "")) : null]));
   });
 }
 
