@@ -44,11 +44,6 @@ pub(super) struct CommitQuery {
 }
 
 impl CommitQuery {
-    /// Whether commits can be listed for the change.
-    pub fn applies_to(change: &Event) -> bool {
-        change.kind == EventKind::Setting || change.find_revisions().is_some()
-    }
-
     /// `None` without a code stream, and for a change that is neither a setting nor has revisions.
     pub fn find(leads: Leads, change: &Event) -> Option<Self> {
         let around = Some(Window {
@@ -86,7 +81,7 @@ impl CommitQuery {
         let scope = if self.around.is_some() {
             "around the deploy, because its versions were not found in git".to_owned()
         } else {
-            format!("to any file in {CONFIGURATION_DAYS} days (none is named after this service)")
+            format!("to any file in {CONFIGURATION_DAYS} days")
         };
         let window = self.around.or(self.window);
         Self { text: LOG_QUERY.to_owned(), scope, window, ..self.clone() }

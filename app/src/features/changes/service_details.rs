@@ -67,7 +67,8 @@ pub(super) fn render_details(
 /// The query for the commits of the service's last deploy or setting before the impact, or else of its
 /// first one. A deploy is preferred, because its commits are known exactly.
 pub(super) fn choose_commits(leads: Leads, axis: Axis, service: &Service) -> Option<CommitQuery> {
-    let mut changes = service.events.iter().filter(|event| CommitQuery::applies_to(event));
+    let has_commits = |event: &&Event| CommitQuery::find(leads, event).is_some();
+    let mut changes = service.events.iter().filter(has_commits);
     let is_before =
         |event: &&Event| event.at.plus_secs(-event.uncertainty_secs) <= axis.find_impact();
     let earlier = changes.clone().filter(is_before);
