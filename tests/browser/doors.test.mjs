@@ -412,7 +412,7 @@ const queries = [
   ["metrics", "stream=prometheus", OWNER],
   ["tool-form", "stream=prometheus&text=execute_query", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
-  ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall", "wall-screen", "trigger-choices", "ticket-template", "own-sections"].map((name) => [name, "", MEMBERS]),
+  ...["overview-screen", "overview-page", "overview-steps", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall", "wall-screen", "trigger-choices", "ticket-template", "own-sections"].map((name) => [name, "", MEMBERS]),
   ["steps", "id=H-1", MEMBERS],
   ["scope-lines", "", MEMBERS],
   ["scope-form", "", CONTRIBUTORS],

@@ -60,6 +60,20 @@ pub struct OverviewData {
 }
 
 /// `notes` limits the entries of the running note.
+#[server(prefix = "/rpc", endpoint = "overview-screen", input = GetUrl, output = Text)]
+pub(crate) async fn load_overview_screen(
+    slug: Slug,
+    #[server(default)] notes: usize,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<OverviewData>, ApiError> {
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, notes, at).await;
+    view.alert = None;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// The overview's data with the fields of earlier releases. No page calls this released route.
 #[server(prefix = "/rpc", endpoint = "overview-page", input = GetUrl, output = Text)]
 pub async fn load_overview_page(
     slug: Slug,
@@ -68,42 +82,54 @@ pub async fn load_overview_page(
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, notes, at).await;
+    view.remarks = ledger::view::hypothesis_board::hypothesis_remarks(&snapshot.state);
+    view.steps = draw_steps(backend.as_ref(), &session, &slug, &snapshot.state).await;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Leaves out the remarks and the steps, whose proofs are slow to draw.
+#[cfg(feature = "ssr")]
+async fn build_screen(
+    backend: &dyn api::services::Services,
+    session: &api::backend::Session,
+    slug: &Slug,
+    snapshot: &api::backend::IncidentSnapshot,
+    notes: usize,
+    at: Option<Micros>,
+) -> OverviewData {
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
     // The status and the note must stay readable when the charts cannot be drawn.
-    let charts = backend.draw_chart_cards(&session, &slug, state).await.unwrap_or_default();
+    let charts = backend.draw_chart_cards(session, slug, state).await.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     let mut alert = None;
     let alert_screen = if let Ok(alerts) = backend.alerts()
-        && let Ok(Some(report)) = alerts.report_alert(&session, &slug, state).await
+        && let Ok(Some(report)) = alerts.report_alert(session, slug, state).await
     {
         alert = Some(report.view.clone());
-        let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
+        let screen = super::alerts::draw_alert_screen(alerts, session, slug, state, at, report);
         let earlier = at.map(|_| &**state);
-        Some(
-            super::scope::add_scope_lines(backend.as_ref(), &session, &slug, earlier, screen.await)
-                .await,
-        )
+        Some(super::scope::add_scope_lines(backend, session, slug, earlier, screen.await).await)
     } else {
-        crate::markup::overview::history::draw_without_alert(&slug, state)
+        crate::markup::overview::history::draw_without_alert(slug, state)
     };
-    let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
-    let view = OverviewData {
-        leaders: draw_leaders_card(backend.as_ref(), &session, &slug, state, at).await,
+    let related = super::related::draw_related(backend, session, slug, at).await;
+    OverviewData {
+        leaders: draw_leaders_card(backend, session, slug, state, at).await,
         related: related.unwrap_or_default(),
         alert,
         alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
-        chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
+        chat_text: ledger::view::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::overview::offer_drafts(state),
         verdicts: ledger::view::note_feed::list_verdicts(state, notes),
         work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
-        remarks: ledger::view::hypothesis_board::hypothesis_remarks(state),
         hypothesis_details: ledger::view::overview::describe_hypotheses(state),
-        steps: draw_steps(backend.as_ref(), &session, &slug, state).await,
-    };
-    Ok(Page { frame: snapshot.frame, view })
+        remarks: Vec::new(),
+        steps: None,
+    }
 }
 
 /// Like [`load_overview_page`], with only the dashboard.
@@ -113,7 +139,7 @@ pub async fn load_overview(
     #[server(default)] notes: usize,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Dashboard>, ApiError> {
-    let Page { frame, view } = load_overview_page(slug, notes, at).await?;
+    let Page { frame, view } = load_overview_screen(slug, notes, at).await?;
     Ok(Page { frame, view: view.dashboard })
 }
 

@@ -14,7 +14,7 @@ use super::note_card::render_note_card;
 use super::related::{follow_related, render_merge_notice, render_related};
 use super::summary::Summary;
 use super::timeline::render_timeline;
-use crate::api::overview::{Dashboard, OverviewData, load_overview_page};
+use crate::api::overview::{Dashboard, OverviewData, load_overview_screen};
 use crate::features::charts::cards::{ChartChoice, render_charts};
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::note::list::{is_expanded, note_limit, provide_remarks};
@@ -33,7 +33,9 @@ pub fn OverviewPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
     let page = resource(
         move || slug.get(),
-        move |slug| load_overview_page(slug, query.with_untracked(note_limit), fetched_time(query)),
+        move |slug| {
+            load_overview_screen(slug, query.with_untracked(note_limit), fetched_time(query))
+        },
     );
     in_frame(page, || Tab::WarRoom, render_dashboard)
 }
