@@ -46,7 +46,7 @@ export function withDefaults(option, fontFamily, width) {
     animation: false,
     ...option,
     ...(markersHeight > 0 && { grid: { ...grid, top: Math.max(top, grid.top) } }),
-    xAxis: styleAxes(option.xAxis, option.unit, width),
+    xAxis: separateCaptions(styleAxes(option.xAxis, option.unit, width), width),
     yAxis: markersHeight > 0 ? [{ ...yAxis[0], nameGap: markersHeight + 10 }, ...yAxis.slice(1)] : yAxis,
     useUTC: true, // Every time on a page is UTC, whatever the reader's clock says.
     textStyle: { fontSize: 12, color: "var(--text-secondary)", ...option.textStyle, fontFamily },
@@ -94,6 +94,20 @@ function styleAxes(axes, unit = "", width = 900) {
       splitLine: { ...axis.splitLine, show: isValue },
     };
   });
+}
+
+/** In a narrower chart, the captions of two panels can be wider than the distance between the panels' centres. */
+const NARROW_CHART_PX = 500;
+
+/**
+ * Moves the caption of a narrow chart's first panel to the left, into the free space below the names of the bars.
+ * @param {object[]} axes
+ * @param {number} [width] of the chart
+ */
+function separateCaptions(axes, width = NARROW_CHART_PX) {
+  if (axes.length !== 2 || width >= NARROW_CHART_PX) return axes;
+  const [first, second] = axes;
+  return [{ ...first, nameTextStyle: { ...first.nameTextStyle, padding: [0, width / 4, 0, 0] } }, second];
 }
 
 /**

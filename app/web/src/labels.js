@@ -201,13 +201,14 @@ function layOutMarkers(markers, plot, type) {
 function layOutEpisodes(option, plot, toPixel, type) {
   /** @type {Label[]} */
   const labels = [];
-  let freeFrom = 0;
+  // The top label of the value axis is left of the plot, at the same height.
+  let freeFrom = plot.x;
   for (const [start, end] of listEpisodes(option)) {
     const [left, right] = [Math.max(plot.x, toPixel("x", start.xAxis ?? 0)), Math.min(plot.x + plot.width, toPixel("x", end.xAxis ?? 0))];
     const number = String(start.episode);
-    const textEnd = (left + right + type.measure(number)) / 2;
+    const textEnd = Math.max((left + right + type.measure(number)) / 2, plot.x + type.measure(number));
     const choices = labels.length === 0 ? [start.name ?? number, number] : [number];
-    const text = choices.find((choice) => textEnd - type.measure(choice) >= freeFrom);
+    const text = choices.find((choice) => freeFrom + type.measure(choice) <= textEnd);
     if (right < left || !text) continue;
     labels.push({ x: textEnd, y: plot.y - 2 - MARKER_LINE_PX, text, fill: "var(--danger)", align: "right" });
     freeFrom = textEnd + GAP_PX / 2;
