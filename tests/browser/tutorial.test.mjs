@@ -1,4 +1,4 @@
-// Follows docs/tutorial.md in the demo. What it prints in bold must be on the screen, and what is typed must be printed in it.
+// Follows docs/start/tutorial.md in the demo. Its bold words must be on the screen, and what is typed must be printed in it.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -10,7 +10,7 @@ import { browser, demo } from "./on-demo.mjs";
 import { openPage } from "./support.mjs";
 import { failWithPage } from "./ui.mjs";
 
-const MANUAL_PAGE = new URL("../../docs/tutorial.md", import.meta.url);
+const MANUAL_PAGE = new URL("../../docs/start/tutorial.md", import.meta.url);
 
 test("the tutorial leads from the alert to a post-mortem with the true cause and the measured fix", async () => {
   const sections = [...(await readFile(MANUAL_PAGE, "utf8")).matchAll(/^## \d+\. (.+)\n([^]*?)(?=^## )/gm)];

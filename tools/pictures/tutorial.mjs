@@ -1,4 +1,4 @@
-// The steps of docs/tutorial.md, by heading. The browser test and the pictures both follow them.
+// The steps of docs/start/tutorial.md, by heading. The browser test and the pictures both follow them.
 
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
 
