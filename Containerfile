@@ -1,4 +1,4 @@
-# See docs/deployment.md#container.
+# See docs/operate/one-server.md#container.
 
 ARG BASE=debian:bookworm-slim
 

@@ -12,7 +12,7 @@ import { findFreePort } from "../support/ports.mjs";
 import { launchBrowser, openPage, startServer } from "./support.mjs";
 
 const form = { name: "Ada", password: "a password for tests" };
-const guide = await readFile(new URL("../../docs/operations.md", import.meta.url), "utf8");
+const guide = await readFile(new URL("../../docs/operate/one-server.md", import.meta.url), "utf8");
 const documented = guide.match(/```nginx\n([^]*?)```/)[1];
 const bare = documented.replace(" http2", "").replace(/^ *(proxy_(?!pass)|client_).*\n/gm, "");
 const plainHttp = bare.replace(" ssl;", ";");

@@ -2,7 +2,8 @@
 
 use std::error::Error;
 
-const REISSUE: &str = "Reissue it as described under \"Certificates\" in docs/deployment.md.";
+const REISSUE: &str =
+    "Reissue it as described under \"Certificates\" in docs/operate/several-servers.md.";
 
 /// The libraries expose these causes only as text.
 pub(super) fn find_hint(error: &dyn Error) -> Option<String> {
