@@ -1,4 +1,4 @@
-//! The `[sign_in]` table, documented in `docs/single-sign-on.md`.
+//! The `[sign_in]` table, documented in `docs/reference/configuration.md`.
 
 use super::{ConfigError, Secret, read_environment};
 use serde::{Deserialize, Deserializer, de};

@@ -1,4 +1,5 @@
-//! Removes the old row versions of redacted and deleted content. `docs/redaction.md` lists what remains.
+//! Removes the old row versions of redacted and deleted content.
+//! `docs/operate/access.md` lists what remains.
 
 use super::{PostgresStore, connection};
 use crate::StoreError;
