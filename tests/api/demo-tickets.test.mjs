@@ -143,7 +143,7 @@ test("rewording every generated title changes nothing else", async () => {
   assert.deepEqual(undo(after, before), before);
 });
 
-/** Edits each event's body and hashes the events again as a new ledger, as docs/storage.md describes. */
+/** Edits each event's body and hashes the events again as a new ledger, as STORAGE.md describes. */
 function rewriteBundle(bundle, edit) {
   const sha256 = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest("hex");
   const hex = (text) => Buffer.from(text, "hex");

@@ -1,9 +1,9 @@
-//! Every guarantee in the manual must name a test that `.ci/run` runs.
+//! Every guarantee in `GUARANTEES.md` must name a test that `.ci/run` runs.
 
 use crate::{assert_no_violations, read_text, tracked_files};
 use std::path::Path;
 
-const GUARANTEES: &str = "docs/guarantees.md";
+const GUARANTEES: &str = "GUARANTEES.md";
 const SWEEPS: &str = "tools/xtask/src/test/sweeps.rs";
 /// The folders of the Node tests in the basic and system tiers.
 const CI_FOLDERS: [&str; 4] = ["tests/api", "tests/browser", "tests/lab", "tests/servers"];

@@ -6,7 +6,7 @@ const hash = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((
 const fromHex = (text) => Buffer.from(text, "hex");
 const encodeInteger = (value, bytes) => fromHex(BigInt(value).toString(16).padStart(2 * bytes, "0"));
 
-/** Computes the chain again, as docs/storage.md describes it. */
+/** Computes the chain again, as STORAGE.md describes it. */
 export function seal(bundle) {
   let previous = bundle.records[0].prev_hash;
   for (const record of bundle.records) {

@@ -1,5 +1,5 @@
 //! The typed view of a query, its constructors, and the settings of a statement. The stored forms
-//! are those of docs/storage.md.
+//! are those of STORAGE.md.
 
 use evidence::query::{DslOrigin, QueryKind, QuerySpec, Statement};
 use serde_json::{Value, json};
