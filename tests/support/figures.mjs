@@ -1,6 +1,6 @@
 // Compares each figure of a scan of metrics with what its query returns from a real Prometheus.
 //
-// The definition is that of docs/changes.md. A query is evaluated at each step from the start of a window, and times without a value are left
+// The figures are defined as follows. A query is evaluated at each step from the start of a window, and times without a value are left
 // out. The baseline's figure is the median. The window's is the worst value, or the median if nothing moved. Of an even number of values, the
 // lower of the middle two counts. For example, 20, 21, 22 and 25 ms and then 30, 4,000 and 3,500 ms read as "4 s, up from 21 ms".
 
