@@ -1,5 +1,5 @@
 //! Where requests spend their time in a broker, comparing an incident window with a healthy one.
-//! See `docs/kafka.md`.
+//! See `docs/guides/kafka.md`.
 //!
 //! A request passes from the client's socket to a network thread, the request queue, a handler,
 //! possibly the purgatory, the response queue and the same network thread again. Kafka times each
