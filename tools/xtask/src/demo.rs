@@ -11,7 +11,7 @@ use crate::{build, toolchain};
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:3000";
 
-/// The time is rounded up from the one in `docs/performance.md`.
+/// The time is rounded up from the one in `docs/operate/performance.md`.
 const FIRST_BUILD_NOTICE: &str = "The first run compiles Inquest, which takes up to 25 minutes on \
     two slow cores. Later runs start in seconds.";
 
