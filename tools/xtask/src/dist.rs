@@ -14,11 +14,17 @@ const NEEDS_DPKG: &str =
     "build the Debian package on Debian or Ubuntu; the tarball of `dist` does not need it";
 
 /// Files of the checkout and where they are installed.
-const FILES: [(&str, &str); 5] = [
+const FILES: [(&str, &str); 11] = [
     ("tools/xtask/packaging/inquest.toml", "etc/inquest/inquest.toml"),
     ("tools/xtask/packaging/inquest.service", "usr/lib/systemd/system/inquest.service"),
     ("LICENSE", "usr/share/doc/inquest/copyright"),
     ("README.md", "usr/share/doc/inquest/README.md"),
+    ("ARCHITECTURE.md", "usr/share/doc/inquest/ARCHITECTURE.md"),
+    ("CHANGELOG.md", "usr/share/doc/inquest/CHANGELOG.md"),
+    ("CONTRIBUTING.md", "usr/share/doc/inquest/CONTRIBUTING.md"),
+    ("GUARANTEES.md", "usr/share/doc/inquest/GUARANTEES.md"),
+    ("SECURITY.md", "usr/share/doc/inquest/SECURITY.md"),
+    ("STORAGE.md", "usr/share/doc/inquest/STORAGE.md"),
     ("docs", "usr/share/doc/inquest/docs"),
 ];
 
