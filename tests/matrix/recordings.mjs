@@ -9,7 +9,10 @@ import { followLinks, openExplorer } from "../lab/explorer-links.mjs";
 import { searchEngines } from "./search-engines.mjs";
 
 const BULK_LINES = 4000;
-/** For each incident, the lines of its TRUTH.md that are among the first ten patterns or fields. docs/logs.md names those that are not. */
+/**
+ * For each incident, the lines of its TRUTH.md that are among the first ten patterns or fields. docs/reference/limits.md names those
+ * that are not.
+ */
 const LEADS = {
   shop: [["timeout exceeded when trying to connect", "checkout did not answer"], ["stock_source=live", "tenant=outdoor"]],
   "shop-2": [["cache=miss", "Cannot read properties of null"], ["canceling statement", "timeout exceeded when trying to connect"]],
