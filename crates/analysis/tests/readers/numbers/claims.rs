@@ -58,7 +58,7 @@ impl Recording {
     }
 }
 
-/// Prints each miss with what the check said, and the figures of `docs/numbers.md`.
+/// Prints each miss with what the check said, and the figures of `docs/reference/limits.md`.
 fn score(set: &str) -> Rates {
     let recordings: BTreeMap<String, Recording> =
         serde_json::from_str(&load_text(&format!("claims/{set}.json.gz"))).expect("recordings");

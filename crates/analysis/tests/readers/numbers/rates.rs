@@ -79,7 +79,7 @@ impl Rates {
         f64::from(sum(true)) / f64::from(sum(false))
     }
 
-    /// Prints the figures of `docs/numbers.md`.
+    /// Prints the figures of `docs/reference/limits.md`.
     pub fn print(&self) {
         for (group, counts) in &self.0 {
             let shares =
