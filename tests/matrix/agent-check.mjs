@@ -1,4 +1,4 @@
-// Runs an agent program with the configuration that Connect shows, and with the command that docs/agents.md gives.
+// Runs an agent program with the configuration that Connect shows, and with the command that docs/reference/agents.md gives.
 // agent-programs.mjs starts this file in a network namespace, with the program's key, its path and the mode as arguments.
 
 import assert from "node:assert/strict";
@@ -23,7 +23,7 @@ const FINDING = "The targets are up.";
 const [key, executable, mode] = process.argv.slice(2);
 const program = agentPrograms[key];
 const readSource = (path) => readFile(new URL(`../../${path}`, import.meta.url), "utf8");
-const manual = await readSource("docs/agents.md");
+const manual = await readSource("docs/reference/agents.md");
 const findCommand = (pattern) => manual.match(new RegExp(`^${pattern} .*`, "m"))?.[0] ?? assert.fail(`the manual has no command ${pattern}`);
 
 /** Makes Inquest answer as late as a distant server would. */
