@@ -159,7 +159,8 @@ test("playbooks on other metric names", async (context) => {
   });
 
   await context.test("the documented example validates, loads from the data folder and runs", async () => {
-    const [, example] = (await readFile(new URL("../../docs/playbooks.md", import.meta.url), "utf8")).match(/```toml\n([^]*?)```/);
+    const manual = await readFile(new URL("../../docs/reference/playbooks.md", import.meta.url), "utf8");
+    const [, example] = manual.match(/^### Write a playbook$[^]*?```toml\n([^]*?)```/m);
     const file = join(server.data, "playbooks", "pool.toml");
     await mkdir(join(server.data, "playbooks"));
     await writeFile(file, example.replace("above", "over"));

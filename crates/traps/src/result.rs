@@ -19,7 +19,7 @@ pub enum QueryResult<'a> {
     Known(Outcome, &'a Data),
 }
 
-/// `docs/traps.md` describes each condition.
+/// `docs/reference/playbooks.md` describes each condition.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum ResultCondition {

@@ -42,7 +42,7 @@ impl FromStr for Language {
     }
 }
 
-/// What a condition can test. `docs/traps.md` describes each one.
+/// What a condition can test. `docs/reference/playbooks.md` describes each one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Attribute {

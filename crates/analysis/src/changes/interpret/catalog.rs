@@ -5,7 +5,8 @@
 //!
 //! For example, two entries name `istio_requests_total`. A series with `reporter="destination"` takes
 //! the one for requests served, one with `reporter="source"` takes the one for calls made, and one
-//! without that label is guessed to count requests. `docs/instrumentation.md` describes the format.
+//! without that label is guessed to count requests. `docs/reference/playbooks.md` describes the
+//! format.
 
 mod condition;
 mod custom;

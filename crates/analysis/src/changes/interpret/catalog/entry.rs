@@ -7,7 +7,7 @@ use regex::Regex;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// One `[[metric]]` table, in the format of `docs/instrumentation.md`. A field described as
+/// One `[[metric]]` table, in the format of `docs/reference/playbooks.md`. A field described as
 /// "labels" holds the names of labels, whose values are read from each series.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]

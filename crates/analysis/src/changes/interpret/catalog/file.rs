@@ -1,4 +1,6 @@
 //! Reads and checks the TOML file of one family.
+//!
+//! A built-in file can have a `[defaults]` table, whose values an entry clears with `[]` or `""`.
 
 use super::{Condition, Entry, Meaning, MetricType, Normal, spellings};
 use serde::Deserialize;

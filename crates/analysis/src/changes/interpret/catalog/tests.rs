@@ -22,7 +22,7 @@ fn every_file_is_embedded() {
 
 #[test]
 fn the_example_in_the_manual_is_valid() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/instrumentation.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/playbooks.md");
     let manual = std::fs::read_to_string(path).unwrap();
     let (example, _) = manual.split_once("```toml").unwrap().1.split_once("```").unwrap();
     assert!(!file::parse("manual", example).unwrap().entries.is_empty());
