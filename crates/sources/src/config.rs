@@ -1,4 +1,4 @@
-//! The configuration file, documented in `docs/configuration.md`.
+//! The configuration file, documented in `docs/reference/configuration.md`.
 //!
 //! The file refers to secrets by environment variable, so it is safe to display, commit and hash.
 
