@@ -1,4 +1,5 @@
-// Runs the suite against each server or agent program named on the command line, or all of them, and prints the table of docs/sources.md.
+// Runs the suite against each server or agent program named on the command line, or all of them, and prints a table of the results.
+// docs/reference/sources.md lists the tested servers.
 
 import { test } from "node:test";
 import { agentPrograms } from "./agent-programs.mjs";

@@ -15,6 +15,6 @@ pub fn run(steps: &mut Steps, servers: &[&str]) -> Result<(), Failure> {
     steps.run("matrix", || {
         let mut node = workspace.test_command("node")?;
         node.arg("tests/matrix/run.mjs").args(servers);
-        step::run(&mut node, "fix the failures above; docs/sources.md lists the required programs")
+        step::run(&mut node, "fix the failures above; CONTRIBUTING.md lists the required programs")
     })
 }
