@@ -9,7 +9,7 @@ import { Visitor } from "./visitor.mjs";
 
 /** @typedef {import("../../app/web/node_modules/playwright-core").Browser} Browser */
 
-export const INCIDENT_PICTURES = ["order-of-events", "measured-fix", "actions"];
+export const INCIDENT_PICTURES = ["order-of-events", "measured-fix"];
 
 /** A verdict is clear by then, and the recording's next incident has not begun. */
 const AFTER_FIX_MS = 180_000;
@@ -41,10 +41,6 @@ export async function showIncident(browser, sources, takePicture) {
     const alert = late.getByRole("region", { name: "Alert", exact: true });
     await new Visitor(late, takePicture).see("Recovered", alert);
     await takePicture("measured-fix", alert);
-
-    const { page: action } = await server.open(browser, responder, `/i/${slug}/A-1`);
-    const card = action.getByRole("main").locator(".card").first();
-    await takePicture("actions", card, card.getByRole("table").first());
   } finally {
     await server.stop();
   }

@@ -2,8 +2,6 @@
 
 import { mkdir } from "node:fs/promises";
 import { hydrated, startDemo } from "../../tests/browser/demo.mjs";
-import { serveSamples } from "../../tests/browser/prometheus.mjs";
-import { startRoom } from "../../tests/browser/stub.mjs";
 import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
 import { startLab } from "../../tests/support/lab.mjs";
 import { savePicture } from "./camera.mjs";
@@ -16,6 +14,12 @@ import { showWall } from "./wall.mjs";
 
 const FOLDER = new URL("../../docs/images/", import.meta.url);
 const viewport = { width: 1440, height: 900 };
+/** In the usual window, these pictures would have an empty area or half a row. */
+const OTHER_VIEWPORTS = new Map([
+  ["traces", { width: 1140, height: 900 }],
+  ["logs", { width: 1440, height: 1051 }],
+  ["post-mortem", { width: 1440, height: 925 }],
+]);
 const names = process.argv.slice(2);
 const missing = new Set(names);
 
@@ -25,39 +29,22 @@ const isWanted = (name) => names.length === 0 || missing.has(name);
 /** @type {import("./visitor.mjs").Camera} */
 async function takePicture(name, area, last) {
   if (!isWanted(name)) return;
+  const otherViewport = OTHER_VIEWPORTS.get(name);
+  if (otherViewport) await area.page().setViewportSize(otherViewport);
   const bytes = await savePicture(new URL(`${name}.png`, FOLDER), area, last);
+  if (otherViewport) await area.page().setViewportSize(viewport);
   missing.delete(name);
   console.log(`   ${name}.png, ${Math.round(bytes / 1000)} kB`);
 }
 
 async function showScreens() {
-  for (const [name, { path, user = "demo-metrics", prepare, frame }] of Object.entries(SCREENS)) {
+  for (const [name, { path, prepare, frame }] of Object.entries(SCREENS)) {
     if (!isWanted(name)) continue;
-    const { page, context } = await demo.open(browser, user, `/i/lock-convoy${path}`, { viewport });
+    const { page, context } = await demo.open(browser, "demo-metrics", `/i/lock-convoy${path}`, { viewport });
     const you = new Visitor(page, takePicture);
     await prepare?.(you);
     await takePicture(name, ...frame(you));
     await context.close();
-  }
-}
-
-/** A diagnosis sends queries of its own, so it needs a real source. */
-async function showDiagnosis() {
-  const start = Date.UTC(2026, 8, 10, 13) / 1000;
-  const samples = Array.from({ length: 60 }, (_, minute) => `http_errors_total{job="mailer"} ${minute} ${start + 60 * minute}\n`);
-  const prometheus = await serveSamples(`${samples.join("")}# EOF\n`);
-  let server;
-  try {
-    server = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "metrics");
-    const query = { stream: "metrics", language: "promql", text: 'http_errors_total{job="mialer"}', from: "2026-09-10 13:00", to: "2026-09-10 14:00" };
-    await server.ada.run(server.slug, query);
-    const { page } = await server.open(browser, server.ada, `/i/${server.slug}/s/metrics`);
-    const you = new Visitor(page, takePicture);
-    await you.click("Why is this empty?");
-    await you.see("mailer");
-    await takePicture("results", you.main.getByRole("article"));
-  } finally {
-    await Promise.all([server?.stop(), prometheus.stop()]);
   }
 }
 
@@ -72,14 +59,12 @@ async function showTutorial() {
 await mkdir(FOLDER, { recursive: true });
 const [browser, demo] = await Promise.all([launchBrowser(), startDemo()]);
 try {
-  // The export comes first, because some screens add to the incident.
   if (isWanted(EXAMPLE)) {
     await exportExample(demo.address, await demo.be("demo-coordinator"));
     missing.delete(EXAMPLE);
   }
   await showScreens();
   if (isWanted("wall")) await showWall(browser, takePicture);
-  if (isWanted("results")) await showDiagnosis();
   if (INCIDENT_PICTURES.some(isWanted)) {
     const lab = await startLab("rides");
     await showIncident(browser, lab.sources, takePicture).finally(lab.stop);

@@ -19,7 +19,6 @@ export const TUTORIAL = {
     await you.click("Open What changed");
     await you.see("pricing", findServices(you));
     await you.see("catalog 1.9.0 deployed");
-    await you.takePicture("changes", you.main, findRow(you, "seating"));
   },
 
   async "Follow a trace"(you) {
@@ -27,7 +26,7 @@ export const TUTORIAL = {
     await you.see("pricing spends");
     await you.click("Typical");
     await you.see("Critical path");
-    await you.takePicture("traces", you.main, you.main.getByRole("group", { name: "Attributes" }));
+    await you.takePicture("traces", you.main, you.main.getByRole("region", { name: "Waterfall" }));
     await you.click("Cite trace");
     await you.choose("Meaning", "Effect", you.dialog);
     await recordFinding(you, "F-1", you.dialog);
@@ -45,7 +44,6 @@ export const TUTORIAL = {
     await closeDrawer(you);
     await you.fill(FINDING, "Seating logged 133 timeouts, and each is a failed seat map.");
     await you.see("133 differs from the cited evidence");
-    await you.takePicture("numbers", you.main.getByRole("article"));
     await you.fill(FINDING, "Seating logged 331 timeouts, and each is a failed seat map.");
     await you.see("Found in the cited evidence");
     await you.choose("Meaning", "Impact", you.main);
@@ -58,8 +56,6 @@ export const TUTORIAL = {
     await you.click("pricing: stop reading voucher codes in clear text");
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
     await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
-    await you.dialog.locator(".code-line").last().scrollIntoViewIfNeeded();
-    await you.takePicture("code", you.dialog, you.dialog.locator(".code-listing"));
     await you.choose("Meaning", "Cause", you.dialog);
     await recordFinding(you, "F-3", you.dialog);
     await closeDrawer(you);
@@ -81,7 +77,6 @@ export const TUTORIAL = {
     await you.click("Change", you.main.getByRole("article"));
     await you.choose("Question it answers", "Test", you.main);
     await you.check("It agrees with the hypothesis");
-    await you.takePicture("streams", you.main, you.main.getByRole("article"));
     await recordFinding(you, "F-4");
   },
 
@@ -101,7 +96,6 @@ export const TUTORIAL = {
     await you.submit("Measure");
     await you.click("Actions", you.main.getByRole("tablist"));
     await you.see("Improved so far", you.main.getByRole("tabpanel", { name: "Actions" }));
-    await you.takePicture("tutorial-fix", you.main);
   },
 
   async "Resolve the incident"(you) {
@@ -118,7 +112,7 @@ export const TUTORIAL = {
     await you.click("Hypotheses", you.sidebar);
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
     await you.main.locator(".proof").nth(4).waitFor();
-    await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
+    await you.takePicture("tutorial-cause", you.main.getByRole("region", { name: "Explanation" }));
   },
 
   async "Export the post-mortem"(you) {

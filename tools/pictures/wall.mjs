@@ -64,10 +64,13 @@ async function playCrash(replay) {
   };
   await write("07:02:00", "write-paragraph", "kafka-2 is down. The other brokers have taken over its partitions.");
   await replay.server.ada.send("edit-incident", { slug: incident.slug(), title: "Broker kafka-2 crashed" });
+  const tests = [{ stream: "metrics", refuted_if: "Writes still fail once kafka-2 serves again." }];
+  await incident.call("/hypotheses", { text: "Without kafka-2, four partitions have too few replicas.", tests });
   await act("07:04:37", "Started kafka-2");
   await write("07:06:00", "write-paragraph", "The exporter of kafka-2 answers, but the broker does not serve yet.");
   await write("07:09:00", "write-paragraph", "kafka-2 serves again, but leads nothing. It needs a leader election.");
   await act("07:10:00", "Ran leader election");
+  await write("07:11:40", "write-paragraph", "After the election, each broker leads 14 partitions.");
   await write("07:11:40", "write-impact", "Four partitions refused writes while kafka-2 was down.");
   await write("07:11:40", "write-stand", "kafka-2 is back, and leadership is even again.");
   await write("07:11:40", "set-next-step", "Find out why offset commits are still slow.");
