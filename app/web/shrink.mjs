@@ -1,19 +1,17 @@
 // Rewrites the optimized main wasm module so that Brotli compresses it better. What it does stays the same.
 //
-//   node shrink.mjs MODULE BINDINGS [WASM-OPT'S FEATURE FLAGS]
+//   node shrink.mjs MODULE BINDINGS
 //
 // Generic code yields many functions that are nearly equal, and wasm-bindgen scatters them by sorting on size. This puts each
 // function next to the most similar one, where a repeat costs fewer bits. It also numbers the imports from BINDINGS, whose
 // names end in hashes that do not compress. Both files are changed in place.
 
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { rewriteModule } from "./rewrite-wasm.mjs";
 
 /** @typedef {{ id: number, content: Buffer }} Section */
 
-const WASM_OPT = fileURLToPath(new URL("node_modules/binaryen/bin/wasm-opt", import.meta.url));
 /** The name under which the module imports the functions of the bindings. */
 const BINDINGS_MODULE = "./inquest_bg.js";
 /** Functions are compared by their runs of this many bytes, which is about the shortest repeat that Brotli gains from. */
@@ -180,7 +178,7 @@ function orderBySimilarity(bodies) {
 }
 
 /**
- * Names each function by its new position. wasm-opt then sorts them by name, corrects the calls, and drops the names.
+ * Names each function by its new position. Binaryen then sorts them by name, corrects the calls, and drops the names.
  * @param {Section} code
  * @param {number} importCount imported functions have the first indexes
  * @returns {Section}
@@ -196,7 +194,7 @@ function buildNameSection(code, importCount) {
   return { id: SECTION.custom, content: Buffer.concat([encodeText("name"), functionNames]) };
 }
 
-const [modulePath, bindingsPath, ...features] = process.argv.slice(2);
+const [modulePath, bindingsPath] = process.argv.slice(2);
 const module = readFileSync(modulePath);
 const sections = readSections(module);
 const importSection = findSection(sections, SECTION.imports);
@@ -206,4 +204,4 @@ sections.push(buildNameSection(findSection(sections, SECTION.code), imports.leng
 
 writeFileSync(bindingsPath, bindings);
 writeFileSync(modulePath, Buffer.concat([module.subarray(0, HEADER_BYTES), ...sections.map(encodeSection)]));
-execFileSync(process.execPath, [WASM_OPT, "--reorder-functions-by-name", ...features, modulePath, "-o", modulePath], { stdio: "inherit" });
+rewriteModule(modulePath, (named) => named.runPasses(["reorder-functions-by-name"]));

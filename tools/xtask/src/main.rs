@@ -1,7 +1,7 @@
 //! `cargo xtask`: sets up, builds, runs and tests Inquest.
 //!
-//! Tasks run other programs (cargo, npm, node, wasm-opt), print each step and suggest a fix on
-//! failure. Keep this crate small: a fresh clone must compile it before anything else starts.
+//! Tasks run other programs (cargo, npm, node), print each step and suggest a fix on failure.
+//! Keep this crate small: a fresh clone must compile it before anything else starts.
 
 mod bench;
 mod build;

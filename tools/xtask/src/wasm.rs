@@ -2,10 +2,10 @@
 
 use std::ffi::OsString;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::{fs, io};
 
-use crate::step::{self, FIX_BUILD, Failure, Task};
+use crate::step::{self, FIX_BUILD, Failure};
 use crate::toolchain::WASM_TARGET;
 use crate::web::Profile;
 use crate::workspace::{FLAG_VARIABLES, Workspace};
@@ -16,29 +16,20 @@ const MAIN_MODULE: &str = "inquest_bg.wasm";
 /// The JavaScript functions that the main module imports.
 const BINDINGS: &str = "inquest.js";
 
+/// The script in `app/web` that optimizes every module.
+const OPTIMIZE_SCRIPT: &str = "optimize.mjs";
+
 /// The script in `app/web` that makes the main module and its bindings compress better.
 const SHRINK_SCRIPT: &str = "shrink.mjs";
+
+/// The code in `app/web` that those two scripts share.
+const REWRITE_SCRIPT: &str = "rewrite-wasm.mjs";
 
 /// Lists the modules of each lazily loaded page, for the server.
 const PARTS_INDEX: &str = "parts.json";
 
 /// Says what a folder was built from. It is written last, so an interrupted build is repeated.
 const STAMP: &str = "stamp";
-
-/// The two skipped passes shrink the module but enlarge the compressed download, and take half of
-/// the time.
-const PASSES: [&str; 3] =
-    ["--skip-pass=inlining-optimizing", "--skip-pass=merge-similar-functions", "-Oz"];
-
-/// The WebAssembly extensions that all supported browsers implement.
-const FEATURES: [&str; 6] = [
-    "--enable-bulk-memory",
-    "--enable-nontrapping-float-to-int",
-    "--enable-sign-ext",
-    "--enable-mutable-globals",
-    "--enable-reference-types",
-    "--enable-multivalue",
-];
 
 /// Selects the interface as the browser runs it, for `cargo rustc` or `cargo clippy`.
 pub const BROWSER_BUILD: [&str; 7] = [
@@ -68,11 +59,12 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let linker = workspace.target.join("wasm-dev").join("wasm-link");
     // Each profile keeps its linked modules, so alternating between them repeats no work.
     let linked = output.join("linked");
-    let inputs = [&compiled, &linker, &workspace.web().join(SHRINK_SCRIPT)];
-    let stamp = format!(
-        "{compiled:?} {PASSES:?} {:?}",
-        inputs.map(|file| fs::metadata(file).and_then(|file| file.modified()))
-    );
+    let scripts =
+        [OPTIMIZE_SCRIPT, SHRINK_SCRIPT, REWRITE_SCRIPT].map(|name| workspace.web().join(name));
+    let inputs = [&compiled, &linker].into_iter().chain(&scripts);
+    let modified: Vec<_> =
+        inputs.map(|file| fs::metadata(file).and_then(|file| file.modified())).collect();
+    let stamp = format!("{compiled:?} {modified:?}");
     if !has_stamp(&linked, &stamp) {
         empty_folder(&linked).map_err(describe_io_failure)?;
         let next = "check that wasm-bindgen and wasm-bindgen-cli-support have the same version in Cargo.toml";
@@ -167,35 +159,17 @@ fn list_modules(folder: &Path) -> io::Result<Vec<OsString>> {
     Ok(names)
 }
 
-/// Optimizes the modules in place. Uses two threads, because the main module takes as long as all
-/// the others together.
+/// Optimizes the modules in place.
 fn optimize_all(workspace: &Workspace, folder: &Path) -> Result<(), Failure> {
     let modules = list_modules(folder).map_err(describe_io_failure)?;
-    let mut parts = modules.iter().filter(|name| *name != MAIN_MODULE);
-    step::run_together(vec![
-        Task::new("optimizing the main module", || {
-            optimize(workspace, &folder.join(MAIN_MODULE))?;
-            shrink_main_module(workspace, folder)
-        }),
-        Task::new("optimizing the other modules", move || {
-            parts.try_for_each(|name| optimize(workspace, &folder.join(name)))
-        }),
-    ])
-}
+    let mut optimize = Command::new("node");
+    optimize.arg(workspace.web().join(OPTIMIZE_SCRIPT)).args(modules).current_dir(folder);
+    // Only the progress is shown, because Binaryen warns about names that it then removes.
+    optimize.stdout(Stdio::inherit());
+    step::read(&mut optimize, "remove app/web/node_modules, then try again")?;
 
-fn shrink_main_module(workspace: &Workspace, folder: &Path) -> Result<(), Failure> {
-    let mut command = Command::new("node");
-    command.arg(workspace.web().join(SHRINK_SCRIPT));
-    command.arg(folder.join(MAIN_MODULE)).arg(folder.join(BINDINGS)).args(FEATURES);
-    step::run(&mut command, "adapt that script to the output of this version of wasm-bindgen")
-}
-
-fn optimize(workspace: &Workspace, module: &Path) -> Result<(), Failure> {
-    let wasm_opt = workspace.web().join("node_modules/binaryen/bin/wasm-opt");
-    let mut command = Command::new("node");
-    command.arg(wasm_opt).args(PASSES).args(FEATURES).arg(module).arg("-o").arg(module);
-    // The output is captured because wasm-opt warns about names that it then removes.
-    step::read(&mut command, "remove app/web/node_modules, then try again")?;
-    println!("   optimized {}", workspace.short(module).display());
-    Ok(())
+    let mut shrink = Command::new("node");
+    shrink.arg(workspace.web().join(SHRINK_SCRIPT));
+    shrink.arg(folder.join(MAIN_MODULE)).arg(folder.join(BINDINGS));
+    step::run(&mut shrink, "adapt that script to the output of this version of wasm-bindgen")
 }
