@@ -1,6 +1,7 @@
 //! Runs the server from startup to graceful shutdown.
 
 mod file_limit;
+mod huge_pages;
 mod startup;
 mod tasks;
 
@@ -78,6 +79,7 @@ pub(crate) struct Flags {
 }
 
 pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {
+    huge_pages::disable();
     let settings = Settings::load(&options, flags)?;
     file_limit::raise();
     let storage = Storage::open(&settings.location).await?;

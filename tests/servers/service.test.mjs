@@ -66,6 +66,11 @@ test("more live streams connect than the soft limit on open files allows", { tim
   for (const stream of streams) stream.destroy();
 });
 
+test("the server uses no huge pages, which would make its memory grow", async (t) => {
+  const { pid } = await start(t, "");
+  assert.match(await readFile(`/proc/${pid}/status`, "utf8"), /^THP_enabled:\s+0$/m);
+});
+
 test("an MCP client with OAuth support is told that its token is the problem", async (t) => {
   const { address } = await start(t, "");
   for (const name of ["oauth-protected-resource/mcp", "oauth-authorization-server", "openid-configuration"]) {
