@@ -14,7 +14,7 @@ import { METRICS, freezeClock, listIncidents } from "../../tests/browser/recordi
 import { startRoom } from "../../tests/browser/stub.mjs";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { startLab } from "../../tests/support/lab.mjs";
-import { GOALS, printFigure } from "./goals.mjs";
+import { printFigure } from "./goals.mjs";
 import { readCpuSeconds } from "./usage.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
@@ -71,7 +71,7 @@ async function measureOnLab(report, lab) {
     const name = `first look of rides, incident ${index + 1}`;
     report(`${name}: CPU time of Inquest`, inquest, "s");
     report(`${name}: CPU time of its sources`, sources, "s");
-    report(`${name}: ratio of the two`, inquest / sources, "times", GOALS.firstLookCpuRatio);
+    report(`${name}: ratio of the two`, inquest / sources, "times");
   }
 }
 

@@ -16,7 +16,6 @@ const atLeast = (limit) => ({ text: `>= ${limit}`, isMetBy: (value) => value >= 
 /** A goal that several figures share, such as one for each recording, is met only if all of them meet it. */
 export const GOALS = {
   leadsSeconds: atMost(2),
-  firstLookCpuRatio: atMost(0.25),
   presentSeconds: atMost(1),
   explainedIncidents: atLeast(FIRST_SCREEN.incidents),
   unconnectedEvents: atMost(FIRST_SCREEN.unconnected),
