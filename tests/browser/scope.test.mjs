@@ -11,6 +11,9 @@ after(() => browser.close());
 
 test("one person looks elsewhere while another has the dialog open, and both see both changes", async () => {
   const slug = await site.fire("Deep");
+  // New counts would rightly draw the line again, and close it.
+  await site.waitForEnd(slug, 60_000);
+  await site.settle(slug);
   const ada = await site.open(browser, site.ada, `/i/${slug}/changes`);
   const ben = await site.open(browser, site.ben, `/i/${slug}`);
   const findLines = ({ page }) => page.getByRole("region", { name: "Scope" });
