@@ -5,7 +5,7 @@
 
 import { init } from "echarts/core";
 import { publishView } from "./chart-view.js";
-import { findMinHeight, withDefaults } from "./echarts.js";
+import { findMinHeight, resize, withDefaults } from "./echarts.js";
 import { explore, zoomable } from "./explore.js";
 import { Typesetter, drawLabels } from "./labels.js";
 import { withoutCaptions } from "./legend.js";
@@ -39,7 +39,7 @@ export function enhance(element) {
     publishView(element, chart, option);
     asked = explore(element, host, chart, option);
     observer = new ResizeObserver(() => {
-      chart.resize();
+      resize(chart, option);
       updateLabels();
       // On paper the place is another one, and nothing is drawn again: the drawing scales with it.
       host.querySelector("svg").setAttribute("viewBox", `0 0 ${chart.getWidth()} ${chart.getHeight()}`);

@@ -105,9 +105,20 @@ const NARROW_CHART_PX = 500;
  * @param {number} [width] of the chart
  */
 function separateCaptions(axes, width = NARROW_CHART_PX) {
-  if (axes.length !== 2 || width >= NARROW_CHART_PX) return axes;
+  if (axes.length !== 2) return axes;
   const [first, second] = axes;
-  return [{ ...first, nameTextStyle: { ...first.nameTextStyle, padding: [0, width / 4, 0, 0] } }, second];
+  const padding = [0, width < NARROW_CHART_PX ? width / 4 : 0, 0, 0];
+  return [{ ...first, nameTextStyle: { ...first.nameTextStyle, padding } }, second];
+}
+
+/**
+ * Fits a drawn chart to the size of its element, and keeps the captions of two panels apart.
+ * @param {import("echarts/core").ECharts} chart
+ * @param {object} option
+ */
+export function resize(chart, option) {
+  chart.resize();
+  if (option.xAxis?.length === 2) chart.setOption({ xAxis: separateCaptions([{}, {}], chart.getWidth()) });
 }
 
 /**
