@@ -156,8 +156,8 @@ for (const path of [room, `${room}/hypotheses`]) {
     await lookBack(page);
     await settled(page);
     const asked = [];
-    // Charts and proofs are drawn from stored evidence, which only the server has.
-    page.on("request", (request) => /\/(chart-cards|overview-leaders|rpc\/steps)/.test(request.url()) || asked.push(request.url()));
+    // Charts and proofs are drawn from stored evidence, which only the server has. The first chart also loads its script.
+    page.on("request", (request) => /\/(chart-cards|overview-leaders|rpc\/steps|hover\.js)/.test(request.url()) || asked.push(request.url()));
     for (let step = 0; step < 30; step += 1) await page.keyboard.press(step % 10 === 9 ? "PageUp" : "ArrowRight");
     await page.waitForURL(/\?at=/);
     await settled(page);

@@ -15,7 +15,9 @@ test("without scripts: sign in, ask, write, record", async () => {
   await chooseFromMenu(page, "Add", "Ask a question");
   await page.locator("dialog [name=text]").fill("Was any batch late between 17:30 and 17:50?");
   await page.locator("dialog button[type=submit]").click();
+  await page.getByRole("tab", { name: "Open questions" }).click();
   await page.getByText("Was any batch late between 17:30 and 17:50?").first().waitFor();
+  await page.getByRole("tab", { name: "Running note" }).click();
   await page.locator("#note-text").first().fill("A paragraph by a plain form.");
   await page.getByRole("button", { name: "Post" }).click();
   await page.locator(".note-entry").getByText("A paragraph by a plain form.").first().waitFor();

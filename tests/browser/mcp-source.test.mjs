@@ -82,7 +82,7 @@ test("a tool is chosen and called by keyboard, and its result offers no other ti
   assert.match(offers, /Run again/);
   assert.doesNotMatch(offers, /Compare time ranges|Watch|Follow|curl/);
   assert.deepEqual(await findBarriers(page), []);
-  await card.getByRole("tab", { name: "Raw" }).click();
+  await chooseFromMenu(card, `Chart options for ${evidence}`, "Show raw response");
   assert.match(await card.getByRole("group", { name: "Raw response" }).innerText(), /"jsonrpc"/);
 
   await findTool(page, "search").click();

@@ -181,6 +181,7 @@ async function diagnoseAndCompare(page) {
   await click("Run suggested query");
   const card = page.getByRole("article", { name: "Evidence E-5" });
   await card.getByRole("img", { name: "Matches per 20s, 2 in total" }).waitFor();
+  await card.getByText("Show query").click();
   await card.getByText('level: "INFO"', { exact: true }).waitFor();
   assert.equal(await card.locator(".search-hit").count(), 1);
 
