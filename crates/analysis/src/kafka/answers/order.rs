@@ -4,7 +4,7 @@
 //! lines therefore replace the scan's answers about the same thing, and take over its charts and log
 //! patterns. What only the scan knows, such as a full disk or a burst of writes, stays.
 
-use super::health::is_impact;
+use super::health::{is_impact, is_primary};
 use super::{Fault, Line};
 use crate::changes::{Concern, describe_pattern, find_service, to_key};
 use crate::input::text::contains_any;
@@ -85,6 +85,7 @@ pub(crate) fn add_lines(
         return;
     }
     remove_repeats(&mut view.order, lines);
+    let first_movement = view.order.moved.iter().filter_map(|answer| answer.at).min();
     for line in lines {
         let mut answer = to_answer(line);
         let mut logs = describe_logs(line, patterns, scanned);
@@ -93,7 +94,8 @@ pub(crate) fn add_lines(
         let mut signals = view.services.iter().flat_map(|row| &row.signals);
         answer.chart = signals.find(|signal| illustrates(signal, line)).cloned();
         let order = &mut view.order;
-        let answers = if is_early(line.fault) { &mut order.moved } else { &mut order.failing };
+        let answers =
+            if is_early(line, first_movement) { &mut order.moved } else { &mut order.failing };
         answers.push(answer);
     }
     // What Kafka itself reports comes before what was inferred.
@@ -112,10 +114,16 @@ pub(crate) fn add_lines(
     }
 }
 
-/// Whether it answers "What moved first?" rather than "Where does it fail?".
-fn is_early(fault: Fault) -> bool {
-    match fault {
-        Fault::Health(concern) => !is_impact(concern),
+/// Whether the line answers "What moved first?" rather than "Where does it fail?".
+///
+/// `first_movement` is the time of the scan's earliest answer. A broker that is only under strain,
+/// and only since well after that time, did not move first.
+fn is_early(line: &Line, first_movement: Option<Micros>) -> bool {
+    let is_preceded = first_movement
+        .zip(line.began)
+        .is_some_and(|(moved, began)| began > moved.plus_secs(SAME_TIME_SECS));
+    match line.fault {
+        Fault::Health(concern) => is_primary(concern) || !(is_impact(concern) || is_preceded),
         Fault::LostBroker | Fault::BlockedBroker | Fault::Skew | Fault::StoppedGroup => true,
         _ => false,
     }
@@ -250,4 +258,54 @@ fn describe_logs(line: &Line, patterns: &[PatternLead], scanned: Window) -> Vec<
         sentences.extend(error.map(|lead| describe_pattern(lead, scanned)));
     }
     sentences
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MIRROR_MOVED: Micros = Micros(1_700_000_000_000_000);
+
+    /// Adds a broker's health line, which began `delay_secs` after the scan's only answer.
+    fn add_health_line(concern: Concern, delay_secs: i64) -> OrderOfEvents {
+        let mut mirror = Answer::default();
+        mirror.service = "mirror".to_owned();
+        mirror.at = Some(MIRROR_MOVED);
+        let mut view = ServicesView::default();
+        view.order.moved.push(mirror);
+        let line = Line {
+            fault: Fault::Health(concern),
+            subject: "kafka-2".to_owned(),
+            title: String::new(),
+            sentences: Vec::new(),
+            began: Some(MIRROR_MOVED.plus_secs(delay_secs)),
+            page: String::new(),
+        };
+        let scanned = Window { start: MIRROR_MOVED, end: MIRROR_MOVED.plus_secs(600) };
+        add_lines(&mut view, &[line], &[], scanned);
+        view.order
+    }
+
+    fn list_services(answers: &[Answer]) -> Vec<&str> {
+        answers.iter().map(|answer| answer.service.as_str()).collect()
+    }
+
+    #[test]
+    fn load_that_follows_another_lead_is_where_it_fails() {
+        let order = add_health_line(Concern::Load, 120);
+        assert_eq!(list_services(&order.moved), ["mirror"]);
+        assert_eq!(list_services(&order.failing), ["kafka-2"]);
+    }
+
+    #[test]
+    fn load_that_began_with_another_lead_comes_first() {
+        let order = add_health_line(Concern::Load, 30);
+        assert_eq!(list_services(&order.moved), ["kafka-2", "mirror"]);
+    }
+
+    #[test]
+    fn a_fault_of_the_cluster_comes_before_an_earlier_lead() {
+        let order = add_health_line(Concern::Storage, 120);
+        assert_eq!(list_services(&order.moved), ["kafka-2", "mirror"]);
+    }
 }
