@@ -144,3 +144,12 @@ test("both sides learn how to free a stream that the coordinator took while alon
   assert.match(await (await guest.get(`/i/${slug}/s/metrics`)).text(), /Ada coordinates and holds this stream\. Ask them to release it/);
   assert.match(await (await server.ada.get(`/i/${slug}/people?dialog=inbox`)).text(), /Switch to a team to pass them on/);
 });
+
+test("a new coordinator who holds no stream is not asked to pass streams on", async () => {
+  const slug = await openAlone();
+  await server.ada.run(slug, query);
+  await server.ben.send("write-paragraph", { slug, text: "I am here to help." });
+  await server.ada.send("hand-over", { slug, to: ben });
+  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ada, other: ada });
+  assert.doesNotMatch(await (await server.ben.get(`/i/${slug}/people?dialog=inbox`)).text(), /only you can query/);
+});

@@ -213,7 +213,10 @@ fn list_predictions(inbox: &Inbox<'_>) -> Vec<Message> {
 /// In solo mode the coordinator holds the streams, so those who join have none to query.
 fn find_arrival(inbox: &Inbox<'_>) -> Option<Message> {
     let incident = inbox.state.incident.as_ref()?;
-    if !(incident.solo && inbox.coordinates()) {
+    // After a handover, the streams may have stayed with the earlier coordinator.
+    let holds_stream =
+        inbox.state.streams.iter().any(|stream| stream.owner.as_ref() == Some(inbox.me));
+    if !(incident.solo && inbox.coordinates() && holds_stream) {
         return None;
     }
     let mut colleagues = Vec::new();
