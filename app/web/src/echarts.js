@@ -36,7 +36,7 @@ use([
  */
 export function withDefaults(option, fontFamily, width) {
   const series = withoutLabels(option);
-  const yAxis = styleAxes(option.yAxis, option.unit, width);
+  const { xAxis, yAxis } = fitAxes({ xAxis: styleAxes(option.xAxis, option.unit), yAxis: styleAxes(option.yAxis, option.unit) }, width);
   // ECharts would divide the axis of a line that stays at zero into 0.3, 0.6, 0.9 and 1.2.
   if (yAxis[0]?.type === "value" && series.every(({ data }) => data.every((point) => !point?.[1]))) yAxis[0].splitNumber = 1;
   // The title of the axis goes above the labels of the markers.
@@ -46,7 +46,7 @@ export function withDefaults(option, fontFamily, width) {
     animation: false,
     ...option,
     ...(markersHeight > 0 && { grid: { ...grid, top: Math.max(top, grid.top) } }),
-    xAxis: separateCaptions(styleAxes(option.xAxis, option.unit, width), width),
+    xAxis,
     yAxis: markersHeight > 0 ? [{ ...yAxis[0], nameGap: markersHeight + 10 }, ...yAxis.slice(1)] : yAxis,
     useUTC: true, // Every time on a page is UTC, whatever the reader's clock says.
     textStyle: { fontSize: 12, color: "var(--text-secondary)", ...option.textStyle, fontFamily },
@@ -77,9 +77,8 @@ export const findMinHeight = (option) => LINE_PX * ([option.yAxis].flat()[0]?.da
  * Gives value axes grid lines and compact labels, and other axes neither.
  * @param {object | object[] | undefined} axes
  * @param {string} [unit]
- * @param {number} [width] of the chart, which limits the names of bars
  */
-function styleAxes(axes, unit = "", width = 900) {
+function styleAxes(axes, unit = "") {
   return [axes ?? []].flat().map((axis) => {
     const isValue = axis.type === "value";
     const formatter = { value: (value) => formatTick(value, unit), time: { month: "{d} {MMM}", day: "{d} {MMM}" } }[axis.type];
@@ -90,7 +89,7 @@ function styleAxes(axes, unit = "", width = 900) {
       axisLine: { show: !isValue, onZero: axis.axisLine?.onZero ?? true, lineStyle: { color: "var(--border-strong)" } },
       axisTick: { show: false },
       nameTextStyle: { ...setFont(12), ...axis.nameTextStyle },
-      axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", ...setFont(11), formatter, ...(axis.type === "category" && { width: 0.4 * width, overflow: "truncate" }) },
+      axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", ...setFont(11), formatter },
       splitLine: { ...axis.splitLine, show: isValue },
     };
   });
@@ -99,26 +98,37 @@ function styleAxes(axes, unit = "", width = 900) {
 /** In a narrower chart, the captions of two panels can be wider than the distance between the panels' centres. */
 const NARROW_CHART_PX = 500;
 
+/** The names of bars may take this share of a chart's width, so that most of it remains for the bars. */
+const NAME_SHARE = 0.4;
+
 /**
- * Moves the caption of a narrow chart's first panel to the left, into the free space below the names of the bars.
- * @param {object[]} axes
+ * Sets all that depends on the chart's width. The names of bars are cut to their share of it. In a narrow chart, the caption of the
+ * first of two panels moves to the left, into the free space below those names.
+ * @param {{ xAxis: object[], yAxis: object[] }} axes
  * @param {number} [width] of the chart
  */
-function separateCaptions(axes, width = NARROW_CHART_PX) {
-  if (axes.length !== 2) return axes;
-  const [first, second] = axes;
-  const padding = [0, width < NARROW_CHART_PX ? width / 4 : 0, 0, 0];
-  return [{ ...first, nameTextStyle: { ...first.nameTextStyle, padding } }, second];
+function fitAxes(axes, width = 900) {
+  const limitNames = (axis) => axis.type === "category" ? { ...axis, axisLabel: { ...axis.axisLabel, width: NAME_SHARE * width, overflow: "truncate" } } : axis;
+  const xAxis = axes.xAxis.map(limitNames);
+  if (xAxis.length === 2) {
+    const padding = [0, width < NARROW_CHART_PX ? width / 4 : 0, 0, 0];
+    xAxis[0] = { ...xAxis[0], nameTextStyle: { ...xAxis[0].nameTextStyle, padding } };
+  }
+  return { xAxis, yAxis: axes.yAxis.map(limitNames) };
 }
 
 /**
- * Fits a drawn chart to the size of its element, and keeps the captions of two panels apart.
+ * Fits a drawn chart to the size of its element.
  * @param {import("echarts/core").ECharts} chart
  * @param {object} option
  */
 export function resize(chart, option) {
   chart.resize();
-  if (option.xAxis?.length === 2) chart.setOption({ xAxis: separateCaptions([{}, {}], chart.getWidth()) });
+  // ECharts merges these into the drawn axes, which keep everything else.
+  const listTypes = (axes) => [axes ?? []].flat().map(({ type }) => (type ? { type } : {}));
+  const axes = { xAxis: listTypes(option.xAxis), yAxis: listTypes(option.yAxis) };
+  const hasBars = [...axes.xAxis, ...axes.yAxis].some(({ type }) => type === "category");
+  if (hasBars || axes.xAxis.length === 2) chart.setOption(fitAxes(axes, chart.getWidth()));
 }
 
 /**
