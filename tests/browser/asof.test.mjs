@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { before, test } from "node:test";
 import { readState } from "./demo.mjs";
-import { until } from "./desk.mjs";
+import { desk, until } from "./desk.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 
@@ -165,6 +165,23 @@ for (const path of [room, `${room}/hypotheses`]) {
     assert.deepEqual({ asked, complaints }, { asked: [], complaints: [] });
   });
 }
+
+test("stepping through an incident without Kafka asks for no leadership", async () => {
+  const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
+  const slug = await coordinator.send("open-incident", { title: "Slow checkout", severity: "3", onset: "", description: "", labels: "", streams: "people" });
+  for (const text of ["Checkout is slow.", "The pool is full.", "The pool is larger now."]) await coordinator.send("write-paragraph", { slug, text });
+  const { context, page, complaints } = await open("demo-coordinator", `/i/${slug}`);
+  await lookBack(page);
+  await settled(page);
+  const asked = [];
+  page.on("request", (request) => request.url().includes("/overview-leaders") && asked.push(request.url()));
+  const [first] = await events(page);
+  for (let step = 0; step < 3; step += 1) await page.keyboard.press("ArrowRight");
+  await until("a later event", async () => (await events(page))[0] > first);
+  await settled(page);
+  await context.close();
+  assert.deepEqual({ asked, complaints }, { asked: [], complaints: [] });
+});
 
 for (const path of [room, `${room}/hypotheses`, `${room}/s/metrics`, `${room}/F-1`, `${room}/Q-4`, `${room}/E-2`, `${room}/M-1`, `${room}/timeline`]) {
   test(`nothing can be written from ${path} as it was`, async () => {

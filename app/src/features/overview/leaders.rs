@@ -3,9 +3,11 @@
 use super::title::render_title;
 use crate::api::kafka_readings::load_leaders_card;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
+use crate::live::Live;
 use crate::markup::fragments::{CURRENT_SECS, LeadersCard};
 use crate::ui::page::PageContext;
 use crate::ui::time::use_clock;
+use ledger::rules::shows_kafka_views;
 use leptos::prelude::*;
 
 const TITLE: &str = "Leadership per broker";
@@ -17,7 +19,16 @@ pub(super) fn follow_leaders(
     seq: u64,
 ) -> RwSignal<LeadersCard> {
     let card = RwSignal::new(initial);
-    let is_stale = keep_current(card, seq, move |at| load_leaders_card(page.slug(), at));
+    let live = use_context::<Live>().unwrap_or_default();
+    let is_stale = keep_current(card, seq, move |at| {
+        // Looking back reloads at every step, which is in vain for an incident without Kafka.
+        let has_no_card = at.is_some()
+            && live.with_displayed(|past| past.is_some_and(|past| !shows_kafka_views(&past.state)));
+        let slug = page.slug();
+        async move {
+            if has_no_card { Ok(LeadersCard::default()) } else { load_leaders_card(slug, at).await }
+        }
+    });
     reload_with_status(page, is_stale);
     poll(is_stale, Memo::new(move |_| card.read().is_followed.then_some(PRESENT_INTERVAL)));
     card
