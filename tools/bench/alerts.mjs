@@ -55,7 +55,7 @@ export async function measureFirstPass(report) {
     const times = [];
     for (let round = 0; round < OVERVIEW_LOADS; round += 1) {
       const asked = performance.now();
-      await (await server.ada.get(`/rpc/overview-page?slug=${incident}`)).arrayBuffer();
+      await (await server.ada.get(`/rpc/overview-screen?slug=${incident}`)).arrayBuffer();
       times.push(performance.now() - asked);
     }
     const median = times.toSorted((one, other) => one - other)[Math.floor(OVERVIEW_LOADS / 2)] ?? NaN;
