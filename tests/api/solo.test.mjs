@@ -150,6 +150,6 @@ test("a new coordinator who holds no stream is not asked to pass streams on", as
   await server.ada.run(slug, query);
   await server.ben.send("write-paragraph", { slug, text: "I am here to help." });
   await server.ada.send("hand-over", { slug, to: ben });
-  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ada, other: ada });
+  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ada, other: null });
   assert.doesNotMatch(await (await server.ben.get(`/i/${slug}/people?dialog=inbox`)).text(), /only you can query/);
 });
