@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { before, test } from "node:test";
+import { openIncident } from "../support/operator.mjs";
 import { readState } from "./demo.mjs";
 import { desk, until } from "./desk.mjs";
 import { browser, demo } from "./on-demo.mjs";
@@ -168,7 +169,7 @@ for (const path of [room, `${room}/hypotheses`]) {
 
 test("stepping through an incident without Kafka asks for no leadership", async () => {
   const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
-  const slug = await coordinator.send("open-incident", { title: "Slow checkout", severity: "3", onset: "", description: "", labels: "", streams: "people" });
+  const slug = await openIncident(coordinator, "Slow checkout");
   for (const text of ["Checkout is slow.", "The pool is full.", "The pool is larger now."]) await coordinator.send("write-paragraph", { slug, text });
   const { context, page, complaints } = await open("demo-coordinator", `/i/${slug}`);
   await lookBack(page);
