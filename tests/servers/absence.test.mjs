@@ -83,6 +83,15 @@ test("any work of the token's owner prevents a takeover", async () => {
   }
 });
 
+test("nobody takes over an incident that a person has closed, until it is reopened", async () => {
+  const slug = await openFromAlert();
+  await root.send("close-incident", { slug, why: text });
+  await assert.rejects(takeOver(server.ben, slug), FORBIDDEN);
+  assert.equal((await connectRest(slug).send("/takeover", {})).status, 403);
+  await root.send("reopen-incident", { slug, why: text });
+  await takeOver(server.ben, slug);
+});
+
 test("in a private incident nobody takes over, and only members stand in", async () => {
   const slug = await openFromAlert();
   await server.ben.send("write-paragraph", { slug, text });

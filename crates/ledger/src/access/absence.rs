@@ -2,7 +2,7 @@
 //!
 //! | The coordinator | An investigator or responder with an account may |
 //! |---|---|
-//! | Only lent their token to a webhook, and the incident is not private | Take over as coordinator |
+//! | Only lent their token to a webhook, and no person has closed the incident or made it private | Take over as coordinator |
 //! | Is anyone else, and has recorded nothing for [`AWAY_MINUTES`] | Stand in: set the status and resolve |
 //!
 //! Only the coordinator's own writes show that they are there. An open page does not, because it may
@@ -10,7 +10,7 @@
 
 use crate::access::solo::{is_idle_opener, list_manual_writes};
 use crate::id::ActorId;
-use crate::model::actor::{Actor, ActorKind, AuthMethod};
+use crate::model::actor::{Actor, ActorKind, AuthMethod, SYSTEM_ACTOR};
 use crate::model::command::{ActionCommand, Command};
 use crate::model::event::{Attribute, Event};
 use crate::model::state::{LifecycleChange, Stamp, State};
@@ -22,10 +22,13 @@ pub const AWAY_MINUTES: i64 = 30;
 /// A burst of edits needs only one [`Attribute::CoordinatorActive`].
 const ACTIVITY_INTERVAL_SECS: i64 = 60;
 
-/// Whether a member may make themselves the coordinator.
+/// Whether a member may make themselves the coordinator. That is how a responder reopens an incident
+/// that Inquest closed, whereas one that a person closed needs nobody.
 pub fn is_open_to_takeover(state: &State) -> bool {
     let Some(incident) = &state.incident else { return false };
-    !state.is_private() && is_idle_opener(state, &incident.coordinator)
+    let is_closed_by_person =
+        incident.closed.as_ref().is_some_and(|(stamp, _)| stamp.by.0 != SYSTEM_ACTOR);
+    !is_closed_by_person && !state.is_private() && is_idle_opener(state, &incident.coordinator)
 }
 
 /// The time from which a member may stand in, unless the coordinator writes again. `None` if the
