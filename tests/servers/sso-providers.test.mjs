@@ -14,6 +14,7 @@ import { serveSamples } from "../browser/prometheus.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
+import { waitForIdle } from "../support/idle.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startService } from "./service.mjs";
 
@@ -133,6 +134,49 @@ test("lent access ends an hour after the resolution", async (context) => {
   assert.deepEqual(source.requests.filter(({ form }) => form.get("end") > end), []);
   await desk(site.address, member).send("measure-action", { slug, action: "A-1" });
 });
+
+/** Each way to end an incident and to carry on two hours later. `send` posts a form as its coordinator. */
+const RENEWALS = {
+  "changing the status": {
+    end: (send) => send("change-state", { state: "resolved", why: "" }),
+    resume: (send) => send("change-state", { state: "investigating", why: "" }),
+  },
+  "reopening the incident": {
+    end: (send) => send("close-incident", { why: "It is over." }),
+    resume: (send) => send("reopen-incident", { why: "It is back." }),
+  },
+  "resolving the incident again": {
+    end: (send) => send("change-state", { state: "resolved", why: "" }),
+    resume: (send) => send("resolve-incident", { summary: "It took longer.", at: "now-1m" }),
+  },
+};
+
+for (const [name, { end, resume }] of Object.entries(RENEWALS)) {
+  test(`an outsider does not renew lent access by ${name}`, async (context) => {
+    const clock = await createClock(context);
+    const { source, site, member, slug } = await openRestrictedIncident(context, 60, clock.env);
+    const [sendAsInsider, sendAsOutsider] = [desk(site.address, member), site.ben].map((person) => (endpoint, fields) => person.send(endpoint, { slug, ...fields }));
+    await restClient(site.address, createToken(site.data, "Script", { user: "Ben" })).call(`/incidents/${slug}/takeover`, {});
+    await end(sendAsOutsider);
+    const lentUntil = Date.now() / 1000 + 3_600;
+    await clock.shift("+2h");
+    await resume(sendAsOutsider);
+    await sendAsOutsider("record-action", { text: "Much later", at: "now-15m" });
+    const measure = () => sendAsOutsider("measure-action", { action: "A-1" });
+    await assert.rejects(measure(), /restricted to these groups/);
+    await sendAsOutsider("change-state", { state: "mitigated", why: "" });
+    await waitForIdle(site);
+    assert.deepEqual(source.requests.filter(({ form }) => form.get("end") > lentUntil), []);
+
+    // Somebody with access stands in for the coordinator. Resolving lends nothing, but resuming does.
+    await clock.shift("+3h");
+    await sendAsInsider("change-state", { state: "resolved", why: "" });
+    await assert.rejects(measure(), /restricted to these groups/);
+    await sendAsInsider("change-state", { state: "investigating", why: "" });
+    await measure();
+    assert.ok((await site.loadState(slug)).actions["A-1"].measured);
+  });
+}
 
 test("the baseline of a measurement begins no earlier than the loan", async (context) => {
   const start = Math.floor(Date.now() / 1000) - 60 - 3_600;

@@ -5,5 +5,6 @@ mod cited_time;
 pub(crate) mod deletion;
 pub(crate) mod entries;
 pub(crate) mod execute;
+mod loans;
 mod replacements;
 pub(crate) mod upload;

@@ -84,9 +84,10 @@ impl AlertFollower {
             let max_age_secs = MAX_AGE_SECS + EVALUATION_SECS + history.progress.delay_secs;
             let is_old = !is_current || history.through < Some(now.plus_secs(-max_age_secs));
             let reaches_present = |rule: AlertRule| self.find_reading_end(state, &rule, now) == now;
+            // An incident can go on after its loan has ended, and the last reading is then outdated.
             if is_old
                 && !state.is_about_past_alert()
-                && state.find_alert_rule(*id).is_none_or(reaches_present)
+                && (is_ongoing(state) || state.find_alert_rule(*id).is_none_or(reaches_present))
             {
                 history.status = RuleStatus::NotRead;
             }

@@ -27,17 +27,15 @@ impl AlertFollower {
 
     /// The times for which access to the source is lent. `None` if everybody has access.
     pub(super) fn find_loan(&self, state: &State, source: &str) -> Option<Window> {
-        self.host.find_source_groups(source).and_then(|_| state.find_lending_period())
+        self.host.find_source_groups(source).and_then(|_| state.find_loan(source))
     }
 
     /// Up to when the rule is read.
     pub(super) fn find_reading_end(&self, state: &State, rule: &AlertRule, now: Micros) -> Micros {
+        let loan = rule.source.as_ref().and_then(|source| self.find_loan(state, source));
         // The incident of a past alert says nothing about the time since, whatever its source.
-        let period = if state.is_about_past_alert() {
-            state.find_lending_period()
-        } else {
-            rule.source.as_ref().and_then(|source| self.find_loan(state, source))
-        };
+        let period =
+            loan.or_else(|| state.find_lending_period().filter(|_| state.is_about_past_alert()));
         period.map_or(now, |period| period.end.min(now))
     }
 

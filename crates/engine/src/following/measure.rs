@@ -279,7 +279,7 @@ pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect
     let action = state.actions.get(&id)?;
     let default = action.expects.is_none().then(|| effect.clone());
     // Choosing for a person must not make Inquest the sponsor of windows that they have set.
-    let lent = state.find_lending_period()?;
+    let lent = state.find_loan(&effect.source)?;
     let earliest = before.end.plus_secs(-i64::from(effect.before_secs));
     let latest = after.start.plus_secs(effect.after_secs.into());
     if !state.is_alert_metric(&effect) || earliest < lent.start || lent.end < latest {

@@ -3,12 +3,14 @@
 mod firings;
 mod first_look;
 mod gaps;
+mod lending;
 mod metric;
 mod starts;
 
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 pub use gaps::{plan_gap_end, plan_gap_start};
+pub use lending::{LoanEnds, record_loan_ends};
 pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 

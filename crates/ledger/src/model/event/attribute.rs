@@ -173,6 +173,8 @@ pub enum Attribute {
     /// The [`MetricDescription`](evidence::query::MetricDescription) of a query, from the time when it
     /// was asked.
     MetricDescription,
+    /// The [`LoanEnds`](crate::rules::alert::LoanEnds) of restricted sources.
+    LoanEnds,
 }
 
 impl Attribute {
@@ -232,6 +234,7 @@ impl Attribute {
             Self::Withdrawn => "withdrawal",
             Self::SoloStart => "start of solo mode",
             Self::StandIn => "stand-in",
+            Self::LoanEnds => "end of lent access",
             Self::CoordinatorActive => "activity of the coordinator",
             Self::Invitations => "list of invitations",
             Self::Appendices => "list of appendices",
@@ -282,6 +285,7 @@ impl Attribute {
             | Self::SoloStart
             | Self::StandIn
             | Self::CoordinatorActive
+            | Self::LoanEnds
             | Self::Invitations
             | Self::AgentOwner
             | Self::CallLink
@@ -375,7 +379,7 @@ impl Attribute {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
-            || matches!(self, Self::StandIn | Self::CoordinatorActive)
+            || matches!(self, Self::StandIn | Self::CoordinatorActive | Self::LoanEnds)
             || matches!(self, Self::StoredVersion | Self::AgentAmendment | Self::AgentRecovery)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::MetricDescription)

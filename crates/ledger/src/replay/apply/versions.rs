@@ -105,6 +105,7 @@ fn is_unprinted(event: &Event, profile: Profile) -> bool {
             | Attribute::Invitations
             | Attribute::SoloStart
             | Attribute::StandIn
+            | Attribute::LoanEnds
             | Attribute::CoordinatorActive => true,
             Attribute::CustomerTitle | Attribute::CustomerText => profile != Profile::Customer,
             Attribute::ReportOutline | Attribute::ReportSection => profile == Profile::Customer,

@@ -3,20 +3,18 @@
 use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
 use crate::model::event::{Attribute, Direction, Effect, IncidentState};
 use crate::model::record::has_redaction_mark;
-use crate::model::state::{Action, Evidence, LifecycleChange, State};
+use crate::model::state::{Action, Evidence, State};
 use crate::rules::shows_kafka_views;
 use crate::rules::{incident_start, requested_windows};
 use evidence::query::QuerySpec;
 use evidence::query::zero_fill::strip_zero_fill;
-use evidence::time::{Micros, Window};
+use evidence::time::Window;
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;
 /// The query step that is stored with an action's metric, because the released format requires a
 /// step. Measurements choose their own.
 const STEP_SECS: u32 = 30;
-/// People act before an alert fires and after it has resolved, and an action's windows reach further.
-const LENDING_MARGIN_SECS: i64 = 3_600;
 
 /// The metric of an alert, as that of an action. `direction` is the way in which the alert recovers.
 pub fn describe_alert_metric(
@@ -125,36 +123,14 @@ impl State {
         }
     }
 
-    /// The times for which Inquest reads a metric with one account's access at another's request. The
-    /// onset has no part in it, because every contributor can move that.
-    pub fn find_lending_period(&self) -> Option<Window> {
-        let (opened, alert) = (self.incident.as_ref()?.opened.at, self.alert());
-        let began = alert.as_ref().map_or(opened, |alert| alert.onset.unwrap_or(alert.started));
-        let ended = alert.and_then(|alert| alert.ended).filter(|_| self.is_about_past_alert());
-        let ended = ended.into_iter().chain(self.find_resolution_time()).min();
-        let end = ended.unwrap_or(Micros(i64::MAX)).plus_secs(LENDING_MARGIN_SECS);
-        Some(Window { start: began.plus_secs(-LENDING_MARGIN_SECS).min(end), end })
-    }
-
-    /// Since when the status has been "resolved". Closing and reopening the incident do not move it.
-    fn find_resolution_time(&self) -> Option<Micros> {
-        let statuses = self
-            .lifecycle
-            .iter()
-            .rev()
-            .filter(|entry| matches!(entry.change, LifecycleChange::Status(_)));
-        let resolved = LifecycleChange::Status(IncidentState::Resolved);
-        statuses.take_while(|entry| entry.change == resolved).map(|entry| entry.at).min()
-    }
-
     /// The account whose access Inquest uses to measure the action automatically. Within the
-    /// [lending period](Self::find_lending_period), that is the incident's opener or the stream's
+    /// [lending period](Self::find_loan), that is the incident's opener or the stream's
     /// owner. Beyond it, it is whoever last set the action's time or windows.
     pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
         let lender = self.find_lender(action)?;
         let (before, after) = requested_windows(action)?;
         let covers = |period: Window| period.start <= before.start && after.end <= period.end;
-        if self.find_lending_period().is_some_and(covers) {
+        if self.find_loan(&self.choose_metric(action)?.source).is_some_and(covers) {
             return Some(lender);
         }
         // The result borrows from the state, and not from the argument.

@@ -1,0 +1,87 @@
+//! Lets only somebody with access to a restricted source renew [its loan](State::find_loan).
+//!
+//! The incident's status is its coordinator's to set, whatever their groups. A write that would extend
+//! a loan is therefore accepted, and also records that the loan stays ended.
+
+use crate::Engine;
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::decide::Decision;
+use ledger::model::actor::{Actor, ActorKind};
+use ledger::model::event::Event;
+use ledger::model::state::State;
+use ledger::rules::alert::record_loan_ends;
+use std::collections::BTreeSet;
+
+/// The loans that had ended before a command, as far as that command could change them.
+#[derive(Default)]
+pub(super) struct EndedLoans(Vec<EndedLoan>);
+
+struct EndedLoan {
+    source: String,
+    ended: Micros,
+    /// Whether the author of the command may query the source.
+    has_access: bool,
+}
+
+impl Engine {
+    /// `state` is the one before the command's `events`.
+    pub(super) async fn list_ended_loans(
+        &self,
+        state: &State,
+        actor: &Actor,
+        events: &[Event],
+    ) -> Result<EndedLoans, ApiError> {
+        let mut loans = EndedLoans::default();
+        if actor.nature == ActorKind::System {
+            return Ok(loans);
+        }
+        let changes_status = events.iter().any(|event| {
+            matches!(event, Event::StateChanged { .. } | Event::IncidentReopened { .. })
+        });
+        let sources = state.streams.iter().filter_map(|stream| stream.source.as_deref());
+        let restricted: BTreeSet<&str> =
+            sources.filter(|source| self.find_source_groups(source).is_some()).collect();
+        for source in restricted {
+            let Some(ended) = state.find_loan_end(source) else { continue };
+            let has_access = match self.authorize_source(&actor.id, source).await {
+                Err(ApiError::Refused { .. }) => false,
+                authorized => authorized.map(|()| true)?,
+            };
+            if changes_status || !has_access {
+                loans.0.push(EndedLoan { source: source.to_owned(), ended, has_access });
+            }
+        }
+        Ok(loans)
+    }
+}
+
+impl EndedLoans {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// What to add to the command, given the `state` after its events. Resolving renews nothing, because
+    /// it would lend the time for which somebody without access had the incident open.
+    pub fn settle(self, state: &State) -> Decision {
+        let recorded = state.list_loan_ends();
+        let (mut ends, mut withheld) = (recorded.clone(), Vec::new());
+        for EndedLoan { source, ended, has_access } in self.0 {
+            if has_access && !state.is_over() {
+                ends.remove(&source);
+            } else if !has_access && state.find_loan_end(&source).is_none_or(|end| end > ended) {
+                ends.insert(source.clone(), ended);
+                withheld.push(source);
+            }
+        }
+        let hint = (!withheld.is_empty() && !state.is_over()).then(|| {
+            format!(
+                "Inquest follows {} again only once somebody with access marks the incident as \
+                 investigating or mitigated.",
+                withheld.join(", ")
+            )
+        });
+        let events = (ends != recorded).then(|| record_loan_ends(&ends));
+        Decision { events: events.into_iter().collect(), hint }
+    }
+}

@@ -1,0 +1,81 @@
+//! The times for which Inquest reads a source with one account's access at another's request.
+//!
+//! The loan ends with the incident. Somebody without access to a source can still reopen the incident or
+//! move its resolution, so the engine then records in [`Attribute::LoanEnds`] when it had ended.
+
+use crate::model::event::{Attribute, Event, IncidentState};
+use crate::model::record::has_redaction_mark;
+use crate::model::state::{LifecycleChange, State};
+use evidence::time::{Micros, Window};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// People act before an alert fires and after it has resolved, and an action's windows reach further.
+const LENDING_MARGIN_SECS: i64 = 3_600;
+
+/// When the incident ended for each source whose loan nobody with access has renewed.
+pub type LoanEnds = BTreeMap<String, Micros>;
+
+/// The event that replaces the recorded ends.
+pub fn record_loan_ends(ends: &LoanEnds) -> Event {
+    let value = if ends.is_empty() { String::new() } else { json!(ends).to_string() };
+    Event::AttributeSet { item: None, attribute: Attribute::LoanEnds, value, cites: Vec::new() }
+}
+
+impl State {
+    /// The longest period for which access to any source is lent. The onset has no part in it, because
+    /// every contributor can move that.
+    pub fn find_lending_period(&self) -> Option<Window> {
+        self.lend_until(self.find_end())
+    }
+
+    /// The period for which access to this source is lent.
+    pub fn find_loan(&self, source: &str) -> Option<Window> {
+        self.lend_until(self.find_loan_end(source))
+    }
+
+    /// When the incident ended as far as this source is concerned. `None` while its loan goes on.
+    pub fn find_loan_end(&self, source: &str) -> Option<Micros> {
+        self.list_loan_ends().remove(source).into_iter().chain(self.find_end()).min()
+    }
+
+    /// If a redaction has made the record unreadable, every loan ends at the incident's opening.
+    pub fn list_loan_ends(&self) -> LoanEnds {
+        let (Some(value), Some(incident)) =
+            (self.attribute(None, Attribute::LoanEnds), &self.incident)
+        else {
+            return LoanEnds::new();
+        };
+        let readable = serde_json::from_str(value).ok().filter(|_| !has_redaction_mark(value));
+        readable.unwrap_or_else(|| {
+            let sources = self.streams.iter().filter_map(|stream| stream.source.clone());
+            sources.map(|source| (source, incident.opened.at)).collect()
+        })
+    }
+
+    fn lend_until(&self, ended: Option<Micros>) -> Option<Window> {
+        let opened = self.incident.as_ref()?.opened.at;
+        let began = self.alert().map_or(opened, |alert| alert.onset.unwrap_or(alert.started));
+        let end = ended.unwrap_or(Micros(i64::MAX)).plus_secs(LENDING_MARGIN_SECS);
+        Some(Window { start: began.plus_secs(-LENDING_MARGIN_SECS).min(end), end })
+    }
+
+    /// When the incident was resolved or closed, or the past alert that it is about ended.
+    fn find_end(&self) -> Option<Micros> {
+        let past =
+            self.alert().and_then(|alert| alert.ended).filter(|_| self.is_about_past_alert());
+        let closed = self.incident.as_ref()?.closed.as_ref().map(|(stamp, _)| stamp.at);
+        [past, self.find_resolution_time(), closed].into_iter().flatten().min()
+    }
+
+    /// Since when the status has been "resolved". Closing and reopening the incident do not move it.
+    fn find_resolution_time(&self) -> Option<Micros> {
+        let statuses = self
+            .lifecycle
+            .iter()
+            .rev()
+            .filter(|entry| matches!(entry.change, LifecycleChange::Status(_)));
+        let resolved = LifecycleChange::Status(IncidentState::Resolved);
+        statuses.take_while(|entry| entry.change == resolved).map(|entry| entry.at).min()
+    }
+}
