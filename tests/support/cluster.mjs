@@ -76,14 +76,14 @@ export async function startCountingSource() {
   return Object.assign(source, server);
 }
 
-/** The administrator `ada` goes through nginx, and `servers[n].ada` to one server. */
-export async function startCluster(config = "", postgresSettings = {}) {
+/** The administrator `ada` goes through nginx, and `servers[n].ada` to one server. `env` is the servers' further environment. */
+export async function startCluster(config = "", postgresSettings = {}, env = {}) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-cluster-"));
   const postgres = await startPostgres(postgresSettings);
   const database = postgres.createDatabase();
   const address = `http://127.0.0.1:${await findFreePort()}`;
   await writeFile(join(folder, "inquest.toml"), `[server]\npublic_url = "${address}"\n${config}`);
-  const servers = [new Server(folder, database), new Server(folder, database)];
+  const servers = [new Server(folder, database, env), new Server(folder, database, env)];
   let nginx;
   function killAll() {
     nginx?.kill("SIGKILL");
@@ -122,8 +122,8 @@ class Server {
   /** @type {import("node:child_process").ChildProcess | undefined} */
   process;
 
-  constructor(folder, database) {
-    Object.assign(this, { folder, database });
+  constructor(folder, database, env) {
+    Object.assign(this, { folder, database, env });
   }
 
   get address() {
@@ -132,7 +132,7 @@ class Server {
 
   async start() {
     const args = ["serve", "--listen", this.host, "--database", this.database, "--config", "inquest.toml", "--log", "warn"];
-    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH } });
+    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH, ...this.env } });
     this.ended = once(this.process, "close");
     this.log = [];
     this.host = await new Promise((resolve, reject) => {

@@ -23,6 +23,8 @@ use store::audit::AuditRow;
 use store::{People, StoreError};
 use uuid::Uuid;
 
+/// The author of automatic deletions. The log shows Inquest's own ID as the command line.
+pub(crate) const RETENTION_ACTOR: &str = "inquest:retention";
 /// Anybody can cause a failed sign-in, so those entries expire.
 const FAILURE_RETENTION_SECS: i64 = 90 * 86_400;
 

@@ -9,6 +9,7 @@ use crate::queries::watch::WATCH_TASK;
 use crate::tasks::{Loops, Rounds, TaskCount};
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use sources::config::AutomationConfig;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -36,6 +37,10 @@ pub(crate) enum Loop {
     /// Finishes interrupted moves of alerts, and closes untouched incidents.
     AlertTidying {
         close_after: Option<Duration>,
+    },
+    /// Deletes the untouched incidents that have been closed for this long.
+    Retention {
+        delete_after: Duration,
     },
     /// Ends the first looks whose server has gone.
     LostFirstLooks,
@@ -66,6 +71,9 @@ impl Loop {
             Self::AlertTidying { close_after } => {
                 engine.tidy_alerts(every(2 * SECOND, "alert_tidying"), close_after).boxed()
             }
+            Self::Retention { delete_after } => engine
+                .delete_untouched_incidents(every(10 * SECOND, "retention"), delete_after)
+                .boxed(),
             Self::LostFirstLooks => {
                 engine.end_lost_first_looks(every(2 * SECOND, "lost_first_looks")).boxed()
             }
@@ -74,9 +82,16 @@ impl Loop {
 }
 
 impl Engine {
-    /// Starts a server's loops. Call it once. With `close_untouched_after`, an incident that nobody has
-    /// touched is closed once its alerts have been resolved for that long.
+    /// Like [`start_configured_loops`](Self::start_configured_loops), but deletes no incident.
     pub fn start_loops(&self, close_untouched_after: Option<Duration>) -> Loops {
+        let mut config = AutomationConfig::default();
+        config.close_untouched_after = close_untouched_after;
+        self.start_configured_loops(&config)
+    }
+
+    /// Starts a server's loops. Call it once. The configuration says when the incidents that nobody has
+    /// touched are closed and deleted.
+    pub fn start_configured_loops(&self, config: &AutomationConfig) -> Loops {
         let loops = [
             Loop::SourceHealth,
             Loop::StoreSignals,
@@ -88,10 +103,12 @@ impl Engine {
             Loop::Purge,
             Loop::Sweep,
             Loop::Summaries,
-            Loop::AlertTidying { close_after: close_untouched_after },
+            Loop::AlertTidying { close_after: config.close_untouched_after },
             Loop::LostFirstLooks,
         ];
-        Loops::start(loops.map(|kind| kind.run(self.clone())))
+        let retention =
+            config.delete_untouched_after.map(|delete_after| Loop::Retention { delete_after });
+        Loops::start(loops.into_iter().chain(retention).map(|kind| kind.run(self.clone())))
     }
 
     /// Leaves this server's first looks to another server or to the next start. A shutdown goes on with

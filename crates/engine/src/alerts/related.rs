@@ -2,8 +2,8 @@
 //!
 //! This module lists the incidents that may be the same outage. `moving` merges them or moves an alert
 //! out, `routing` sends later notifications after their alerts, `gaps` notes which groups have
-//! unknown alerts, `closing` closes an incident that nobody needed, and `previous` finds an alert's
-//! last incident. `explained` labels the changes of a resolved one.
+//! unknown alerts, `closing` closes an incident that is `untouched`, `retention` deletes it later, and
+//! `previous` finds an alert's last incident. `explained` labels the changes of a resolved one.
 //! All of them start from the cached summaries, so that none loads every incident.
 
 mod closing;
@@ -11,8 +11,10 @@ mod explained;
 mod gaps;
 mod moving;
 mod previous;
+mod retention;
 mod routing;
 mod scope;
+mod untouched;
 
 pub use routing::{AlertRoute, RoutedIncident};
 
@@ -30,7 +32,7 @@ use ledger::decide::transfers::check_merge;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
 use ledger::model::transfers::Transfers;
 use ledger::view::timeline;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -149,14 +151,9 @@ impl Engine {
     /// that nobody has touched, once their alerts have been resolved for that long. Runs forever.
     pub(crate) async fn tidy_alerts(self, rounds: Rounds, close_after: Option<Duration>) {
         let close_after_secs = close_after.and_then(|after| i64::try_from(after.as_secs()).ok());
-        // An incident that somebody has touched stays so, and its events need not be read again.
-        let mut touched = HashSet::new();
+        let mut closer = close_after_secs.map(closing::Closer::new);
         loop {
             rounds.wait().await;
-            let is_due = |summary: &Summary| {
-                let resolved = summary.alerts.unattended_since.zip(close_after_secs);
-                resolved.is_some_and(|(at, secs)| at.plus_secs(secs) <= self.clock.now())
-            };
             // A failure is logged, and the next round tries again.
             let is_moving =
                 |summary: &Summary| summary.alerts.transfers.find_incomplete().is_some();
@@ -164,13 +161,8 @@ impl Engine {
                 let _ = self.complete_departures(&ledger).await;
                 self.0.summaries.invalidate(&ledger);
             }
-            for ledger in self.0.summaries.list_matching(is_due) {
-                if !touched.contains(&ledger)
-                    && let Some(secs) = close_after_secs
-                    && let Ok(closing::Outcome::Touched) = self.close_untouched(&ledger, secs).await
-                {
-                    touched.insert(ledger);
-                }
+            if let Some(closer) = &mut closer {
+                closer.close_due(&self).await;
             }
         }
     }

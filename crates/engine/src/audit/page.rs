@@ -1,6 +1,6 @@
 //! Reads the audit log, without the entries of incidents that the reader cannot see.
 
-use super::AuditAction;
+use super::{AuditAction, RETENTION_ACTOR};
 use crate::requests::actors::{display_name, signed_in};
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
@@ -142,6 +142,7 @@ fn to_entry(row: AuditRow, incident: Option<Slug>, names: &Names) -> AuditEntry 
 fn describe_actor(actor: &ActorId, names: &Names) -> String {
     match names.0.get(actor) {
         _ if actor.0 == ids::SYSTEM => COMMAND_LINE.to_owned(),
+        _ if actor.0 == RETENTION_ACTOR => "Inquest (automatic)".to_owned(),
         Some(name) if name.by_link => format!("{} (guest)", name.name),
         Some(name) if name.agent => format!("{} (agent)", name.name),
         _ => display_name(names, actor),

@@ -13,7 +13,8 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::storage::StoredIncident;
 use ledger::access::authorization::Audience;
-use ledger::id::{LedgerId, Slug};
+use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::model::state::State;
 use std::collections::HashSet;
 use store::deletion::Deletion;
 use tokio::sync::Mutex;
@@ -56,10 +57,7 @@ impl Engine {
         // In a task, so that a client that disconnects does not leave the evidence behind.
         let task = self.tasks().spawn("removal", async move {
             let deletion = engine.delete_rows(&session, &slug).await?;
-            engine.0.deletions.0.lock().await.insert(deletion.id);
-            engine.forget_incident(&deletion.ledger).await;
-            engine.sources.refresh_modes().await;
-            let is_removed = engine.remove_remains(&deletion.ledger).await.is_ok();
+            let is_removed = engine.finish_deletion(deletion).await;
             engine.purge_after_deletion(is_removed).await
         });
         task.await.map_err(failed)?
@@ -69,16 +67,37 @@ impl Engine {
         // A later event could have made the incident private, so it is authorized again.
         for _ in 0..MAX_ATTEMPTS {
             let (ledger, state) = self.authorize_incident(session, slug).await?;
-            let entry = Entry::new(AuditAction::IncidentDeleted, &signed_in(session)?.actor.id)
-                .incident(&ledger)
-                .detail(format!("Events: {}, evidence: {}", state.seq, state.evidence.len()))
-                .to_row(self.clock.now());
-            let deletion = Deletion::new(ledger, Audience::of(&state));
-            if self.store.delete_incident(&deletion, state.seq, &entry).await.map_err(failed)? {
+            let actor = &signed_in(session)?.actor.id;
+            if let Some(deletion) = self.delete_rows_at(&ledger, &state, actor).await? {
                 return Ok(deletion);
             }
         }
         Err(write_conflict().into())
+    }
+
+    /// Writes the audit entry in the same transaction. `None` if the incident is no longer at `state`.
+    pub(crate) async fn delete_rows_at(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        actor: &ActorId,
+    ) -> Result<Option<Deletion>, ApiError> {
+        let entry = Entry::new(AuditAction::IncidentDeleted, actor)
+            .incident(ledger)
+            .detail(format!("Events: {}, evidence: {}", state.seq, state.evidence.len()))
+            .to_row(self.clock.now());
+        let deletion = Deletion::new(ledger.clone(), Audience::of(state));
+        let is_deleted =
+            self.store.delete_incident(&deletion, state.seq, &entry).await.map_err(failed)?;
+        Ok(is_deleted.then_some(deletion))
+    }
+
+    /// Follows this server's deletion of the rows. Returns whether the evidence is removed too.
+    pub(crate) async fn finish_deletion(&self, deletion: Deletion) -> bool {
+        self.0.deletions.0.lock().await.insert(deletion.id);
+        self.forget_incident(&deletion.ledger).await;
+        self.sources.refresh_modes().await;
+        self.remove_remains(&deletion.ledger).await.is_ok()
     }
 
     /// Applies the deletions of other processes.

@@ -30,6 +30,8 @@ pub struct AutomationConfig {
     pub runs_first_pass: bool,
     /// How long after its alerts have resolved an incident closes, if nobody has touched it.
     pub close_untouched_after: Option<Duration>,
+    /// How long after Inquest has closed it an incident is deleted, if nobody has touched it.
+    pub delete_untouched_after: Option<Duration>,
     /// The Markdown that prefills the team's own sections of a post-mortem.
     pub post_mortem_template: Option<String>,
 }
@@ -63,6 +65,7 @@ struct AlertsTable {
     /// Whether an alert starts a first look.
     first_pass: bool,
     close_untouched_after_minutes: Option<NonZeroU32>,
+    delete_untouched_after_days: Option<NonZeroU32>,
 }
 
 #[derive(Default, Deserialize)]
@@ -106,6 +109,7 @@ impl Default for AutomationConfig {
             ticket_url: None,
             runs_first_pass: false,
             close_untouched_after: None,
+            delete_untouched_after: None,
             post_mortem_template: None,
         }
     }
@@ -145,6 +149,8 @@ impl AutomationConfig {
             runs_first_pass: alerts.first_pass,
             close_untouched_after: (alerts.close_untouched_after_minutes)
                 .map(|minutes| Duration::from_mins(minutes.get().into())),
+            delete_untouched_after: (alerts.delete_untouched_after_days)
+                .map(|days| Duration::from_hours(24 * u64::from(days.get()))),
             post_mortem_template: post_mortem
                 .map(|table| read_template(&folder.join(table.template_file)))
                 .transpose()?,
@@ -223,6 +229,7 @@ mod tests {
             ("[tickets]\nurl = 'https://a.example/new'", "needs {title}"),
             ("[tickets]\nurl = 'https://a.example/?a={title}&b={body}'", "needs {title}"),
             ("[alerts]\nclose_untouched_after_minutes = 0", "nonzero"),
+            ("[alerts]\ndelete_untouched_after_days = 0", "nonzero"),
             ("[api]\nlegacy_step_defaults = 'yes'", "expected a boolean"),
             ("[api]\nlegacy_proofs = 1", "expected a boolean"),
             ("[api]\nrequests_per_minute = 0", "nonzero"),

@@ -1,0 +1,92 @@
+//! Deletes old incidents that an alert opened, that Inquest closed, and that nobody worked on.
+//!
+//! Every server may do this at once. The store deletes an incident only if it has no event after those
+//! that were checked, so a person's write always wins, and only one server writes the audit entry.
+
+use super::untouched::{has_requested_work, is_touched};
+use crate::audit::RETENTION_ACTOR;
+use crate::incidents::listing::Summary;
+use crate::requests::ids;
+use crate::tasks::Rounds;
+use crate::{Engine, failed};
+use api::error::ApiError;
+use ledger::model::webhook::WEBHOOK_LABEL;
+use std::collections::HashSet;
+use std::time::Duration;
+use store::bundle::read_all;
+
+/// With SQLite, other writes wait for a deletion, so a backlog is spread over several rounds.
+const MAX_DELETIONS_PER_ROUND: usize = 10;
+
+enum Outcome {
+    /// Some of its evidence may be left for the sweep.
+    Deleted { is_evidence_removed: bool },
+    /// It is never to be deleted.
+    Kept,
+    /// It has been written to or deleted since it was loaded.
+    Changed,
+}
+
+impl Engine {
+    /// Deletes each untouched incident once it has been closed for `after`. Runs forever.
+    pub(crate) async fn delete_untouched_incidents(self, rounds: Rounds, after: Duration) {
+        let after_secs = i64::try_from(after.as_secs()).unwrap_or(i64::MAX);
+        let mut kept = HashSet::new();
+        loop {
+            rounds.wait().await;
+            let now = self.clock.now();
+            let due = self.0.summaries.select(|summary| {
+                summary.alerts.is_closed_by_inquest
+                    && summary.row.closed.is_some_and(|at| now.secs() - at.secs() >= after_secs)
+                    && !kept.contains(&summary.ledger)
+            });
+            let (mut deleted_count, mut is_all_removed) = (0, true);
+            for summary in due {
+                // A failure is logged, and the next round tries again.
+                match self.delete_untouched(&summary).await {
+                    Ok(Outcome::Deleted { is_evidence_removed }) => {
+                        deleted_count += 1;
+                        is_all_removed &= is_evidence_removed;
+                    }
+                    Ok(Outcome::Kept) => drop(kept.insert(summary.ledger.clone())),
+                    Ok(Outcome::Changed) | Err(ApiError::Missing) => {
+                        self.0.summaries.invalidate(&summary.ledger);
+                    }
+                    Err(_) => {}
+                }
+                if deleted_count == MAX_DELETIONS_PER_ROUND {
+                    break;
+                }
+            }
+            if deleted_count > 0 {
+                // The purge and the sweep go on with whatever could not be erased now.
+                let _ = self.purge_after_deletion(is_all_removed).await;
+            }
+        }
+    }
+
+    async fn delete_untouched(&self, summary: &Summary) -> Result<Outcome, ApiError> {
+        let ledger = &summary.ledger;
+        let rows = self.store.find_ledgers(std::slice::from_ref(ledger)).await.map_err(failed)?;
+        let row = rows.first().ok_or(ApiError::Missing)?;
+        let loaded = self.load_incident_through(ledger, row.last_seq).await?;
+        let state = loaded.lock().await.state.clone();
+        let records = read_all(self.store.as_ref(), ledger).await.map_err(failed)?;
+        let incident = state.incident.as_ref().ok_or(ApiError::Missing)?;
+        // Whoever imports an incident that has already closed wants to have it.
+        let was_closed_here = (incident.closed.as_ref())
+            .is_some_and(|(closed, _)| closed.by.0 == ids::SYSTEM && row.created_at <= closed.at);
+        if !was_closed_here
+            || !incident.labels.contains_key(WEBHOOK_LABEL)
+            || is_touched(&state, &records)
+            || has_requested_work(&state, &records)
+        {
+            return Ok(Outcome::Kept);
+        }
+        let Some(deletion) = self.delete_rows_at(ledger, &state, &RETENTION_ACTOR.into()).await?
+        else {
+            return Ok(Outcome::Changed);
+        };
+        Ok(Outcome::Deleted { is_evidence_removed: self.finish_deletion(deletion).await })
+    }
+}
