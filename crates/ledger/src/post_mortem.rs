@@ -46,6 +46,7 @@ mod summary;
 mod timeline;
 mod unmatched;
 mod verdicts;
+mod withdrawn_cause;
 mod wording;
 
 pub use crate::model::publication::Appendix;
@@ -69,6 +70,7 @@ pub use sections::heading;
 pub use unmatched::{
     Doubt, DoubtfulNumber, NumberMark, NumberPoints, SectionPoint, UnmatchedNumbers,
 };
+pub use withdrawn_cause::describe_correction;
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;

@@ -13,9 +13,9 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
 use ledger::id::FollowUpId;
 use ledger::model::authoring::{ReportEdit, SectionKey};
-use ledger::model::event::{Attribute, Role};
+use ledger::model::event::{Attribute, Profile, Role};
 use ledger::model::state::{FollowUp, State};
-use ledger::post_mortem::{CustomerDraft, Difference};
+use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
 use serde_json::json;
@@ -173,6 +173,8 @@ fn add_alias() -> Dialog {
 }
 
 fn publish(request: &DialogRequest<'_>) -> Dialog {
+    let correction = describe_correction(request.state, Profile::Internal)
+        .map(|text| view! { <p class="notice warning">{text}</p> });
     let audience = request.param("for").unwrap_or("internal").to_owned();
     let audiences = options(&[
         ("internal", "Internal"),
@@ -187,6 +189,7 @@ fn publish(request: &DialogRequest<'_>) -> Dialog {
     let required = !request.state.published.is_empty();
     let form = view! {
         <DialogForm action={Submission::to::<PublishVersion>()} name="publish" submit="Publish">
+            {correction}
             {hidden("appendices", appendices)}
             <SelectField name="profile" label="Audience" options=audiences value=audience/>
             <TextField name="why" label="What changed" required/>

@@ -10,7 +10,7 @@ use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
 use super::preview::PREVIEW_ID;
 use super::unfinished::offer_status_change;
-use super::versions::{render_badge, render_versions};
+use super::versions::{render_badge, render_version_warning, render_versions};
 use crate::api::report_editor::read_report_screen;
 use crate::features::timeline::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
@@ -161,6 +161,7 @@ fn render_sheet(
     view! {
         <div class="stack">
             {move || render_status_notice(status.get()?, writes.get())}
+            {move || preview.with(render_version_warning)}
             {move || preview.with(render_secret_warning)}
             {move || preview.with(render_rewording_request)}
             {move || preview.read().untitled_chart.filter(|_| writes.get()).map(render_title_request)}

@@ -6,9 +6,9 @@ use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
-use crate::ui::status::{Tone, badge, status};
+use crate::ui::status::{Tone, badge, notice, status};
 use ledger::id::{AnyId, Slug};
-use ledger::post_mortem::pages::{PostMortemPage, VersionRow};
+use ledger::post_mortem::pages::{PostMortemPage, PostMortemPreview, VersionRow};
 use ledger::post_mortem::published::LaterRetractions;
 use leptos::prelude::*;
 use server_fn::ServerFn;
@@ -27,6 +27,15 @@ pub(super) fn render_badge(page: &PostMortemPage, retractions: &[LaterRetraction
             &format!("Version {version} rests on a retracted claim"),
         ),
     }
+}
+
+/// A version never changes, so its readers learn of a withdrawn root cause only from a new one.
+pub(super) fn render_version_warning(preview: &PostMortemPreview) -> Option<AnyView> {
+    if preview.version_warnings.is_empty() {
+        return None;
+    }
+    let warning = preview.version_warnings.join(" ");
+    Some(view! { <div class="screen-only">{notice(Tone::Warning, warning)}</div> }.into_any())
 }
 
 fn list_retracted(retractions: &[LaterRetractions], version: u32) -> &[AnyId] {

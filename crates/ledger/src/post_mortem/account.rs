@@ -1,8 +1,10 @@
 //! What follows page one: how it happened, how that was tested, what was ruled out, and when.
 
+mod disputes;
 mod retractions;
 mod steps;
 
+pub(super) use disputes::build_dispute_appendix;
 pub(super) use steps::{quote_step, tag_dispute};
 
 use super::own_sections::WrittenAccount;

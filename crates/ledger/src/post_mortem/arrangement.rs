@@ -3,6 +3,7 @@
 //! To its author, each row of page one is a section. So the rows are taken apart here, and
 //! [`join_rows`] makes one list of adjacent rows again before the report is exported.
 
+mod cause_doubts;
 mod source;
 mod typed;
 
@@ -95,6 +96,9 @@ fn arrange_section(
     compiler.apply_figure_choices(&mut generated, &edits);
     let table = generated.pop_if(|last| key.has_live_table() && last.is_table());
     printed.content = compiler.compile_section(&edits, &generated);
+    if key.as_str() == SectionKey::ROOT_CAUSE {
+        cause_doubts::tag_own_words(compiler.state, &edits, &mut printed.content);
+    }
     printed.content.extend(table);
     printed.key = Some(key.clone());
     if compiler.profile == Profile::Management {

@@ -13,7 +13,7 @@ use crate::model::actor::Names;
 use crate::model::event::QuestionEnd;
 use crate::model::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{absence_of_finding, corroboration_of};
+use crate::rules::{absence_of_finding, corroboration_of, find_dispute};
 use crate::text::{code_block, escape_markdown, single_line};
 use crate::view::wording::describe_question;
 use evidence::secrets::mask;
@@ -77,6 +77,9 @@ fn describe_finding(state: &State, impact: &RetractionImpact, finding: &Finding)
         details.extend(text.as_ref().map(|text| format!("{label}: {}", single_line(text))));
     }
     details.extend(list_caveats(state, impact, finding));
+    let dispute = find_dispute(state, finding.id.into());
+    details
+        .extend(dispute.map(|open| format!("**Disputed because:** {}", single_line(&open.text))));
     let sources = corroboration_of(state, finding.id.into()).sources;
     if sources > 1 {
         details.push(format!("Draws on {sources} sources."));

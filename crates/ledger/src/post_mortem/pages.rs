@@ -7,6 +7,7 @@ use crate::model::state::State;
 use crate::post_mortem::evidence_title::UNTITLED;
 use crate::post_mortem::published::LaterRetractions;
 use crate::post_mortem::report::Report;
+use crate::post_mortem::withdrawn_cause::list_version_warnings;
 use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
     brief_as_of, build_report, build_with_number_points, ids_of, lint,
@@ -74,6 +75,9 @@ pub struct PostMortemPreview {
     /// The server fills this in, because it needs the earlier states.
     #[serde(default)]
     pub later_retractions: Vec<LaterRetractions>,
+    /// A sentence for each audience whose newest version has lost its root cause.
+    #[serde(default)]
+    pub version_warnings: Vec<String>,
 }
 
 /// A preview whose proofs are yet to be loaded.
@@ -157,6 +161,7 @@ impl<'a> PendingPreview<'a> {
             texts_to_reword,
             untitled_chart: untitled.map(|proof| proof.evidence),
             later_retractions: Vec::new(),
+            version_warnings: list_version_warnings(state),
             gaps: crate::post_mortem::list_gaps(state),
         }
     }

@@ -9,6 +9,7 @@ pub(crate) use time_axes::share_time_axes;
 use crate::id::{AnyId, EvidenceId};
 use crate::model::state::State;
 use crate::proof::{CitedEvidence, Claim, FigureRequest, ProofRequest, ProofView};
+use crate::rules::find_dispute;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::steps::claims::find_claim;
 use crate::text::figure::{Figure, MarkName, format_lines};
@@ -27,6 +28,7 @@ pub fn resolve_figure(state: &State, figure: &Figure) -> FigureRequest {
     request.evidence = evidence;
     request.warning = find_warning(state, request.figure.subject)
         .or_else(|| warn_of_caption(state, &request.figure.caption))
+        .or_else(|| warn_of_dispute(state, &request.figure))
         .map(str::to_owned);
     if let Some(obstacle) = obstacles::find_obstacle(state, &request) {
         request.basis = Err(obstacle);
@@ -203,6 +205,15 @@ fn warn_of_caption(state: &State, caption: &str) -> Option<&'static str> {
     let impact = RetractionImpact::of(state);
     let is_affected = |id: AnyId| state.is_retracted(id) || impact.for_item(id).is_some();
     cited.iter().any(|(id, _)| is_affected(*id)).then_some("Caption depends on a retracted claim")
+}
+
+fn warn_of_dispute(state: &State, figure: &Figure) -> Option<&'static str> {
+    let is_disputed = |id: AnyId| find_dispute(state, id).is_some();
+    if is_disputed(figure.subject) {
+        return Some("Disputed finding");
+    }
+    let cited = citations(&figure.caption);
+    cited.iter().any(|(id, _)| is_disputed(*id)).then_some("Caption depends on a disputed finding")
 }
 
 /// Retracted evidence needs no warning here, because every proof of it has a caution.

@@ -7,7 +7,7 @@ use super::report::{Content, PlacedProof, Report, ReportSection};
 use super::sections::{prose, section};
 use super::{
     Appendix, Block, DRAFT, Document, NumberPoints, account, aliases, closing, customer,
-    evidence_list, lint, number_marks, references,
+    describe_correction, evidence_list, lint, number_marks, references,
 };
 use crate::model::actor::Names;
 use crate::model::authoring::SectionKey;
@@ -148,6 +148,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         title,
         date: incident_start(state).day(),
         facts,
+        correction: describe_correction(state, profile),
         sections: Vec::new(),
         references: Vec::new(),
         lint: Vec::new(),
@@ -174,6 +175,7 @@ fn build_sections(
         return sections;
     }
     account::append_retractions(state, names, &mut sections);
+    sections.push(account::build_dispute_appendix(state));
     for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
         let edits = state.read_section_edits(&SectionKey::of_appendix(appendix));
         for mut section in appendix.build(state, names, &sections, &quoted) {

@@ -9,12 +9,14 @@
 
 mod beliefs;
 mod cautions;
+mod links;
 mod named;
 mod numbering;
 mod provenance;
 mod samples;
 
 pub(super) use beliefs::Retracted;
+pub(super) use links::list_linked_ids;
 pub(super) use named::name_kind;
 pub(super) use numbering::resolve;
 pub(super) use provenance::{build_reference, place_proof};
@@ -128,7 +130,9 @@ impl Rewriter<'_> {
             Some(_) => self.state.has(id),
             None => self.needs_caution(id, scope),
         };
-        if citations(text).iter().any(|(id, _)| may_change(*id)) {
+        if citations(text).iter().any(|(id, _)| may_change(*id))
+            || !self.list_label_cautions(&list_linked_ids(text), scope).is_empty()
+        {
             *text = to_source(&self.rewrite(tokenize(text).into(), scope));
         }
     }
@@ -150,6 +154,10 @@ impl Rewriter<'_> {
                 }
                 _ => {
                     out.push(token);
+                    let cautions = self.list_label_cautions(&links::read_last_label(&out), scope);
+                    if !cautions.is_empty() {
+                        out.push(Token::Text(format!(" ({})", cautions.join("; "))));
+                    }
                     continue;
                 }
             };

@@ -21,6 +21,9 @@ use crate::text::{Prose, images};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// The label of a report's correction.
+pub(super) const CORRECTION: &str = "Correction";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Report {
@@ -30,6 +33,9 @@ pub struct Report {
     pub date: String,
     /// Name and value pairs, such as the version, the severity and the status.
     pub facts: Vec<(String, String)>,
+    /// Plain text beneath the facts, which says that a root cause was retracted or ruled out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) correction: Option<String>,
     /// Non-empty sections only.
     pub sections: Vec<ReportSection>,
     /// The cited and shown evidence in reading order, numbered from 1. Empty unless the report lists
@@ -177,6 +183,9 @@ pub struct Statement {
     pub tag: Option<Tag>,
     /// Plain text beneath it, such as "Explained in 6 steps." May be empty.
     pub remark: String,
+    /// Whether it quotes the command of an action, which must never become editable text.
+    #[serde(skip)]
+    pub(crate) is_command: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -84,15 +84,6 @@ impl Statement {
     }
 }
 
-/// Whether a generated statement is the command of an action.
-pub(super) fn is_command(state: &State, statement: &Statement) -> bool {
-    let mut commands = state
-        .actions
-        .values()
-        .filter_map(|action| actions::quote_command(action, Profile::Internal));
-    commands.any(|command| command == *statement)
-}
-
 impl SummaryRow {
     fn new(anchor: &str, label: &str, statements: Vec<Statement>) -> Self {
         Self { anchor: anchor.to_owned(), label: label.to_owned(), statements }

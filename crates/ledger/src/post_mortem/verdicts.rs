@@ -10,7 +10,7 @@ use crate::id::{EvidenceId, FindingId, HypothesisId};
 use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
-    ruling_findings, state_of, supporting_findings, test_result,
+    find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
 use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -29,12 +29,13 @@ struct Observation {
 }
 
 impl Observation {
+    /// A disputed finding is cited itself, because its mark stands beside the citation.
     fn of_finding(state: &State, finding: &Finding) -> Self {
-        Self {
-            text: to_sentence(&finding.text),
-            finding: Some(finding.id),
-            evidence: evidence_behind(state, &finding.cites),
+        let mut text = to_sentence(&finding.text);
+        if find_dispute(state, finding.id.into()).is_some() && !state.predates_editor() {
+            text = format!("{}{}.", text.trim_end_matches('.'), cite([finding.id]));
         }
+        Self { text, finding: Some(finding.id), evidence: evidence_behind(state, &finding.cites) }
     }
 
     /// The answer that came with a result. A finding that was retracted since says nothing.
@@ -107,7 +108,10 @@ fn describe_test(
     if is_repeated && (!has_survived || state.is_first_edition()) {
         observation.text.clear();
     }
-    if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question)) {
+    // Any later version quotes the dispute in an appendix.
+    if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question))
+        && state.predates_editor()
+    {
         let why = format!("**Disputed because:** {}", single_line(&dispute.text));
         observation.text = join_sentences([observation.text, why]);
     }

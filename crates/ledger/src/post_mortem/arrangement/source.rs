@@ -13,7 +13,6 @@ use crate::post_mortem::placed_figures::describe_as_figure;
 use crate::post_mortem::report::{
     Content, PlacedProof, ReportStep, Statement, append_tags, convert_verdict,
 };
-use crate::post_mortem::summary::is_command;
 use crate::post_mortem::wording::to_sentence;
 use crate::rules::{evidence_behind, explanations};
 use crate::text::{Prose, citations, escape_markdown, markdown_table, single_line};
@@ -61,7 +60,7 @@ impl<'a> SourceWriter<'a> {
             Content::Block(Block::Heading(text)) => vec![format!("### {}", escape_markdown(text))],
             Content::Block(Block::Prose(text)) => vec![text.0.clone()],
             Content::Summary(_) => (content.statements())
-                .filter(|statement| !is_command(self.state, statement))
+                .filter(|statement| !statement.is_command)
                 .flat_map(|statement| self.write_statement(key, statement))
                 .collect(),
             Content::KeyFigures(figures) => {

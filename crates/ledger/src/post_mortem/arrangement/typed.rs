@@ -11,7 +11,6 @@ use crate::post_mortem::report::{
     Content, KeyFigure, PlacedProof, Statement, SummaryRow, Tag, TagTone,
 };
 use crate::post_mortem::sections::prose;
-use crate::post_mortem::summary::is_command;
 use crate::post_mortem::{Block, is_image};
 use crate::rules::{HypothesisState, state_of};
 use crate::text::figure::{Figure, FoundFigure, find_figures};
@@ -70,7 +69,7 @@ impl Compiler<'_> {
             let doubt = of_record().find_map(|statement| statement.tag.clone());
             statement.tag = self.tag_refuted_cause(&statement.text).or(doubt);
         }
-        let commands = of_record().filter(|statement| is_command(self.state, statement)).cloned();
+        let commands = of_record().filter(|statement| statement.is_command).cloned();
         let statements = std::iter::once(statement).chain(commands).collect();
         SummaryRow { anchor: key.to_string(), label: String::new(), statements }
     }

@@ -17,7 +17,7 @@
 use super::{HEADING, find_title};
 use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
-use crate::model::state::{AuthoredText, Incident, State};
+use crate::model::state::{AuthoredText, Incident, Stamp, State};
 use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
 use crate::rules::impact::{MAX_LISTED_PERIODS, list_onsets};
 use crate::rules::retraction_impact::RetractionImpact;
@@ -47,7 +47,7 @@ impl CustomerDraft {
     /// Changes `state` as accepting this draft would. No event is recorded.
     pub(crate) fn apply_to(self, state: &mut State) {
         let Some(incident) = &state.incident else { return };
-        let stamp = incident.opened.clone();
+        let stamp = Stamp { seq: state.seq, ..incident.opened.clone() };
         for (attribute, text) in
             [(Attribute::CustomerTitle, self.title), (Attribute::CustomerText, self.text)]
         {

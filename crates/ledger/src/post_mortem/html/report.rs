@@ -11,8 +11,8 @@ use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
 use crate::post_mortem::report::{
-    Content, PlacedProof, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim,
-    Statement, SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
+    CORRECTION, Content, PlacedProof, Placement, Reference, Report, ReportSection, ReportStep,
+    RetractedClaim, Statement, SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
 };
 use crate::post_mortem::{Appendix, Block};
 use crate::proof::{Frame, ProofContent};
@@ -47,6 +47,11 @@ impl Report {
     pub fn to_page_style(&self) -> String {
         format_page_style(self.name_kind(), &self.title)
     }
+}
+
+fn render_correction(text: &str) -> String {
+    let label = render_label(CORRECTION, TagTone::Bad);
+    format!("\n<p class=\"report-correction\">{label} {}</p>", escape_html(text))
 }
 
 struct ReportWriter<'a> {
@@ -133,7 +138,7 @@ impl<'a> ReportWriter<'a> {
     }
 
     fn render_header(&self) -> String {
-        let Report { title, date, facts, .. } = self.report;
+        let Report { title, date, facts, correction, .. } = self.report;
         let kind = match self.report.name_kind() {
             "" => String::new(),
             kind => format!("<b>{kind}</b> · "),
@@ -150,9 +155,10 @@ impl<'a> ReportWriter<'a> {
                 None => others.push(format!("{name}: {value}")),
             }
         }
+        let correction = correction.as_deref().map(render_correction).unwrap_or_default();
         format!(
             "<header{class}><p class=\"kicker\">{kind}{date}Times are UTC</p>\n{}\
-             <p class=\"sheet-facts\">{}{}</p></header>\n",
+             <p class=\"sheet-facts\">{}{}</p>{correction}</header>\n",
             self.writer.wrap_heading(0, "sheet-title", &render_title(title)),
             tags.join("\n"),
             render_meta(&others.join(" · "))

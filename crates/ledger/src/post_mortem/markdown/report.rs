@@ -5,8 +5,8 @@ use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
 use crate::post_mortem::report::{
-    Content, KeyFigure, Reference, Report, ReportSection, ReportStep, RetractedClaim, SummaryRow,
-    Tag, TimelineRow, VerdictRow,
+    CORRECTION, Content, KeyFigure, Reference, Report, ReportSection, ReportStep, RetractedClaim,
+    SummaryRow, Tag, TimelineRow, VerdictRow,
 };
 use crate::post_mortem::{KEY_FIGURES, LEAD_CHART, OPEN_POINTS};
 use crate::proof::ProofContent;
@@ -49,7 +49,10 @@ fn render_header(report: &Report) -> String {
     let facts: Vec<String> =
         report.facts.iter().map(|(name, value)| join_words(&[name, value], ": ")).collect();
     let title = format!("# {}", escape_markdown(&report.title));
-    join_blocks([title, escape_markdown(&kicker), render_list(&facts)])
+    let correction = report.correction.as_deref().map(escape_markdown);
+    let correction = correction.map(|text| format!("> **{CORRECTION}:** {text}"));
+    let blocks = [title, escape_markdown(&kicker), render_list(&facts)];
+    join_blocks(blocks.into_iter().chain(correction))
 }
 
 fn render_footer(report: &Report, export: ReportExport<'_>) -> String {

@@ -9,6 +9,7 @@ use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, Profile};
 use crate::model::state::{Published, State};
+use crate::post_mortem::references::list_linked_ids;
 use crate::post_mortem::{Appendix, NumberPoints, build_report};
 use crate::rules::evidence_behind;
 use crate::rules::retraction_impact::supports;
@@ -95,6 +96,7 @@ fn list_cited_by_authors(state: &State) -> Vec<AnyId> {
     let mut cited = Vec::new();
     for text in texts {
         cited.extend(citations(text).into_iter().map(|(id, _)| id));
+        cited.extend(list_linked_ids(text));
         for found in find_figures(text) {
             cited.push(found.figure.subject);
             cited.extend(citations(&found.figure.caption).into_iter().map(|(id, _)| id));

@@ -3,6 +3,7 @@
 //! Such a sentence has a warning that quotes the claim. Once its author keeps it as a
 //! [`PastBelief`], the warning shrinks to [`PAST_BELIEF`].
 
+use super::links::read_last_label;
 use super::{Rewriter, text_of};
 use crate::id::AnyId;
 use crate::model::actor::Names;
@@ -12,7 +13,7 @@ use crate::model::state::State;
 use crate::post_mortem::Doubt;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::Prose;
-use crate::text::tokens::{Token, tokenize};
+use crate::text::tokens::{Element, Token, tokenize};
 use std::collections::BTreeSet;
 
 pub(super) const PAST_BELIEF: &str = "a past belief, since retracted";
@@ -104,6 +105,13 @@ fn split_sentences(tokens: &[Token]) -> Vec<Sentence> {
                 current.words.push_str(&cited.to_string());
                 let tokens_after = tokens.len() - position - 1;
                 current.citations.push(PlacedCitation { id: cited.id, tokens_after });
+                continue;
+            }
+            Token::End(Element::Link(_)) => {
+                let ids = read_last_label(tokens.get(..=position).unwrap_or_default());
+                let tokens_after = tokens.len() - position - 1;
+                let place = |id| PlacedCitation { id, tokens_after };
+                current.citations.extend(ids.into_iter().map(place));
                 continue;
             }
             Token::Start(element) | Token::End(element) if !element.is_inline() => {

@@ -2,7 +2,7 @@
 //! such a claim, or that somebody supplied its evidence.
 
 use super::beliefs::PAST_BELIEF;
-use super::{Rewriter, find_text};
+use super::{Rewriter, find_text, list_linked_ids};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::event::Profile;
@@ -107,8 +107,8 @@ impl Rewriter<'_> {
             let words = find_text(self.state, item).map(|words| single_line(&words));
             words.is_some_and(|words| single_line(text).contains(words.trim_end_matches('.')))
         };
-        let mut cited_ids = citations(text).into_iter().map(|(id, _)| id);
-        cited_ids.all(|cited| {
+        let cited_ids = citations(text).into_iter().map(|(id, _)| id);
+        cited_ids.chain(list_linked_ids(text)).all(|cited| {
             let holds = |item: &AnyId| {
                 let is_vouched_for = self.state.affirmed.contains_key(item)
                     || (matches!(item, AnyId::ActionId(_)) && !self.is_retracted(cited));

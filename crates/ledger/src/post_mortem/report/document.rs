@@ -3,8 +3,8 @@
 //! Each row of page one becomes a section, tags become bold text, and proofs become charts.
 
 use super::{
-    Content, PlacedProof, Report, ReportSection, ReportStep, RetractedClaim, Statement, Tag,
-    TimelineRow, VerdictRow,
+    CORRECTION, Content, PlacedProof, Report, ReportSection, ReportStep, RetractedClaim, Statement,
+    Tag, TimelineRow, VerdictRow,
 };
 use crate::id::{AnyId, EvidenceId};
 use crate::model::state::State;
@@ -23,8 +23,10 @@ impl Report {
     pub fn to_document(&self, state: &State) -> Document {
         let mut converter = Converter { report: self, state, shown: BTreeSet::new() };
         let sections = self.sections.iter().flat_map(|section| converter.convert(section));
-        let document =
-            Document::new(state, self.title.clone(), self.facts.clone(), sections.collect());
+        let correction = self.correction.iter().map(|text| prose(escape_markdown(text)));
+        let correction = section("correction", CORRECTION, correction.collect());
+        let sections = std::iter::once(correction).chain(sections).collect();
+        let document = Document::new(state, self.title.clone(), self.facts.clone(), sections);
         Document { lint: self.lint.clone(), seq: self.seq, ..document }
     }
 }

@@ -104,12 +104,10 @@ fn mark_as_draft(mut statement: Statement) -> Statement {
 }
 
 /// Only the internal version has commands.
-pub(in crate::post_mortem) fn quote_command(
-    action: &Action,
-    profile: Profile,
-) -> Option<Statement> {
+fn quote_command(action: &Action, profile: Profile) -> Option<Statement> {
     let lines: Vec<String> = action.command.lines().map(code_span).collect();
-    (profile == Profile::Internal && !lines.is_empty()).then(|| Statement::new(lines.join("\n")))
+    (profile == Profile::Internal && !lines.is_empty())
+        .then(|| Statement { is_command: true, ..Statement::new(lines.join("\n")) })
 }
 
 /// Earliest first.
