@@ -34,6 +34,9 @@ mod public_paths_0_5;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/9f8db2cb/public_paths.rs"]
 mod public_paths_0_6;
+#[rustfmt::skip]
+#[path = "../../../tests/compat/38b40bd7/public_paths.rs"]
+mod public_paths_0_7;
 mod simulation;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;

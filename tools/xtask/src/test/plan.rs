@@ -49,7 +49,7 @@ const EPISODE_TESTS: [&str; 1] = ["tests/servers/episodes.test.mjs"];
 const EPISODE_CASES: [(&str, &str); 1] = [("INQUEST_EPISODE_CASES", "300")];
 
 /// One for each release.
-const COMPATIBILITY_CHECKS: [&str; 7] = [
+const COMPATIBILITY_CHECKS: [&str; 8] = [
     "tests/compat/check.py",
     "tests/compat/b425576/check.py",
     "tests/compat/74d5f83/check.py",
@@ -57,6 +57,7 @@ const COMPATIBILITY_CHECKS: [&str; 7] = [
     "tests/compat/808096a8/check.py",
     "tests/compat/c5ed646d/check.py",
     "tests/compat/9f8db2cb/check.py",
+    "tests/compat/38b40bd7/check.py",
 ];
 
 /// These start first, so that no core is idle while one of them ends the run alone.
