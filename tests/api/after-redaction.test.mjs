@@ -86,6 +86,50 @@ describe("after a redaction", { concurrency: true }, () => {
   });
 });
 
+describe("redacting a result", { concurrency: true }, () => {
+  const runToEnd = async (site, text) => {
+    const known = (await site.listRuns(site.slug)).map(({ id }) => id);
+    await site.run(text);
+    const isNew = ({ id, query, progress }) => !known.includes(id) && query.ask.text === text && progress.answered;
+    return (await until("the result", async () => (await site.listRuns(site.slug)).find(isNew))).id;
+  };
+  const redact = async (site, evidence) => (await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, evidence, why: "A customer." })).evidence;
+
+  test("erases every later measurement of its metric, and the names in the verdicts", async (context) => {
+    const site = await openIncident(context);
+    const { chart } = JSON.parse((await site.loadState(site.slug)).attributes.find(([name]) => name === "alert")[1].text);
+    const kept = [await runToEnd(site, "depth"), await runToEnd(site, "depth + 0")];
+    await site.act();
+    const measured = [(await site.waitForVerdict())[1].evidence];
+    // The state has only the latest measurement, and these are in a person's name.
+    for (const _ of [1, 2]) {
+      await site.ben.send("measure-action", { slug: site.slug, action: "A-1" });
+      measured.push((await site.waitForVerdict())[1].evidence);
+    }
+    assert.equal(new Set(measured).size, 3);
+    const readVerdict = async () => {
+      const { actions, item_attributes } = await site.loadState(site.slug);
+      return JSON.stringify([actions["A-1"], item_attributes["A-1"]]);
+    };
+    assert.match(await readVerdict(), /mail/);
+
+    const erased = await redact(site, chart);
+
+    assert.deepEqual([...measured, ...kept].filter((id) => erased.includes(id)), measured);
+    assert.doesNotMatch(await readVerdict(), /mail|print/);
+  });
+
+  test("erases what its watch has read", async (context) => {
+    const site = await openIncident(context);
+    const id = await runToEnd(site, "depth + 0");
+    await site.ben.send("pin-watch", { slug: site.slug, evidence: id, every_secs: "3600" });
+    const readHeadline = async () => (await site.loadState(site.slug)).watch.readings[0]?.headline.text;
+    assert.match(await until("the reading", readHeadline), /500/);
+    await redact(site, id);
+    assert.equal(await readHeadline(), "[redacted]");
+  });
+});
+
 test("no report quotes the password in a query that Inquest wrote", async (context) => {
   const instance = "redis://app:hunter2x9k@cache:6379";
   const site = await openIncident(context, { expression: `depth{instance="${instance}"} > 100`, labels: { instance } });

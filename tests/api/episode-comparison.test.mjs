@@ -1,8 +1,11 @@
 // Compare with episodes. The expected marks follow from how each series is generated.
 
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { signIn } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { describeSource, toTime } from "../support/alerts.mjs";
@@ -256,4 +259,45 @@ test("a comparison keeps its episodes, travels in a bundle, and is redacted with
   await server.ada.send("redact", { slug, evidence: whole, why: "It names a customer." });
   await assert.rejects(draw(id), /404/);
   assert.doesNotMatch(JSON.stringify(await call(`/evidence/${id}`)), /mirror/);
+});
+
+test("redacting a result erases the reruns that Inquest made of it, and what was computed from them", async () => {
+  const cases = [{ ...WHOLE, step: "5m" }, LAST, { ...LAST, stream: "limited" }, { stream: "logs", query: "timeout", language: "lucene", from: LAST.from, to: LAST.to }];
+  for (const fields of cases) {
+    const [original, twin] = [await query(fields), await query(fields)];
+    const [comparison, twinComparison] = [await compare(original), await compare(twin)];
+    const [rerun] = comparison.inputs;
+    assert.notEqual(rerun, original);
+    const calculation = await call("/calculations", { sql: `SELECT * FROM ${rerun.replace("-", "_")} LIMIT 3` });
+    // A rerun that somebody asks for is a result of its own.
+    await call(`/evidence/${original}/comparison`, { with: "rerun" });
+
+    const { evidence } = await server.ada.send("redact", { slug, evidence: original, why: "It names a customer." });
+
+    assert.deepEqual(evidence, [original, rerun, comparison.id, calculation.id]);
+    await assert.rejects(draw(comparison.id), /404/);
+    for (const id of evidence) assert.doesNotMatch(JSON.stringify(await call(`/evidence/${id}`)), /mirror|backup/, id);
+    assert.ok((await draw(twinComparison.id)).ok);
+  }
+});
+
+test("redacting a page of a search erases the rest of its lines", async () => {
+  const page = await query({ stream: "logs", query: "timeout", language: "lucene", from: LAST.from, to: LAST.to, size: 1 });
+  const { id } = await call(`/evidence/${page}/all-lines`, {});
+  assert.deepEqual((await server.ada.send("redact", { slug, evidence: page, why: "It names a customer." })).evidence, [page, id]);
+});
+
+test("a rerun that release 0.7.0 made is erased too, but not a person's longer query", async (context) => {
+  const site = await startRoom(sources[0], "metrics");
+  context.after(site.stop);
+  const bundle = join(site.data, "bundle.json");
+  writeFileSync(bundle, gunzipSync(readFileSync(new URL("../samples/inputs/compared-by-0.7.0.json.gz", import.meta.url))));
+  const { status, stderr } = inquest(["import", bundle, "--data", site.data]);
+  assert.equal(status, 0, stderr);
+  assert.equal(inquest(["user", "add", "Root", "--admin", "--data", site.data], site.password).status, 0);
+  const administrator = await signIn(site.address, "Root", site.password);
+  const redact = async (id) => (await administrator.send("redact", { slug: "stall-queue-q0-and-3-more", evidence: id, why: "It names a customer." })).evidence;
+  // E-3 and E-8 are each followed by their rerun and its comparison. E-6 is a person's longer run of the query of E-3.
+  assert.deepEqual(await redact("E-3"), ["E-3", "E-4", "E-5"]);
+  assert.deepEqual(await redact("E-8"), ["E-8", "E-9", "E-10"]);
 });

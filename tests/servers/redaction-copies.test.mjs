@@ -36,10 +36,10 @@ function answerSearch(request, response, body) {
 
 const countSmallBlobs = (data) => Number(runSql(data, "select count(*) from small_blobs"));
 
-async function start(t, answer = answerSearch) {
+async function start(t, answer = answerSearch, settings = "") {
   const source = await startSource(answer);
   t.after(() => source.close());
-  const server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs-*"\ntime_field = "@timestamp"\n`, "logs");
+  const server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs-*"\ntime_field = "@timestamp"\n${settings}`, "logs");
   t.after(() => server.stop());
   const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const countBlobs = async () =>
@@ -204,6 +204,22 @@ test("a redacted result takes along the requests that quote it", async (t) => {
   const { evidence } = await ada.send("redact", { slug, evidence: id, why: "A name." });
 
   assert.deepEqual(evidence, Object.keys((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence));
+  await assertGone(server, [NAME]);
+});
+
+test("a sample that was too large takes along the smaller one that replaced it", async (t) => {
+  // Only a sample of more than ten lines for each slice exceeds the limit.
+  const answer = (request, response, body) => {
+    const isLarge = Number(body.match(/"top_hits":.*?"size":(\d+)/)?.[1]) > 10;
+    answerWithPattern((n) => `notify customer ${NAME} about order ${n} ${"x".repeat(isLarge ? 50_000 : 0)}`)(request, response, body);
+  };
+  const server = await start(t, answer, "policy = { max_body_mib = 1 }\n");
+  const { id: smaller } = await server.api.call("/logs", { stream: "logs", show: "patterns", ...WINDOW });
+  assert.notEqual(smaller, "E-1");
+
+  const { evidence } = await server.ada.send("redact", { slug: server.slug, evidence: "E-1", why: "A name." });
+
+  assert.ok(evidence.includes(smaller), evidence.join());
   await assertGone(server, [NAME]);
 });
 

@@ -7,6 +7,7 @@
 mod caches;
 mod derived;
 mod purge;
+mod reruns;
 mod rewrite;
 mod slug;
 mod unsearchable;
@@ -36,6 +37,7 @@ use ledger::model::record::{Record, Secret, body_sha256};
 use ledger::model::state::State;
 use ledger::post_mortem::published::StoredVersion;
 use regex::{Captures, Regex};
+use reruns::Reruns;
 use rewrite::Rewriter;
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
@@ -65,6 +67,7 @@ struct RedactionPlan {
     strays: Vec<BlobId>,
     /// The evidence whose body contains the text.
     matching: BTreeSet<EvidenceId>,
+    reruns: Reruns,
     /// What `records` was rewritten for.
     reach: Reach,
     scanned_blobs: HashSet<BlobId>,
@@ -215,8 +218,11 @@ impl Engine {
                 }
             }
         }
+        if form.evidence.is_some() {
+            self.note_reruns(&mut plan.reruns, ledger, state).await?;
+        }
         let secret = describe_secret(state, &form.text);
-        let reach = Reach::find(state, &secret, form.evidence, &plan.matching);
+        let reach = Reach::find(state, &secret, form.evidence, &plan.matching, &plan.reruns);
         // Start over if another redaction came or this one now affects other items. The planned
         // records would restore redacted text, or miss those items.
         if plan.redactions != state.redactions.len() || plan.reach != reach {
@@ -232,6 +238,24 @@ impl Engine {
             plan.scanned_seq = records.last().map_or(state.seq, |last| last.seq);
             for record in &records {
                 plan.records.extend(rewrite_record(record, &rewriter)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the events of `state` that `reruns` does not cover yet.
+    async fn note_reruns(
+        &self,
+        reruns: &mut Reruns,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<(), ApiError> {
+        while reruns.scanned_seq < state.seq {
+            let page = self.store.read_after(ledger, reruns.scanned_seq, PAGE_SIZE);
+            let records = page.await.map_err(failed)?;
+            reruns.scanned_seq = records.last().map_or(state.seq, |last| last.seq);
+            for record in &records {
+                reruns.note(record);
             }
         }
         Ok(())

@@ -14,7 +14,7 @@ mod tests;
 
 pub use crossings::{CrossingError, find_crossings};
 pub(crate) use plan::choose_step;
-pub use plan::plan_query;
+pub use plan::{is_widening, plan_query};
 pub use signals::Signals;
 pub(crate) use signals::{Sample, SignalsByName};
 pub use stored::{StoredTally, describe_query};

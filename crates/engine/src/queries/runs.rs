@@ -26,7 +26,7 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, Strea
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, Expectation, SystemCommand};
 use ledger::model::event::{BlobRef, Event, QueryEnd};
-use ledger::model::linked_runs::RunLink;
+use ledger::model::linked_runs::{RunLink, record_original};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use shared::ScanKey;
@@ -95,6 +95,9 @@ impl Runs {
     }
 }
 
+/// Ends the command ID of the run that a comparison with episodes makes.
+pub(crate) const WIDER_STEP: &str = "wider";
+
 pub(crate) struct RunRequest {
     pub stream: StreamKey,
     pub source: String,
@@ -106,6 +109,8 @@ pub(crate) struct RunRequest {
     /// Runs once the outcome is recorded.
     pub then: Option<PendingImport>,
     pub link: Option<RunLink>,
+    /// The result whose query Inquest has adapted to make this one. Redacting it erases this one too.
+    pub original: Option<EvidenceId>,
     /// Adds an event about the query to its write.
     pub describe: Option<Describe>,
     /// Whether the step may grow to keep the response within the source's size limit.
@@ -136,6 +141,7 @@ impl RunRequest {
             expects: None,
             then: None,
             link: None,
+            original: None,
             describe: None,
             may_widen_step: false,
         }
@@ -146,6 +152,11 @@ impl RunRequest {
         let (record, run) =
             state.evidence.get(&earlier).zip(state.find_run(earlier)).ok_or(ApiError::Missing)?;
         Ok(Self::new(record.stream.clone(), run.source.clone(), query))
+    }
+
+    /// Like [`beside`](Self::beside), for a `query` that Inquest has adapted from that of `original`.
+    pub fn repeat(state: &State, original: EvidenceId, query: Query) -> Result<Self, ApiError> {
+        Ok(Self { original: Some(original), ..Self::beside(state, original, query)? })
     }
 }
 
@@ -184,7 +195,7 @@ impl Engine {
         request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
         let RunRequest { stream, source, mut query, question, then, link, describe, .. } = request;
-        let rerun_of = request.rerun_of;
+        let (rerun_of, original) = (request.rerun_of, request.original);
         let describe = describe.or_else(|| repeat_check(state, rerun_of?, &query));
         self.sources.refresh_modes().await;
         let policy = self
@@ -251,6 +262,7 @@ impl Engine {
                 if let Some(link) = link {
                     events.insert(0, Event::QueryLinked { evidence, link });
                 }
+                events.extend(original.map(|original| record_original(evidence, original)));
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
                 events
                     .extend(description.as_ref().map(|found| record_description(evidence, found)));

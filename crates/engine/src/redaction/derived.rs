@@ -1,8 +1,9 @@
 //! Follows a redaction to the evidence that was derived from the content.
 
+use super::reruns::Reruns;
 use analysis::changes::ScanRequest;
 use analysis::log_explorer::{counts_patterns, find_quoted_line};
-use ledger::id::{AnyId, EvidenceId};
+use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::record::Secret;
 use ledger::model::state::{Evidence, Run, State};
@@ -29,6 +30,8 @@ pub(super) struct Reach {
     pub has_leads: bool,
     /// The findings that cite an affected result. The sentence that a page offered for one may quote it.
     pub findings: BTreeSet<AnyId>,
+    /// The actions with an erased measurement. A verdict can name one of its series.
+    pub actions: BTreeSet<ActionId>,
     /// The findings and actions whose figure has nothing left to show.
     pub without_figure: BTreeSet<AnyId>,
 }
@@ -40,6 +43,7 @@ impl Reach {
         secret: &Secret,
         named: Option<EvidenceId>,
         matching: &BTreeSet<EvidenceId>,
+        reruns: &Reruns,
     ) -> Self {
         let erased = add_replies(state, named.into_iter().collect());
         let deleted = add_replies(state, matching | &erased);
@@ -61,7 +65,11 @@ impl Reach {
                 // Both hold parts of the lines of their result and of its earlier probes.
                 let is_derived = parent.is_some_and(|it| affected.contains(&it))
                     && (record.is_stored_rows() || counts_patterns(&run.query));
-                if is_derived || later_probes.contains(&id) || reach.is_quoting(run, parent) {
+                if is_derived
+                    || later_probes.contains(&id)
+                    || reach.is_quoting(run, parent)
+                    || reruns.repeats_any(state, record, &reach.quoting)
+                {
                     reach.quoting.insert(id);
                 }
             }
@@ -72,7 +80,10 @@ impl Reach {
                 reach.probes.insert(id);
                 reach.deleted.insert(id);
             }
-            if reach.quoting.contains(&id) || reach.is_tainted(state, record, secret) {
+            if reach.quoting.contains(&id)
+                || reach.is_tainted(state, record, secret)
+                || reruns.repeats_any(state, record, &reach.erased)
+            {
                 reach.erased.insert(id);
                 reach.deleted.insert(id);
             }
@@ -88,6 +99,7 @@ impl Reach {
             }
         }
         reach.affected = affected;
+        reach.actions = reruns.list_actions(&reach.erased);
         reach.without_figure = reach.list_without_figure(state);
         reach
     }

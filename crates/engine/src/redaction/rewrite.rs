@@ -23,6 +23,8 @@ const SUMMARY_FIELDS: &[&str] = &[
     "/summary/reason/what",
     "/summary/reason/detail",
 ];
+/// The same parts of a watch's reading.
+const READING_FIELDS: &[&str] = &["/headline/text", "/reason/what", "/reason/detail"];
 const ENTRY_FIELDS: &[&str] = &["/text", "/told/who", "/told/series"];
 
 pub(super) struct Rewriter<'a> {
@@ -97,6 +99,10 @@ impl<'a> Rewriter<'a> {
                 replace(body, "/summary/headline/unit", "".into());
                 replace(body, "/summary/remarks", Value::Array(Vec::new()));
             }),
+            Event::WatchRead { evidence, .. } if is_erased(evidence) => edit(record, |body| {
+                erase(body, READING_FIELDS);
+                replace(body, "/headline/unit", "".into());
+            }),
             Event::ResultDiagnosed(diagnosis) if diagnosis.probes.iter().any(is_erased) => {
                 edit(record, |body| {
                     erase(body, &["/explanation"]);
@@ -107,6 +113,13 @@ impl<'a> Rewriter<'a> {
                 if is_erased(&before.evidence) || is_erased(&after.evidence) =>
             {
                 edit(record, |body| number_series(body, [before, after]))
+            }
+            Event::AttributeSet {
+                attribute: Attribute::Assessment,
+                item: Some(AnyId::ActionId(action)),
+                ..
+            } if self.reach.actions.contains(action) => {
+                edit(record, |body| erase(body, &["/value/series"]))
             }
             Event::MomentAdded { text, cites, .. } | Event::MomentCorrected { text, cites, .. } => {
                 let mut cites =

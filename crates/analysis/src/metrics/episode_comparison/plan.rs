@@ -55,6 +55,13 @@ pub fn plan_query(
     Some(Query { ask: set_step(&query.ask, step_secs)?, window: Window { start, ..window } })
 }
 
+/// Whether [`plan_query`] makes `wider` of `original`, given suitable episodes.
+pub fn is_widening(original: &Query, wider: &Query) -> bool {
+    // Only ES|QL has no step, and it is run again unchanged.
+    let planned = set_step(&original.ask, step_of(wider).unwrap_or_default());
+    planned.is_some_and(|spec| spec.text() == wider.ask.text() && spec.index() == wider.ask.index())
+}
+
 /// A round step that resolves the shortest episode, unless that makes too many points in `window`.
 pub(crate) fn choose_step(episodes: &[Window], window: Window, max_points: u32) -> u32 {
     let wanted = episodes.iter().map(|episode| default_step(*episode, POINTS_PER_EPISODE)).min();

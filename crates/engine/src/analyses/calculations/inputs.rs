@@ -137,6 +137,6 @@ impl Engine {
         }
         let size = u32::try_from(fitting).unwrap_or(u32::MAX).min(MAX_PAGE_SIZE);
         let query = run.query.ask.with_page_size(size).map(|spec| Query { ask: spec, ..run.query });
-        query.map(|query| RunRequest::beside(state, id, query)).transpose()
+        query.map(|query| RunRequest::repeat(state, id, query)).transpose()
     }
 }

@@ -4,8 +4,9 @@ use super::inputs::check_usable;
 use super::{Calculated, MAX_QUERY_WAIT, build_command, instant};
 use crate::parsing::{hold_memory, parse_evidence, parse_measurement};
 use crate::queries::comparison::has_own_times;
-use crate::queries::runs::RunRequest;
+use crate::queries::runs::{RunRequest, WIDER_STEP};
 use crate::requests::actors::signed_in;
+use crate::requests::ids::derive_command;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
@@ -123,8 +124,8 @@ impl Engine {
         query: Query,
     ) -> Result<EvidenceId, ApiError> {
         self.authorize_repeat(state, actor, input, FAILED).await?;
-        let request = RunRequest::beside(state, input, query)?;
-        let command_id = CommandId(format!("{:.70}-wider", command_id.0));
+        let request = RunRequest::repeat(state, input, query)?;
+        let command_id = derive_command(command_id, WIDER_STEP);
         let id = match self.enqueue(actor, (ledger, state), &command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {

@@ -99,7 +99,7 @@ impl Job {
         if !self.is_scan && request.parent.is_none() {
             query = log_explorer::mark_as_ad_hoc(query);
         }
-        let main = self.send(&self.state, query, request.parent, &self.command_id).await?;
+        let main = self.send(&self.state, query, request.parent, None, &self.command_id).await?;
         Ok(StartedTask { main, request, companion, schema })
     }
 
@@ -125,7 +125,7 @@ impl Job {
             && let Some(smaller) = log_explorer::shrink_sample(&query)
         {
             let command_id = ids::derive_command(&self.command_id, "smaller");
-            main = self.send(&state, smaller, parent, &command_id).await?;
+            main = self.send(&state, smaller, parent, Some(result), &command_id).await?;
             let RunStarted::InLine { evidence, .. } = main else { return Ok(main) };
             result = evidence;
             companion.as_ref().and_then(log_explorer::shrink_sample)
@@ -242,7 +242,7 @@ impl Job {
             for (position, query) in queries.into_iter().enumerate() {
                 let command_id =
                     ids::derive_command(&self.command_id, &format!("{round}-{position}"));
-                let sent = self.send(&state, query, Some(result), &command_id).await;
+                let sent = self.send(&state, query, Some(result), None, &command_id).await;
                 if let Ok(RunStarted::InLine { evidence, .. }) = sent {
                     awaited.push(evidence);
                 }
@@ -260,12 +260,14 @@ impl Job {
             .await
     }
 
-    /// A request that supports `parent` is sent once, and a refusal of it is not recorded.
+    /// A request that supports `parent` is sent once, and a refusal of it is not recorded. `original`
+    /// is the result that it replaces.
     async fn send(
         &self,
         state: &State,
         query: Query,
         parent: Option<EvidenceId>,
+        original: Option<EvidenceId>,
         command_id: &CommandId,
     ) -> Result<RunStarted, ApiError> {
         if let Some(parent) = parent {
@@ -279,6 +281,7 @@ impl Job {
         let request = RunRequest {
             question: if parent.is_none() { self.question } else { None },
             link: parent.map(RunLink::ProbeOf),
+            original,
             ..RunRequest::new(self.stream.clone(), self.source.clone(), query)
         };
         self.engine.enqueue(&self.actor, (&self.ledger, state), command_id, request).await

@@ -61,6 +61,9 @@ pub enum Attribute {
     AnalysisRequest,
     /// An [`AnalysisRun`](crate::model::linked_runs::AnalysisRun).
     AnalysisRun,
+    /// The [result](crate::model::linked_runs::record_original) whose query Inquest adapted and ran
+    /// again to make this one.
+    Original,
     /// The view whose rows a citation of a file refers to, instead of its lines.
     FileView,
     /// An [`Alert`](crate::rules::alert::Alert).
@@ -224,6 +227,7 @@ impl Attribute {
             Self::RestoredLead => "restored lead",
             Self::AnalysisRequest => "request for an analysis",
             Self::AnalysisRun => "run of an analysis",
+            Self::Original => "original result",
             Self::FileView => "view of a file",
             Self::Alert => "alert",
             Self::Supply => "supplier",
@@ -358,6 +362,7 @@ impl Attribute {
             | Self::FileView
             | Self::Supply
             | Self::PlaybookCheck
+            | Self::Original
             | Self::MetricDescription
             | Self::AnalysisRun => matches!(item, Some(AnyId::EvidenceId(_))),
         }
@@ -386,7 +391,7 @@ impl Attribute {
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
             || matches!(self, Self::ReportEdit | Self::ReportOutline)
-            || matches!(self, Self::CurrentVersion | Self::QuotedVerdict)
+            || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
             || self.is_keyed()
     }
 

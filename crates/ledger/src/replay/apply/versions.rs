@@ -130,6 +130,7 @@ fn is_measurement(event: &Event) -> bool {
             attribute,
             Attribute::Assessment
                 | Attribute::AnalysisRun
+                | Attribute::Original
                 | Attribute::PlaybookCheck
                 | Attribute::MetricDescription
         ),
