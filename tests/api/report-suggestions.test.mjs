@@ -72,6 +72,67 @@ test("the reply names a wrong number, and the corrected text replaces the first 
   assert.deepEqual([heading, suggestions.map(({ id }) => id)], ["Errors", [right.id]]);
 });
 
+const listTexts = ({ text, suggestions = [] }) => [text, ...suggestions.map((open) => open.text)];
+
+test("a person's second suggestion leaves their first, and their text that a conflict kept", async () => {
+  const { send, edit, readSection } = await openIncident();
+  await edit({ write: { section: "summary", text: "By Ada." } });
+  await edit({ write: { section: "summary", text: "At once.", base: 1 } }, server.ben);
+  for (const text of ["First.", "Second."]) await send("suggest-for-report", { section: "summary", text }, server.ben);
+  assert.deepEqual(listTexts(await readSection("summary")), ["By Ada.", "At once.", "First.", "Second."]);
+});
+
+test("a rewording is saved although its suggestion was replaced, and the released forms of accepting still work", async () => {
+  const { send, edit, suggest, readSection } = await openIncident();
+  const reword = ({ id, section }, text) => send("save-report-section", { section, text, "initial[suggestion]": id, "initial[text]": "Offered." });
+  const outdated = await suggest({ section: "summary", text: "Offered." });
+  await suggest({ section: "summary", text: "Corrected." });
+  await reword(outdated, "Reworded.");
+  assert.deepEqual(listTexts(await readSection("summary")), ["Reworded.", "Corrected."]);
+
+  const byCommand = ({ id }, text) => edit({ accept: { suggestion: id, text } });
+  for (const [accept, text] of [[reword, "Offered."], [reword, "Reworded."], [byCommand, "Reworded."]]) {
+    const offered = await suggest({ heading: "Luck", text: "Offered." });
+    await accept(offered, text);
+    const section = await readSection(offered.section);
+    assert.deepEqual([section.heading, ...listTexts(section)], ["Luck", text]);
+  }
+});
+
+test("a text that accepting or restoring replaces is kept and can be put back, and is nobody's task", async () => {
+  const { edit, suggest, readSection, listTasks } = await openIncident();
+  await edit({ write: { section: "background", text: "Typed." } });
+  await edit({ accept: { suggestion: (await suggest({ section: "background", text: "Offered." })).id } }, server.ben);
+  const accepted = await readSection("background");
+  assert.deepEqual([listTexts(accepted), await listTasks(server.ada)], [["Offered.", "Typed."], []]);
+  await edit({ accept: { suggestion: accepted.suggestions[0].id } });
+  assert.deepEqual(listTexts(await readSection("background")), ["Typed.", "Offered."]);
+  await edit({ restore: { section: "background" } });
+  assert.deepEqual(listTexts(await readSection("background")).slice(1), ["Offered.", "Typed."]);
+});
+
+test("the second of two simultaneous headings says so, and the first can be put back", async () => {
+  const { send, edit, readSection } = await openIncident();
+  const rename = (seen, heading, person) => send("save-report-section", { section: "impact", heading, "initial[heading]": seen }, person);
+  await rename("Impact", "Damage");
+  assert.match((await rename("Impact", "Cost", server.ben)).hint, /became “Damage”/);
+  await edit({ accept: { suggestion: (await readSection("impact")).suggestions[0].id } });
+  await rename("Damage", "Harm");
+  const { heading, suggestions } = await readSection("impact");
+  assert.deepEqual([heading, suggestions.map((open) => open.heading)], ["Harm", ["Cost"]]);
+});
+
+test("open suggestions count towards the limit on figures, and accepting or correcting one needs no room", async () => {
+  const { rest, edit, suggest } = await openIncident();
+  const figures = (count) => "![](E-1)\n\n".repeat(count);
+  await edit({ write: { section: "background", text: figures(30) } });
+  await suggest({ section: "background", text: figures(29) });
+  const { id } = await suggest({ section: "background", text: figures(30) });
+  await assert.rejects(rest.call(SUGGESTIONS, { section: "summary", text: figures(1) }), /61 figures, at most 60/);
+  await assert.rejects(edit({ write: { section: "summary", text: figures(1) } }), /61 figures, at most 60/);
+  await edit({ accept: { suggestion: id } });
+});
+
 test("the outline comes in pages with whole texts, and the figures of its guide are valid", async () => {
   const { slug, rest, suggest } = await openIncident();
   for (const section of ["summary", "background", "obstacles"]) await suggest({ section, text: "The disk filled. ".repeat(200) });

@@ -100,6 +100,7 @@ pub async fn edit_report(
     let mut edits = parsed.map_err(|error| invalid("read the edit", &error.to_string()))?;
     for edit in &mut edits {
         if let ReportEdit::Write { base, .. }
+        | ReportEdit::WriteReworded { base, .. }
         | ReportEdit::Restore { base, .. }
         | ReportEdit::Accept { base, .. } = edit
         {
@@ -116,8 +117,10 @@ pub struct InitialSection {
     heading: String,
     text: String,
     basis: String,
-    /// The suggestion that the form rewords, and that saving accepts. May be empty.
+    /// The suggestion whose text is `text`, and that saving accepts. May be empty.
     suggestion: String,
+    /// The suggestion that the author took into the form after it began. May be empty.
+    reworded: String,
 }
 
 /// Saves only what differs from `initial`, so that an untouched section still follows the record.
@@ -131,14 +134,27 @@ pub async fn save_report_section(
     #[server(default)] initial: InitialSection,
 ) -> Result<CommandResult, ApiError> {
     let section = SectionKey::from(section.as_str());
+    let rename = find_change(&initial.heading, &heading).map(|heading| ReportEdit::RenameFrom {
+        section: section.clone(),
+        seen: initial.heading.clone(),
+        heading,
+    });
     let (base, basis) = (read_base()?, initial.basis);
-    let text = find_change(&initial.text, &text);
-    let write = match non_blank(initial.suggestion) {
-        Some(suggestion) => Some(ReportEdit::Accept { suggestion, text, base, basis }),
-        None => text.map(|text| ReportEdit::Write { section: section.clone(), text, base, basis }),
+    let (suggestion, heading) = match non_blank(initial.suggestion) {
+        Some(suggestion) => (Some(suggestion), non_blank(heading)),
+        None => (None, Some(heading)),
     };
-    let rename = find_change(&initial.heading, &heading)
-        .map(|heading| ReportEdit::Rename { section, heading });
+    let write = match find_change(&initial.text, &text) {
+        None => {
+            suggestion.map(|suggestion| ReportEdit::Accept { suggestion, text: None, base, basis })
+        }
+        Some(text) => Some(match suggestion.or_else(|| non_blank(initial.reworded)) {
+            Some(suggestion) => {
+                ReportEdit::WriteReworded { section, suggestion, heading, text, base, basis }
+            }
+            None => ReportEdit::Write { section, text, base, basis },
+        }),
+    };
     let commands = Vec::from_iter(write.iter().chain(&rename).map(ReportEdit::to_command));
     execute(slug, command_id, commands).await
 }

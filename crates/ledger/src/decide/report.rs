@@ -1,24 +1,45 @@
 //! Decides the edits of the post-mortem. Each one applies to the current state, and stores the whole
 //! outline or section that results.
 
+mod limits;
 mod outline;
+mod replacing;
 mod sections;
 mod suggestions;
-
-pub(super) use suggestions::suggest;
 
 use super::{Context, Decision};
 use crate::model::authoring::ReportEdit;
 use crate::model::event::Event;
 use crate::model::refusal::Refusal;
+use replacing::Rewording;
 use serde::de::DeserializeOwned;
 
 pub(super) fn edit(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
-    let events: Vec<Event> = match parse(context, json)? {
+    let decision = decide_edit(context, parse(context, json)?)?;
+    limits::check_editor_size(context, &decision.events)?;
+    Ok(decision)
+}
+
+pub(super) fn suggest(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
+    let events = suggestions::suggest(context, parse(context, json)?)?;
+    limits::check_editor_size(context, &events)?;
+    Ok(Decision { events, hint: None })
+}
+
+fn decide_edit(context: &Context<'_>, edit: ReportEdit) -> Result<Decision, Refusal> {
+    let events: Vec<Event> = match edit {
         ReportEdit::Write { section, text, base, basis } => {
             return sections::write(context, &section, &text, base, &basis);
         }
-        ReportEdit::Restore { section, base } => sections::restore(context, &section, base)?,
+        ReportEdit::WriteReworded { section, suggestion, heading, text, base, basis } => {
+            let rewording = Rewording { section, suggestion, heading, text, base, basis };
+            return replacing::write_reworded(context, &rewording);
+        }
+        ReportEdit::Restore { section, base } => {
+            let mut events = sections::restore(context, &section, base)?;
+            events.extend(replacing::keep_replaced(context, &section, Some(""), None));
+            events
+        }
         ReportEdit::ShowRow { row, is_shown } => sections::show_row(context, &row, is_shown)?,
         ReportEdit::ChangeFigure { section, slot, figure } => {
             sections::change_figure(context, &section, &slot, &figure)?
@@ -33,6 +54,9 @@ pub(super) fn edit(context: &Context<'_>, json: &str) -> Result<Decision, Refusa
             events
         }
         ReportEdit::Rename { section, heading } => outline::rename(context, &section, &heading)?,
+        ReportEdit::RenameFrom { section, seen, heading } => {
+            return replacing::rename_from(context, &section, &seen, &heading);
+        }
         ReportEdit::Move { section, before } => outline::place(context, &section, before.as_ref())?,
         ReportEdit::Include { section, is_included } => {
             outline::include(context, &section, is_included)?
@@ -41,7 +65,7 @@ pub(super) fn edit(context: &Context<'_>, json: &str) -> Result<Decision, Refusa
             outline::change_entry(context, &section, |entry| entry.is_for_management = is_shown)?
         }
         ReportEdit::Accept { suggestion, text, base, basis } => {
-            suggestions::accept(context, &suggestion, text.as_deref(), base, &basis)?
+            replacing::accept(context, &suggestion, text.as_deref(), base, &basis)?
         }
         ReportEdit::Dismiss { suggestion } => suggestions::dismiss(context, &suggestion),
         ReportEdit::AskForReview { reviewer } => suggestions::ask_for_review(context, reviewer)?,

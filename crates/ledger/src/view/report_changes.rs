@@ -4,7 +4,7 @@ use super::context::ViewContext;
 use crate::model::authoring::{ReviewRequest, SectionEdits, Suggestion};
 use crate::model::event::Attribute;
 
-/// Returns `None` for the end of a suggestion, since an accepted one also changes its section.
+/// Returns `None` for the end of a suggestion and for a replaced text, since their section changes too.
 pub(super) fn describe_report_change(
     context: &ViewContext<'_>,
     attribute: Attribute,
@@ -17,7 +17,7 @@ pub(super) fn describe_report_change(
             format!("{verb} “{}” in the post-mortem", context.state.name_section(&edits.key))
         }
         Attribute::ReportSuggestion => {
-            serde_json::from_str::<Suggestion>(value).ok()?;
+            serde_json::from_str::<Suggestion>(value).ok().filter(|open| !open.is_replaced)?;
             "suggested a change to the post-mortem".to_owned()
         }
         Attribute::ReviewRequest => match serde_json::from_str::<ReviewRequest>(value) {

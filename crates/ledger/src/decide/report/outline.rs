@@ -1,6 +1,6 @@
 //! Decides which sections the post-mortem has, in which order and for whom.
 
-use super::sections::check_report_size;
+use super::limits::check_report_size;
 use crate::decide::Context;
 use crate::decide::check::MAX_TITLE_CHARS;
 use crate::model::authoring::{Outline, OutlineEntry, SectionKey, store};

@@ -1,5 +1,6 @@
 //! Decides the changes within one section of the post-mortem.
 
+use super::limits::check_report_size;
 use super::outline::{change_entry, find_entry};
 use super::suggestions::keep_conflicting_text;
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_TITLE_CHARS};
@@ -11,11 +12,6 @@ use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
 use crate::text::figure::{Figure, check_figures, find_figures};
 
-/// About 30,000 words. Every page of an incident loads its state, which holds this text.
-const MAX_REPORT_CHARS: usize = 200_000;
-/// Each figure reads a stored response, and an export waits for all of them.
-const MAX_FIGURES: usize = 60;
-
 pub(super) fn write(
     context: &Context<'_>,
     key: &SectionKey,
@@ -26,12 +22,22 @@ pub(super) fn write(
     // A colleague may have removed the section meanwhile, and the text must not vanish with it.
     let mut events = change_entry(context, key, |entry| entry.is_removed = false)?;
     let text = read_text(context, text)?;
-    let current = context.state.read_section_edits(key);
-    if is_written_since(&current, base) && current.text.as_ref() != Some(&text) {
+    if is_conflict(context, key, &text, base) {
         return keep_conflicting_text(context, key, text);
     }
     events.extend(set_text(context, key, &text, basis)?);
     Ok(Decision { events, hint: None })
+}
+
+/// Whether somebody has typed another text than `text` since the event `base`.
+pub(super) fn is_conflict(
+    context: &Context<'_>,
+    key: &SectionKey,
+    text: &str,
+    base: Option<u64>,
+) -> bool {
+    let current = context.state.read_section_edits(key);
+    is_written_since(&current, base) && current.text.as_deref() != Some(text)
 }
 
 pub(super) fn set_text(
@@ -70,26 +76,6 @@ pub(super) fn read_text(context: &Context<'_>, typed: &str) -> Result<String, Re
     }
     context.resolve_citations(&text)?;
     Ok(text)
-}
-
-/// Checks the report as it would be with `text` in the section `key`.
-pub(super) fn check_report_size(
-    context: &Context<'_>,
-    key: &SectionKey,
-    text: &str,
-) -> Result<(), Refusal> {
-    let written = context.state.list_written_sections();
-    let others = written.iter().filter(|edits| edits.key != *key);
-    let texts = Vec::from_iter(others.filter_map(|edits| edits.text.as_deref()).chain([text]));
-    let check = |count: usize, limit: usize, unit: &str| {
-        if count <= limit {
-            return Ok(());
-        }
-        let why = format!("the report would have {count} {unit}, at most {limit} are allowed");
-        Err(context.invalid(why, "Shorten this section, or remove another."))
-    };
-    check(texts.iter().map(|text| text.chars().count()).sum(), MAX_REPORT_CHARS, "characters")?;
-    check(texts.iter().map(|text| find_figures(text).len()).sum(), MAX_FIGURES, "figures")
 }
 
 pub(super) fn restore(

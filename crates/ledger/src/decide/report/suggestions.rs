@@ -1,31 +1,31 @@
 //! Decides suggestions for the post-mortem, and requests to review it.
 
-use super::{outline, parse, sections};
+use super::limits::check_report_size;
+use super::{outline, sections};
 use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision};
 use crate::id::ActorId;
+use crate::model::actor::ActorKind;
 use crate::model::authoring::{
     ReviewRequest, SectionKey, SuggestedChange, Suggestion, remove, store,
 };
 use crate::model::event::{Attribute, Event, Role};
 use crate::model::refusal::Refusal;
 
-/// This allows a whole draft and a round of remarks, and stops an agent that is caught in a loop.
-const MAX_OPEN_SUGGESTIONS: usize = 60;
-
-pub(in crate::decide) fn suggest(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
-    let mut suggestion = read_suggestion(context, parse(context, json)?)?;
+pub(super) fn suggest(
+    context: &Context<'_>,
+    change: SuggestedChange,
+) -> Result<Vec<Event>, Refusal> {
+    let mut suggestion = read_suggestion(context, change)?;
     let mut events = Vec::new();
     if let Some(earlier) = find_superseded(context, &suggestion) {
         // The new text gets a new key, so that nobody accepts words which they have not read.
         events.push(remove(Attribute::ReportSuggestion, &earlier.key));
         suggestion.section = earlier.section;
-    } else {
-        require_room(context)?;
     }
-    sections::check_report_size(context, &suggestion.section, &suggestion.text)?;
+    check_report_size(context, &suggestion.section, &suggestion.text)?;
     events.push(store(Attribute::ReportSuggestion, &suggestion));
-    Ok(Decision { events, hint: None })
+    Ok(events)
 }
 
 fn read_suggestion(context: &Context<'_>, change: SuggestedChange) -> Result<Suggestion, Refusal> {
@@ -59,22 +59,33 @@ fn read_suggestion(context: &Context<'_>, change: SuggestedChange) -> Result<Sug
     Ok(suggestion)
 }
 
-fn offer(context: &Context<'_>, section: SectionKey, text: String) -> Suggestion {
-    let key = (context.state.seq + 1).to_string();
-    Suggestion { key, section, heading: String::new(), before: None, text, remark: String::new() }
+pub(super) fn offer(context: &Context<'_>, section: SectionKey, text: String) -> Suggestion {
+    Suggestion {
+        key: (context.state.seq + 1).to_string(),
+        section,
+        heading: String::new(),
+        before: None,
+        text,
+        remark: String::new(),
+        is_replaced: false,
+    }
 }
 
-fn list_open(context: &Context<'_>) -> impl Iterator<Item = Suggestion> {
+pub(super) fn list_open(context: &Context<'_>) -> impl Iterator<Item = Suggestion> {
     context.state.list_suggestions().into_iter().map(|open| open.value)
 }
 
 /// The open suggestion that would add `section` to the outline.
-fn find_proposal(context: &Context<'_>, section: &SectionKey) -> Option<Suggestion> {
+pub(super) fn find_proposal(context: &Context<'_>, section: &SectionKey) -> Option<Suggestion> {
     list_open(context).find(|open| open.section == *section && open.before.is_some())
 }
 
-/// The text that the same author offered for the same section before.
+/// The text that the same agent offered for the same section before. A person's form starts from the
+/// section, so their second suggestion does not contain their first.
 fn find_superseded(context: &Context<'_>, new: &Suggestion) -> Option<Suggestion> {
+    if context.permit.actor().nature != ActorKind::Agent {
+        return None;
+    }
     let open = context.state.list_suggestions().into_iter();
     let own = open.filter(|open| open.stamp.by == context.permit.actor().id);
     own.map(|open| open.value).find(|old| {
@@ -84,21 +95,13 @@ fn find_superseded(context: &Context<'_>, new: &Suggestion) -> Option<Suggestion
     })
 }
 
-fn require_room(context: &Context<'_>) -> Result<(), Refusal> {
-    if list_open(context).count() < MAX_OPEN_SUGGESTIONS {
-        return Ok(());
-    }
-    let why = format!("the report already has {MAX_OPEN_SUGGESTIONS} open suggestions");
-    Err(context.conflict(why, "A person must accept or dismiss some of them first."))
-}
-
 /// Keeps the later of two texts that were written for one section at the same time.
 pub(super) fn keep_conflicting_text(
     context: &Context<'_>,
     section: &SectionKey,
     text: String,
 ) -> Result<Decision, Refusal> {
-    if text.is_empty() || require_room(context).is_err() {
+    if text.is_empty() {
         return Err(sections::refuse_as_changed(context, section));
     }
     let hint = format!(
@@ -107,39 +110,6 @@ pub(super) fn keep_conflicting_text(
     );
     let suggestion = offer(context, section.clone(), text);
     Ok(Decision { events: vec![store(Attribute::ReportSuggestion, &suggestion)], hint: Some(hint) })
-}
-
-pub(super) fn accept(
-    context: &Context<'_>,
-    key: &str,
-    reworded: Option<&str>,
-    base: Option<u64>,
-    basis: &str,
-) -> Result<Vec<Event>, Refusal> {
-    let Some(suggestion) = list_open(context).find(|open| open.key == key) else {
-        let why = "the suggestion has been settled or replaced meanwhile";
-        return Err(context.conflict(why, "Read the section again."));
-    };
-    let Suggestion { section, heading, text, .. } = &suggestion;
-    if text.is_empty() {
-        let why = "a remark has no text to accept";
-        return Err(context.invalid(why, "Edit the section, and then dismiss the remark."));
-    }
-    sections::require_seen(context, section, base)?;
-    let current = context.state.read_outline();
-    let mut events = if current.find(section).is_some() {
-        outline::change_entry(context, section, |entry| {
-            entry.is_removed = false;
-            if !heading.is_empty() {
-                entry.heading = Some(heading.clone());
-            }
-        })?
-    } else {
-        outline::add(context, section, heading, current.find_successor(&suggestion).as_ref())?
-    };
-    events.extend(sections::set_text(context, section, reworded.unwrap_or(text), basis)?);
-    events.push(remove(Attribute::ReportSuggestion, key));
-    Ok(events)
 }
 
 pub(super) fn dismiss(context: &Context<'_>, key: &str) -> Vec<Event> {

@@ -25,7 +25,20 @@ pub enum ReportEdit {
         #[serde(default)]
         basis: String,
     },
-    /// Makes a section follow the record again, with all its figures and rows.
+    /// Writes a text that began as the suggestion `suggestion`, and settles that suggestion if it is
+    /// still open. `heading` names a section that was only suggested, and renames another one only if
+    /// the suggestion has the same. `None` stands for the suggestion's heading.
+    WriteReworded {
+        section: SectionKey,
+        suggestion: String,
+        heading: Option<String>,
+        text: String,
+        base: Option<u64>,
+        #[serde(default)]
+        basis: String,
+    },
+    /// Makes a section follow the record again, with all its figures and rows. Its typed text is kept
+    /// as a [replaced](super::Suggestion::is_replaced) one.
     Restore {
         section: SectionKey,
         base: Option<u64>,
@@ -39,6 +52,13 @@ pub enum ReportEdit {
     /// An empty heading restores the one that Inquest gives.
     Rename {
         section: SectionKey,
+        heading: String,
+    },
+    /// Renames a section that the person saw under the heading `seen`. A heading that somebody has
+    /// typed since is kept as a replaced one, and the result has a hint that says so.
+    RenameFrom {
+        section: SectionKey,
+        seen: String,
         heading: String,
     },
     /// Puts a section in front of `before`, or else at the end.
@@ -70,7 +90,8 @@ pub enum ReportEdit {
         section: SectionKey,
         belief: PastBelief,
     },
-    /// Makes a suggestion the text of its section. `text` is the person's rewording of it.
+    /// Makes a suggestion the text of its section, and keeps what it replaces. `text` is the person's
+    /// rewording of it.
     Accept {
         suggestion: String,
         text: Option<String>,
@@ -132,8 +153,8 @@ impl ReportEdit {
     }
 }
 
-/// Offers a text or a remark for a section. Agents may do this too. A text replaces the one that its
-/// author offered for the same section before.
+/// Offers a text or a remark for a section. Agents may do this too. An agent's text replaces the one
+/// that it offered for the same section before.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]

@@ -122,7 +122,7 @@ impl SectionKey {
     }
 
     /// Undoes [`Self::added_at`].
-    pub(super) fn find_added_at(&self) -> Option<u64> {
+    pub(crate) fn find_added_at(&self) -> Option<u64> {
         self.0.strip_prefix(ADDED_PREFIX)?.parse().ok()
     }
 

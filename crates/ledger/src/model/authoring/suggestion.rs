@@ -25,6 +25,17 @@ pub struct Suggestion {
     /// A message to the author, which is never printed. May be empty.
     #[serde(default)]
     pub remark: String,
+    /// Whether the section had this text or heading until another took its place. Nobody needs to
+    /// decide on it, and accepting it puts it back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_replaced: bool,
+}
+
+impl Suggestion {
+    /// Whether it offers no text and puts back no heading, and so cannot be accepted.
+    pub fn is_remark(&self) -> bool {
+        self.text.is_empty() && (self.heading.is_empty() || !self.is_replaced)
+    }
 }
 
 /// The value of [`Attribute::ReviewRequest`].

@@ -27,7 +27,8 @@ fn find_suggestions(inbox: &Inbox<'_>) -> Option<Message> {
         inbox.coordinates() || state.list_section_edits().any(|edits| edits.stamp.by == *me);
     open.retain(|suggestion| {
         let author = &suggestion.stamp.by;
-        author != me && (decides_all || state.is_same_person(author, me))
+        let awaits_decision = !suggestion.value.is_replaced && author != me;
+        awaits_decision && (decides_all || state.is_same_person(author, me))
     });
     let heading = match open.len() {
         1 => "The post-mortem has a suggestion".to_owned(),
