@@ -20,10 +20,18 @@ for (const [name, base, draft, saved, expected] of [
 
 const edit = { id: "text", before: "Mail to zoë@quill.example failed.", value: "Mail to zoë@quill.example failed twice.\nWe called zoë." };
 
-test("a sealed draft has only its author's words, and loses none to an unrelated redaction", () => {
-  assert.doesNotMatch(JSON.stringify(seal(edit)), /Mail|zoë|quill|failed/);
-  assert.deepEqual(unseal(seal(edit), edit.before), edit);
+test("a sealed draft has none of the sentences that its author left alone, and loses nothing to an unrelated redaction", () => {
+  const added = { ...edit, value: `${edit.before} Refunds are due.` };
+  assert.doesNotMatch(JSON.stringify(seal(added)), /Mail|zoë|quill|failed/);
+  for (const draft of [edit, added]) assert.deepEqual(unseal(seal(draft), edit.before), draft);
 });
+
+const [before, own] = ["The queue was full, and the cache was cold.", "The queue was not full, and the cache was warm."];
+for (const [name, value] of Object.entries({ appended: `${before} ${own}`, prepended: `${own} ${before}`, "on a new line": `${before}\n\n${own}`, reworded: own })) {
+  test(`the author's sentence survives a colleague's rewrite of a sealed draft's base: ${name}`, () => {
+    assert.equal(unseal(seal({ id: "text", before, value }), "Orders of [redacted] stalled.").value, own);
+  });
+}
 
 test("a redacted word does not return, even where the author repeated it", () => {
   const before = "Mail to [redacted] failed.";

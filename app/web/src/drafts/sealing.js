@@ -1,23 +1,25 @@
 // Takes the saved text out of a draft, and puts it back.
 //
-// A browser is never told what was redacted. So every word that a draft shares with its base becomes a reference, which only the saved
-// text can resolve. The author's own words stay, and a redacted word cannot return.
+// A browser is never told what was redacted. So the sentences that a draft has unchanged from its base become references, which only the
+// saved text can resolve. A sentence that the author wrote or changed stays whole, and loses only the words that the saved text turns
+// out to have had redacted.
 
 import { align } from "./align.js";
 
 /**
  * @typedef {import("../../../src/ui/typed.js").Edit} Edit
- * @typedef {(string | number[])[]} SealedText literal text, or the positions at which the base has the missing word
+ * @typedef {{ word: string, positions: number[] }} SharedWord a word of the author, and the positions at which the base has it too
+ * @typedef {(string | number[] | SharedWord)[]} SealedText literal text, the positions at which the base has a missing word, or a shared word
  * @typedef {{ id: string, checksums: number[], before: SealedText, value: SealedText }} SealedEdit
  */
 
 const REDACTED = "[redacted]";
 /** Enough values to align two texts, and too few to identify a word. */
 const CHECKSUMS = 1021;
-/** A private-use character, which stands for a word that the saved text no longer has. */
-const GAP = "\uE000";
+/** Private-use characters, which stand for a word that was redacted, and for one that a colleague has changed. */
+const [ERASED, CHANGED] = ["\uE000", "\uE001"];
 /** One redaction can cover several words, as in an email address. */
-const GAPS = /\uE000(?:[^\p{L}\p{N}\n\uE000]*\uE000)*/gu;
+const ERASED_WORDS = /\uE000(?:[^\p{L}\p{N}\n\uE000\uE001]*\uE000)*/gu;
 
 /**
  * The words are at the odd indexes of the result.
@@ -32,20 +34,50 @@ const listWords = (text) => split(text).filter((_, index) => index % 2 === 1);
 const computeChecksum = (word) => [...word].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % CHECKSUMS, 0);
 
 /**
+ * Each sentence ends with the space or line break after it.
+ * @param {string} text
+ */
+const splitSentences = (text) => text.split(/(?<=[.!?] |\n)/);
+
+/**
  * @param {Edit} edit
  * @returns {SealedEdit}
  */
 export function seal({ id, before, value }) {
   const words = listWords(before);
-  const sealText = (/** @type {string} */ text) => {
-    const places = align(listWords(text), words);
-    return split(text).map((piece, index) => {
+  /** @type {Map<string, number>} The position of the first word of each sentence. */
+  const starts = new Map();
+  let position = 0;
+  for (const sentence of splitSentences(before)) {
+    starts.set(sentence.trim(), position);
+    position += listWords(sentence).length;
+  }
+  const sealSentence = (/** @type {string} */ sentence) => {
+    const start = starts.get(sentence.trim());
+    return split(sentence).map((piece, index) => {
       if (index % 2 === 0 || !words.includes(piece)) return piece;
-      const place = places[(index - 1) / 2];
-      return place >= 0 ? [place] : [words.indexOf(piece), words.lastIndexOf(piece)];
+      return start === undefined ? { word: piece, positions: [words.indexOf(piece), words.lastIndexOf(piece)] } : [start + (index - 1) / 2];
     });
   };
+  const sealText = (/** @type {string} */ text) => splitSentences(text).flatMap(sealSentence);
   return { id, checksums: words.map(computeChecksum), before: sealText(before), value: sealText(value) };
+}
+
+/**
+ * @param {number[]} checksums of the words of the base
+ * @param {string} saved
+ * @returns {string[]} for each word of the base, that word, `ERASED` or `CHANGED`
+ */
+function recoverWords(checksums, saved) {
+  const words = listWords(saved);
+  const places = align(checksums, words.map(computeChecksum));
+  return places.map((place, position) => {
+    if (place >= 0) return words[place];
+    const previous = places.slice(0, position).findLast((other) => other >= 0) ?? -1;
+    const replacement = words.slice(previous + 1, places.slice(position).find((other) => other >= 0));
+    const isRedacted = saved.includes(REDACTED) && replacement.length > 0 && replacement.every((word) => `[${word}]` === REDACTED);
+    return isRedacted ? ERASED : CHANGED;
+  });
 }
 
 /**
@@ -54,12 +86,19 @@ export function seal({ id, before, value }) {
  * @returns {Edit}
  */
 export function unseal({ id, checksums, before, value }, saved) {
-  const words = listWords(saved);
-  const places = align(checksums, words.map(computeChecksum));
-  const findWord = (/** @type {number[]} */ positions) => positions.map((position) => words[places[position]]).find(Boolean) ?? GAP;
-  const unsealText = (/** @type {SealedText} */ pieces) => {
-    const text = pieces.map((piece) => (typeof piece === "string" ? piece : findWord(piece))).join("");
-    return text.replace(GAPS, saved.includes(REDACTED) ? REDACTED : "…");
+  const words = recoverWords(checksums, saved);
+  const unsealPiece = (/** @type {SealedText[number]} */ piece) => {
+    if (typeof piece === "string") return piece;
+    if (Array.isArray(piece)) return words[piece[0]];
+    return piece.positions.every((position) => words[position] === ERASED) ? ERASED : piece.word;
   };
-  return { id, before: unsealText(before), value: unsealText(value) };
+  const [base, draft] = [before, value].map((pieces) => splitSentences(pieces.map(unsealPiece).join("")));
+  // The author left these alone, and the saved text has a colleague's version of them.
+  const outdated = new Set(base.filter((sentence) => sentence.includes(CHANGED)).map((sentence) => sentence.trim()));
+  const join = (/** @type {string[]} */ sentences) => {
+    const kept = sentences.map((sentence) => (outdated.has(sentence.trim()) ? sentence.replace(/.+/, "") : sentence));
+    const text = kept.join("").replace(ERASED_WORDS, REDACTED).replaceAll(CHANGED, "…");
+    return outdated.size > 0 ? text.trim() : text;
+  };
+  return { id, before: join(base), value: join(draft) };
 }
