@@ -141,6 +141,12 @@ pub mod storage {
         local()?.get_item(key).ok().flatten()
     }
 
+    pub(crate) fn list_keys() -> Vec<String> {
+        let Some(local) = local() else { return Vec::new() };
+        let indexes = 0..local.length().unwrap_or_default();
+        indexes.filter_map(|index| local.key(index).ok().flatten()).collect()
+    }
+
     pub fn write(key: &str, text: &str) {
         if let Some(local) = local() {
             let _ = local.set_item(key, text);

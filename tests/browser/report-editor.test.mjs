@@ -97,8 +97,11 @@ test("a colleague's changes leave an open form alone, and both texts of one sect
   assert.deepEqual([source, ...suggestions.map(({ suggestion }) => suggestion.text)], ["By Ada.", "By Ben."]);
 
   await link(section(ada, "Summary"), "Edit").click();
+  await waitForFocus(textField(ada));
   await textField(ada).fill("By both.");
   await save(ada);
+  await button(section(ada, "Summary"), "Dismiss").click();
+  await waitUntilGone(button(ada, "Put back"));
   assert.match(await exportReport(), /Orders were late\.[^]*By both\./);
 });
 

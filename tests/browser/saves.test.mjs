@@ -12,9 +12,10 @@ const { ada, ben, slug } = server;
 const browser = await launchBrowser();
 after(() => browser.close());
 const { page, complaints } = await server.open(browser, ben, `/i/${slug}/post-mortem`);
-const field = (name) => page.locator(`:is(dialog, .draft-form) [name="${name}"]`);
+// A dialog follows the forms of the sheet, which reopen with their drafts.
+const field = (name) => page.locator(`:is(dialog, .draft-form) [name="${name}"]`).last();
 const press = (name) => dialog(page).getByRole("button", { name, exact: true }).click();
-const waitForValue = (name, value) => page.waitForFunction(([name, value]) => document.querySelector(`:is(dialog, .draft-form) [name="${name}"]`)?.value === value, [name, value]);
+const waitForValue = (name, value) => page.waitForFunction(([name, value]) => [...document.querySelectorAll(`:is(dialog, .draft-form) [name="${name}"]`)].at(-1)?.value === value, [name, value]);
 
 async function reopen(name, params) {
   await page.reload();
@@ -72,6 +73,7 @@ test("a draft survives a colleague's save and a reload", async () => {
   await saveAsAda("write-section", { part: "summary", text: "By Ada." });
   await reopenSection("Summary");
   await waitForValue("text", "By Ada.\n\nBy Ben.");
+  await page.getByRole("button", { name: "Discard draft" }).click();
 });
 
 test("a redaction removes its word from every draft, and leaves the author's additions", async () => {

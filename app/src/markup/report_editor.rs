@@ -1,6 +1,7 @@
 //! Draws the editor of the post-mortem. On the sheet, everything that an export lacks has the class
 //! `screen-only`, which keeps it out of prints and copies.
 
+mod changed_words;
 mod controls;
 mod menus;
 mod notes;
@@ -76,7 +77,7 @@ fn name_section(section: &DraftSection) -> String {
 
 fn draw_section(sheet: Sheet<'_>, section: &DraftSection) -> SectionScreen {
     let is_shown = sheet.shows(section);
-    let has_heading = section.kind != SectionKind::Untitled;
+    let has_heading = !matches!(section.kind, SectionKind::Untitled | SectionKind::Suggested);
     SectionScreen {
         key: section.key.clone(),
         name: name_section(section),

@@ -81,9 +81,12 @@ pub(crate) enum SheetForm {
     Title,
     /// Adds a section, which may answer the template's question at this position.
     Add(Option<usize>),
+    /// Adds a section from the draft of this name, whose question is no longer asked.
+    Unasked(String),
     Write(SectionKey),
     Suggest(SectionKey),
-    Accept {
+    /// The form of [`Self::Write`], filled with a suggestion for a browser without the page's code.
+    Reword {
         section: SectionKey,
         suggestion: String,
     },
@@ -96,22 +99,30 @@ impl SheetForm {
             ("new", question) => Self::Add(question.parse().ok()),
             (section, "") => Self::Write(section.into()),
             (section, "suggest") => Self::Suggest(section.into()),
-            (section, key) => Self::Accept { section: section.into(), suggestion: key.to_owned() },
+            (section, key) => Self::Reword { section: section.into(), suggestion: key.to_owned() },
         }
     }
 
     pub fn find_section(&self) -> Option<&SectionKey> {
         match self {
-            Self::Title | Self::Add(_) => None,
-            Self::Write(section) | Self::Suggest(section) | Self::Accept { section, .. } => {
+            Self::Title | Self::Add(_) | Self::Unasked(_) => None,
+            Self::Write(section) | Self::Suggest(section) | Self::Reword { section, .. } => {
                 Some(section)
             }
         }
     }
 
+    /// Identifies the form on the sheet and its draft, whatever it was filled with.
+    pub fn to_place(&self) -> Self {
+        match self {
+            Self::Reword { section, .. } => Self::Write(section.clone()),
+            other => other.clone(),
+        }
+    }
+
     /// The fragment leads a browser without the page's code to the form.
     pub fn to_url(&self, profile: Profile) -> String {
-        format!("?for={}&edit={self}#edit-{self}", audience_name(profile))
+        format!("?for={}&edit={self}#edit-{}", audience_name(profile), self.to_place())
     }
 }
 
@@ -121,9 +132,10 @@ impl fmt::Display for SheetForm {
             Self::Title => formatter.write_str("title"),
             Self::Add(None) => formatter.write_str("new"),
             Self::Add(Some(question)) => write!(formatter, "new.{question}"),
+            Self::Unasked(name) => write!(formatter, "new.{name}"),
             Self::Write(section) => write!(formatter, "{section}"),
             Self::Suggest(section) => write!(formatter, "{section}.suggest"),
-            Self::Accept { section, suggestion } => write!(formatter, "{section}.{suggestion}"),
+            Self::Reword { section, suggestion } => write!(formatter, "{section}.{suggestion}"),
         }
     }
 }

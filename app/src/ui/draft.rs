@@ -1,5 +1,6 @@
 //! A text area that saves its draft in the browser until the server has the text.
 
+use super::page::PageContext;
 use super::reactive::effect;
 use crate::glue::storage;
 use crate::ui::raw_text::TextArea;
@@ -115,7 +116,26 @@ pub fn has_draft(key: &str) -> bool {
 }
 
 fn storage_key(key: &str) -> String {
-    format!("inquest:draft:{key}")
+    scope_to_account(&format!("inquest:draft:{key}"))
+}
+
+/// The storage key of the signed-in user's own draft, so that the next person in this browser does not
+/// get it. A draft that an earlier release stored without an account goes to the first who opens it.
+pub(crate) fn scope_to_account(key: &str) -> String {
+    let Some(page) = use_context::<PageContext>() else { return key.to_owned() };
+    let own = format!("{key}{}", name_account(page));
+    if cfg!(feature = "hydrate")
+        && let Some(draft) = storage::read(key)
+    {
+        storage::remove(key);
+        storage::write(&own, &draft);
+    }
+    own
+}
+
+/// The end of the storage keys of the signed-in user's drafts.
+pub(crate) fn name_account(page: PageContext) -> String {
+    format!("@{}", page.me().0)
 }
 
 fn initial_text(area: &HtmlTextAreaElement) -> String {

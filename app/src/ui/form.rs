@@ -1,7 +1,8 @@
 //! Forms that run a command. They work before hydration, and afterwards submit without leaving the
 //! page.
 
-use super::dom::{close_dialog, hand_over, keep_typed};
+use super::dom::{close_dialog, hand_over, keep_typed, lock_texts};
+use super::draft::scope_to_account;
 use super::error::FormError;
 use super::field::hidden;
 use super::form_base::FormBase;
@@ -183,9 +184,18 @@ impl ErasedForm {
         .into_any()
     }
 
-    /// Clears the form after a success, and marks the offending fields after a refusal.
+    /// Locks the form while it is sent, clears it after a success, and marks the offending fields after a refusal.
     fn follow_results(&self, form: NodeRef<html::Form>, version: RwSignal<u64>) {
-        let Self { successes, error, closes_dialog, .. } = *self;
+        let Self { pending, successes, error, closes_dialog, .. } = *self;
+        effect(move |was_pending: Option<bool>| {
+            let is_pending = pending.get();
+            if is_pending != was_pending.unwrap_or(false)
+                && let Some(form) = form.get_untracked()
+            {
+                lock_texts(&form, is_pending);
+            }
+            is_pending
+        });
         effect(move |_| {
             if let (1.., Some(form)) = (successes.get(), form.get_untracked()) {
                 form.reset();
@@ -230,10 +240,15 @@ fn report_conflicts(
     Signal::derive(move || error.get().or_else(|| inherited.get()))
 }
 
+/// The storage key of a form's draft, without its account.
+pub(crate) fn name_draft(path: &str, form: &str) -> String {
+    format!("inquest:form:{path}:{form}")
+}
+
 fn save_draft(form: NodeRef<html::Form>, name: String, dialog: Option<String>) {
     effect(move |_| {
         if let (Some(form), Ok(path)) = (form.get(), location().pathname()) {
-            keep_typed(&form, &format!("inquest:form:{path}:{name}"), dialog.as_deref());
+            keep_typed(&form, &scope_to_account(&name_draft(&path, &name)), dialog.as_deref());
         }
     });
 }

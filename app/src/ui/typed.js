@@ -4,7 +4,7 @@
  * @typedef {HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement} Field
  * @typedef {{ id: string, before: string, value: string }} Edit what a field began with, and what it holds
  * @typedef {import("../../web/src/drafts/sealing.js").SealedEdit} SealedEdit
- * @typedef {{ dialog?: string, edits: (Edit | SealedEdit)[] }} Draft
+ * @typedef {{ dialog?: string, place?: string, edits: (Edit | SealedEdit)[] }} Draft `place` lets a page reopen the form
  */
 
 /** @returns {Promise<typeof import("../../web/src/drafts.js")>} */
@@ -74,10 +74,11 @@ export function readDraft(key) {
  */
 export function keepTyped(form, key, query) {
   const dialog = query && String(new URLSearchParams(query));
+  const place = form.closest("[data-place]")?.getAttribute("data-place") ?? undefined;
   const listTexts = () => listFields(form).filter(isText);
   const store = (/** @type {Edit[]} */ edits) => {
     try {
-      if (edits.some(isChanged)) localStorage.setItem(key, JSON.stringify({ dialog, edits }));
+      if (edits.some(isChanged)) localStorage.setItem(key, JSON.stringify({ dialog, place, edits }));
       else localStorage.removeItem(key);
     } catch {
       // The form also works without storage.
@@ -103,9 +104,25 @@ export function keepTyped(form, key, query) {
       if (dialog && edit.before && field.type === "textarea") loadBundle().then((bundle) => bundle.markRestored(field));
     }
   } else if (draft) {
-    loadBundle().then((bundle) => bundle.restore(form, key, dialog));
+    // Typing would overwrite the draft before it is merged.
+    lockTexts(form, place !== undefined);
+    loadBundle().then((bundle) => {
+      lockTexts(form, false);
+      bundle.restore(form, key, dialog);
+    });
   }
   if (!dialog && current.some(isChanged)) keep();
+}
+
+/**
+ * Stops the typing of words that would be lost. A locked field keeps the focus, so that no key becomes a shortcut.
+ * @param {HTMLFormElement} form
+ * @param {boolean} isLocked
+ */
+export function lockTexts(form, isLocked) {
+  for (const field of form.querySelectorAll(isLocked ? ":is(input, textarea):read-write" : "[data-locked]")) {
+    for (const name of ["readonly", "data-locked"]) field.toggleAttribute(name, isLocked);
+  }
 }
 
 /** @param {HTMLFormElement} form */

@@ -57,15 +57,55 @@ function createNotice(text, choices = {}) {
 }
 
 /**
- * Shows a notice below a field, with a button for each version. The buttons stay, so a wrong choice costs one click.
+ * The hidden field that says where the text of `field` came from, if its form has one.
+ * @param {Field} field
+ * @returns {HTMLInputElement | null | undefined}
+ */
+const findOrigin = (field) => field.form?.querySelector(`[data-origin-of="${field.name}"]`);
+
+/**
+ * Shows a notice below a field, with a button for each version. The buttons stay, and each version keeps what was typed into it, so a
+ * wrong choice costs one click.
  * @param {Field} field
  * @param {string} text
- * @param {Record<string, string>} versions by the label of their button
+ * @param {Record<string, string>} versions by the label of their button; the field holds the first
+ * @param {Record<string, string>} origins of the versions whose origin is not that of the first
  */
-function offerVersions(field, text, versions) {
-  const choices = Object.entries(versions).map(([label, value]) => [label, () => writeField(field, value)]);
+function offerVersions(field, text, versions, origins = { "Use the current version": "" }) {
+  const origin = findOrigin(field);
+  const firstOrigin = origin?.value ?? "";
+  let [chosen] = Object.keys(versions);
+  const choose = (/** @type {string} */ label) => {
+    versions[chosen] = readField(field).value;
+    origins[chosen] = origin?.value ?? "";
+    chosen = label;
+    if (origin) fill(origin, origins[label] ?? firstOrigin);
+    writeField(field, versions[label]);
+  };
+  const choices = Object.keys(versions).map((label) => [label, () => choose(label)]);
   const anchor = field.closest("[data-row], .columns") ?? field.closest(".field, .composer") ?? field;
+  // Two notices would offer different texts under one label.
+  if (anchor.nextElementSibling?.matches(".draft-notice") && !anchor.matches("[data-row], .columns")) anchor.nextElementSibling.remove();
   anchor.after(createNotice(text, Object.fromEntries(choices)));
+}
+
+/**
+ * Puts a suggested text into a field, and merges it with what the author has already typed there.
+ * @param {Field} field
+ * @param {string} text
+ * @param {string} key identifies the suggestion
+ */
+export function takeSuggestion(field, text, key) {
+  const origin = findOrigin(field);
+  if (origin?.value === key) return;
+  const { before, value: draft } = readField(field);
+  const draftOrigin = origin?.value ?? "";
+  if (origin) fill(origin, key);
+  if (draft === before || draft === text) return writeField(field, text);
+  const merged = field.type === "textarea" ? mergeTexts({ base: before, draft, saved: text }) : text;
+  writeField(field, merged);
+  const label = field.type === "textarea" ? "Use both" : "Use the suggestion";
+  offerVersions(field, "You already had a draft here.", { [label]: merged, "Use my draft": draft }, { "Use my draft": draftOrigin });
 }
 
 /**
@@ -138,7 +178,10 @@ export function restore(form, key, dialog) {
   const edits = draft.edits.map((edit) => ("checksums" in edit ? unseal(edit, findSaved(edit.id)) : edit));
   // If the user has typed while this code loaded, the stored draft is already the form's own.
   const missing = edits.filter(({ id, value }) => !current.some((edit) => edit.id === id && edit.value === value));
-  if ((dialog && dialog === draft.dialog) || edits.every(({ id, before }) => before === findSaved(id))) applyEdits(form, missing);
+  if (!(dialog && dialog === draft.dialog) && edits.some(({ id, before }) => before !== findSaved(id))) return;
+  applyEdits(form, missing);
+  // This discards a draft that turns out to have been saved.
+  form.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
 /**

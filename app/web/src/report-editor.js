@@ -1,5 +1,6 @@
 // Looks after the focus and the caret in the editor of the post-mortem. See app/src/features/post_mortem/editor.rs.
 
+import { takeSuggestion } from "./drafts.js";
 import { insertParagraph, placeCaret } from "./report-editor/caret.js";
 import { followSearch } from "./report-editor/search.js";
 
@@ -34,7 +35,11 @@ function followForms(page, signal) {
   async function handleClick({ target }) {
     if (!(target instanceof Element)) return;
     const link = target.closest("a");
-    if (link?.hash.startsWith("#edit-")) return focusField(await waitForForm(link), link.dataset);
+    if (link?.hash.startsWith("#edit-")) {
+      const form = await waitForForm(link);
+      fillFromSuggestion(form, link.dataset);
+      return focusField(form, link.dataset);
+    }
     const selection = getSelection();
     // Whoever selects text wants to copy it.
     if (!target.closest(".draft-text") || target.closest(NOT_TEXT) || selection?.type === "Range") return;
@@ -44,6 +49,17 @@ function followForms(page, signal) {
   }
   page.addEventListener("click", handleClick, { signal });
   page.addEventListener("reset", keepSavedText, { signal });
+}
+
+/**
+ * @param {Element | null} form
+ * @param {{ suggestion?: string, heading?: string, text?: string }} offered what the clicked link has of a suggestion
+ */
+function fillFromSuggestion(form, { suggestion, heading, text }) {
+  const [headingField, textField] = ["heading", "text"].map((name) => form?.querySelector(`[name=${name}]`));
+  if (!suggestion) return;
+  if (heading && headingField instanceof HTMLInputElement) takeSuggestion(headingField, heading, suggestion);
+  if (text && textField instanceof HTMLTextAreaElement) takeSuggestion(textField, text, suggestion);
 }
 
 /**
@@ -76,14 +92,11 @@ function followInsertions(page, signal) {
   }
 
   async function findTarget() {
-    const open = [...page.querySelectorAll(".draft-form:has(form:not([inert]) .composer)")];
+    const open = [...page.querySelectorAll(".draft-form:has(form:not([inert], [aria-busy]) .composer)")];
     if (open.length > 0) return open.find((form) => form === lastForm) ?? open[0];
-    // A form that was just saved is about to close.
-    while (lastForm?.isConnected) await new Promise(requestAnimationFrame);
-    const form = await openForm(lastSection?.querySelector(".edit-text") ?? page.querySelector(".default-form"));
-    // The form may be waiting for this bundle to merge a kept draft, which an earlier insertion would replace.
-    await import(new URL("./drafts.js", import.meta.url).href);
-    return form;
+    // A form that was just sent is about to close.
+    while (lastForm?.isConnected && lastForm.querySelector("[inert], [aria-busy]")) await new Promise(requestAnimationFrame);
+    return openForm(lastSection?.querySelector(".edit-text") ?? page.querySelector(".default-form"));
   }
 
   /** @param {MouseEvent} event */
@@ -105,12 +118,13 @@ async function openForm(link) {
 }
 
 /**
- * The page builds the form of a clicked link, and restores its draft, before the next task.
+ * The page builds the form of a clicked link before the next task. The form is locked while its draft is merged, and while it is sent.
  * @param {HTMLAnchorElement} link
  */
 async function waitForForm(link) {
   const find = () => document.getElementById(link.hash.slice(1));
   if (!find()) await new Promise((resolve) => setTimeout(resolve));
+  while (find()?.querySelector("[data-locked]")) await new Promise(requestAnimationFrame);
   return find();
 }
 

@@ -1,19 +1,23 @@
 //! Dialogs for the post-mortem and its follow-ups.
 
+use super::editor::drafts::list_drafts;
 use super::export::join_names;
 use crate::api::document::{CloseFollowUp, SetAlias};
 use crate::api::post_mortem::{AcceptForCustomers, PublishVersion, SaveFollowUp};
 use crate::api::read::changed_since;
 use crate::api::report_editor::EditReport;
+use crate::markup::report_screen::SheetForm;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::list::CollectView;
 use crate::ui::picker::ItemPicker;
+use crate::ui::reactive::effect;
+use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::FollowUpId;
 use ledger::model::authoring::{ReportEdit, SectionKey};
-use ledger::model::event::{Attribute, Profile, Role};
+use ledger::model::event::{Attribute, Part, Profile, Role};
 use ledger::model::state::{FollowUp, State};
 use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
@@ -22,6 +26,7 @@ use serde_json::json;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
+        "edit-section" => lead_to_editor(request),
         "restore-section" => restore_section(request),
         "customer-text" => Some(review_customer_text(request)),
         "ask-for-review" => Some(ask_for_review(request)),
@@ -34,6 +39,21 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "compare-version" => compare_version(request),
         _ => None,
     }
+}
+
+/// Earlier releases edited a section in this dialog, and links to it still exist.
+fn lead_to_editor(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let part =
+        Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
+    let form = SheetForm::Write(SectionKey::of_part(part)).to_url(Profile::Internal);
+    let url = request.page.path(&format!("post-mortem{form}"));
+    #[cfg(feature = "ssr")]
+    leptos_axum::redirect(&url);
+    let link = view! {
+        <p class="card-body"><a href=url.clone() rel="external">"Open the section in the editor"</a></p>
+    };
+    effect(move |_| drop(location().replace(&url)));
+    Some(Dialog::new("Edit section", link))
 }
 
 fn review_customer_text(request: &DialogRequest<'_>) -> Dialog {
@@ -65,8 +85,8 @@ fn restore_section(request: &DialogRequest<'_>) -> Option<Dialog> {
         <DialogForm action={Submission::to::<EditReport>()} name="restore-section" submit="Restore" danger=true>
             {hidden("edit", edit)}
             <p>
-                "The section will follow the record again. This discards the text that was typed in \
-                 it, and the changes to its figures and rows."
+                "The section will follow the record again. The text that was typed in it is kept \
+                 beneath it, but the changes to its figures and rows are discarded."
             </p>
         </DialogForm>
     };
@@ -184,9 +204,14 @@ fn publish(request: &DialogRequest<'_>) -> Dialog {
     let appendices = request.param("appendices");
     let appendices = appendices
         .map_or_else(|| join_names(&request.state.list_chosen_appendices()), str::to_owned);
-    let reminder = (!request.state.list_suggestions().is_empty())
+    let reminder = request
+        .state
+        .list_suggestions()
+        .iter()
+        .any(|open| !open.value.is_replaced)
         .then_some(" The suggestions that nobody has accepted are left out.");
     let required = !request.state.published.is_empty();
+    let drafts = warn_of_drafts(request);
     let form = view! {
         <DialogForm action={Submission::to::<PublishVersion>()} name="publish" submit="Publish">
             {correction}
@@ -194,12 +219,27 @@ fn publish(request: &DialogRequest<'_>) -> Dialog {
             <SelectField name="profile" label="Audience" options=audiences value=audience/>
             <TextField name="why" label="What changed" required/>
             <p class="meta">"This saves a version for sign-off and download. Nothing is sent." {reminder}</p>
-            <p class="notice warning unsaved-warning">
-                "A section is still open. What you have not saved there is left out."
-            </p>
+            {drafts}
         </DialogForm>
     };
     Dialog::new("Publish a version", form)
+}
+
+/// Only the browser knows the drafts, so the server's rendering of the dialog names none.
+fn warn_of_drafts(request: &DialogRequest<'_>) -> Option<AnyView> {
+    let drafts = if cfg!(feature = "hydrate") { list_drafts(request.page) } else { Vec::new() };
+    let name = |key: &SectionKey| format!("“{}”", request.state.name_section(key));
+    let names: Vec<String> = drafts
+        .iter()
+        .map(|draft| match &draft.place {
+            SheetForm::Title => "the title".to_owned(),
+            SheetForm::Add(_) | SheetForm::Unasked(_) => "a new section".to_owned(),
+            SheetForm::Suggest(section) => format!("a suggestion for {}", name(section)),
+            SheetForm::Write(section) | SheetForm::Reword { section, .. } => name(section),
+        })
+        .collect();
+    let warning = format!("Your unsaved drafts are left out: {}.", names.join(", "));
+    (!names.is_empty()).then(|| notice(Tone::Warning, warning))
 }
 
 fn compare_version(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -4,6 +4,7 @@
 //! keeps the open forms apart from that markup, so that no live update touches them.
 //! `app/web/src/report-editor.js` looks after the focus and the caret.
 
+pub(super) mod drafts;
 mod forms;
 pub(super) mod rail;
 pub(super) mod sheet;
@@ -38,15 +39,26 @@ pub(crate) struct Editor {
 
 impl Editor {
     pub fn new(context: PageContext, report: Memo<ReportScreen>, catch_up: Callback<u64>) -> Self {
+        let screen = Memo::new(move |_| report.read().editor.clone().unwrap_or_default());
         let requested = use_query_map().read_untracked().get_str("edit").map(SheetForm::parse);
-        Self {
+        let exists = |key| screen.read_untracked().find_section(key).is_some();
+        let requested = requested.iter().filter(|form| form.find_section().is_none_or(exists));
+        let editor = Self {
             context,
-            screen: Memo::new(move |_| report.read().editor.clone().unwrap_or_default()),
+            screen,
             is_on: Memo::new(move |_| report.read().editor.is_some()),
             seq: Memo::new(move |_| report.read().preview.page.document.seq),
-            open_forms: RwSignal::new(Vec::from_iter(requested)),
+            open_forms: RwSignal::new(requested.cloned().collect()),
             catch_up,
-        }
+        };
+        effect(move |_| {
+            if editor.is_on.get() {
+                for draft in drafts::list_drafts(context) {
+                    editor.open(draft.find_form(&screen.read_untracked().questions));
+                }
+            }
+        });
+        editor
     }
 
     /// Opens the form of a clicked link without leaving the page.
@@ -56,10 +68,13 @@ impl Editor {
             && self.is_on.get_untracked()
         {
             event.prevent_default();
-            let form = SheetForm::parse(name);
-            if !self.open_forms.read_untracked().contains(&form) {
-                self.open_forms.write().push(form);
-            }
+            self.open(SheetForm::parse(name));
+        }
+    }
+
+    fn open(self, form: SheetForm) {
+        if self.open_forms.read_untracked().iter().all(|open| open.to_place() != form) {
+            self.open_forms.write().push(form);
         }
     }
 

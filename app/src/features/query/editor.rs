@@ -13,6 +13,7 @@ use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
 use crate::glue;
 use crate::live::Live;
+use crate::ui::draft::scope_to_account;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, count_successes, form_error};
@@ -172,6 +173,7 @@ fn run_if_requested(
 }
 
 pub(super) fn save_unsent_input(form: NodeRef<html::Form>, key: String, successes: Memo<usize>) {
+    let key = scope_to_account(&key);
     effect(move |_| match (form.get(), successes.get()) {
         (Some(form), 0) => glue::keep_typed(&form, &key),
         (Some(_), _) => glue::storage::remove(&key),

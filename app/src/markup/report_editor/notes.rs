@@ -1,5 +1,6 @@
 //! What waits for an author's decision: retractions, changes of the record, suggestions and reviews.
 
+use super::changed_words::mark_changes;
 use super::controls::draw_button;
 use super::menus::link_to_restore;
 use super::{Sheet, adopt, is_in_outline};
@@ -21,7 +22,13 @@ pub(super) fn draw_notes(sheet: Sheet<'_>, section: &DraftSection) -> Html {
         (ask_for_decision(sheet.state, section).unwrap_or_default())
         @for flag in &section.flags { (draw_flag(sheet, section, flag)) }
         @if let Some(record) = &section.changed_record { (draw_changed_record(section, record)) }
-        @for suggestion in &section.suggestions { (draw_suggestion(sheet, section, suggestion)) }
+        @for open in &section.suggestions {
+            @if open.suggestion.is_replaced {
+                (draw_replaced(section, open))
+            } @else {
+                (draw_suggestion(sheet, section, open))
+            }
+        }
     }
 }
 
@@ -107,7 +114,7 @@ fn draw_suggestion(sheet: Sheet<'_>, section: &DraftSection, open: &DraftSuggest
         false => "A remark is never exported.",
     };
     let form =
-        SheetForm::Accept { section: section.key.clone(), suggestion: suggestion.key.clone() };
+        SheetForm::Reword { section: section.key.clone(), suggestion: suggestion.key.clone() };
     let dismiss = ReportEdit::Dismiss { suggestion: suggestion.key.clone() };
     html! {
         div class="draft-suggestion stack" role="group" aria-label=(label) {
@@ -119,19 +126,58 @@ fn draw_suggestion(sheet: Sheet<'_>, section: &DraftSection, open: &DraftSuggest
                 }
             }
             @if !suggestion.remark.is_empty() { p { q { (suggestion.remark) } } }
-            @if !suggestion.heading.is_empty() && is_in_outline(section) {
-                p { "Heading: " b { (suggestion.heading) } }
-            }
+            (draw_heading(section, open))
+            (draw_changes(section, open))
             (adopt(&open.html))
             div class="cluster" {
                 @if has_text {
                     (draw_button("Accept", "button", &[accept(section, open)]))
-                    a class="button" href=(form.to_url(sheet.profile)) { "Edit" }
+                    a class="button" href=(form.to_url(sheet.profile))
+                        data-suggestion=(suggestion.key) data-heading=(suggestion.heading)
+                        data-text=(suggestion.text) { "Edit" }
                 }
                 (draw_button("Dismiss", "button quiet", &[dismiss]))
             }
         }
     }
+}
+
+/// Nobody needs to decide on a replaced text, so it takes little room.
+fn draw_replaced(section: &DraftSection, open: &DraftSuggestion) -> Html {
+    let has_text = !open.suggestion.text.is_empty();
+    let label = if has_text { "Replaced text" } else { "Replaced heading" };
+    let dismiss = ReportEdit::Dismiss { suggestion: open.suggestion.key.clone() };
+    html! {
+        div class="draft-suggestion is-replaced stack" role="group" aria-label=(label) {
+            div class="cluster" {
+                span class="meta grow" { (open.suggested.by.name) " replaced an earlier version." }
+                (draw_button("Put back", "link", &[accept(section, open)]))
+                (draw_button("Dismiss", "link", &[dismiss]))
+            }
+            (draw_heading(section, open))
+            @if has_text {
+                details {
+                    summary class="link" { "Show the earlier text" }
+                    (draw_changes(section, open))
+                    (adopt(&open.html))
+                }
+            }
+        }
+    }
+}
+
+fn draw_heading(section: &DraftSection, open: &DraftSuggestion) -> Html {
+    let heading = &open.suggestion.heading;
+    html! { @if !heading.is_empty() && is_in_outline(section) { p { "Heading: " b { (heading) } } } }
+}
+
+/// What accepting would change in the section's text, if it has one.
+fn draw_changes(section: &DraftSection, open: &DraftSuggestion) -> Html {
+    let (old, new) = (&section.source, &open.suggestion.text);
+    if old.is_empty() || new.is_empty() {
+        return Html::default();
+    }
+    html! { div class="changed-words" role="group" aria-label="Changes" { (mark_changes(old, new)) } }
 }
 
 fn accept(section: &DraftSection, open: &DraftSuggestion) -> ReportEdit {
@@ -145,7 +191,8 @@ pub(super) fn offer_all_suggestions(sheet: Sheet<'_>) -> Html {
     let mut replaced = Vec::new();
     let mut has_rivals = false;
     for section in sheet.list_shown() {
-        let mut texts = section.suggestions.iter().filter(|open| !open.suggestion.text.is_empty());
+        let suggested = section.suggestions.iter().filter(|open| !open.suggestion.is_replaced);
+        let mut texts = suggested.filter(|open| !open.suggestion.is_remark());
         let Some(newest) = texts.next_back() else { continue };
         edits.push(accept(section, newest));
         replaced.extend(newest.replaces_typed_text.then_some(section.name.as_str()));

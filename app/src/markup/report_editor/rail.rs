@@ -14,7 +14,7 @@ pub(super) fn draw_outline(sheet: Sheet<'_>) -> Html {
                 a class="grow" href={ "#draft-" (section.key) } { (name_section(section)) }
                 @if !section.flags.is_empty() || section.changed_record.is_some() {
                     span class="status warning" { span class=(Icon::Warn.class()) {} "Check" }
-                } @else if !section.suggestions.is_empty() {
+                } @else if section.suggestions.iter().any(|open| !open.suggestion.is_replaced) {
                     span class="status info" { span class=(Icon::Edit.class()) {} "Suggestion" }
                 } @else if !section.has_content {
                     span class="meta" { "Empty" }

@@ -1,10 +1,12 @@
 //! The forms that open on the sheet.
 
 use super::Editor;
+use super::drafts::{find_key, name_new_section};
 use crate::api::report_editor::{
     AddReportSection, SaveReportSection, SetReportTitle, SuggestForReport,
 };
 use crate::features::note::composer::Composer;
+use crate::glue::storage;
 use crate::markup::report_screen::{FormStart, SheetForm};
 use crate::ui::field::{SelectField, TextAreaField, TextField, hidden};
 use crate::ui::form::{CommandForm, name_form};
@@ -14,61 +16,63 @@ use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::AnyId;
-use ledger::model::authoring::SectionKey;
+use ledger::model::authoring::{SectionKey, Suggestion};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
-/// Returns `None` if the form's section or suggestion does not exist.
+/// Returns `None` if the form's question does not exist.
 pub(super) fn render_form(editor: Editor, form: SheetForm) -> Option<AnyView> {
     let start = find_start(editor, &form)?;
     let action = match form {
         SheetForm::Title => Submission::to::<SetReportTitle>(),
-        SheetForm::Add(_) => Submission::to::<AddReportSection>(),
+        SheetForm::Add(_) | SheetForm::Unasked(_) => Submission::to::<AddReportSection>(),
         SheetForm::Suggest(_) => Submission::to::<SuggestForReport>(),
-        SheetForm::Write(_) | SheetForm::Accept { .. } => Submission::to::<SaveReportSection>(),
+        SheetForm::Write(_) | SheetForm::Reword { .. } => Submission::to::<SaveReportSection>(),
     };
-    let name = match form {
-        // The position of a question changes when another is answered.
-        SheetForm::Add(_) => name_form("new-section", &start.heading),
-        _ => name_form("report", &form.to_string()),
+    let place = form.to_place().to_string();
+    let name = match &form {
+        SheetForm::Add(_) => name_new_section(&start.heading),
+        SheetForm::Unasked(name) => name.clone(),
+        _ => name_form("report", &place),
     };
-    let id = format!("edit-{form}");
+    let id = format!("edit-{place}");
     let is_saved = close_when_shown(editor, form.clone(), action);
+    let (draft_key, has_draft) = (find_key(editor.context, &name), RwSignal::new(false));
+    let buttons = render_buttons(editor, &form, draft_key.clone(), has_draft);
     let content = create_base(editor, &name).provide(move || {
-        let fields = render_fields(editor, &form, start, action);
+        let fields = render_fields(editor, &form, start, action, buttons);
         view! { <CommandForm action name answers_here=true>{fields}</CommandForm> }.into_any()
     });
     let wrapped = view! {
-        <div class="draft-form screen-only" id=id on:reset=move |_| is_saved.set(true)>{content}</div>
+        <div
+            class="draft-form screen-only"
+            id=id
+            data-place=place
+            on:input=move |_| has_draft.set(storage::read(&draft_key).is_some())
+            on:reset=move |_| is_saved.set(true)
+        >
+            {content}
+        </div>
     };
     Some(wrapped.into_any())
 }
 
+/// A draft outlives a suggested section that a colleague dismisses, and its form then starts empty.
 fn find_start(editor: Editor, form: &SheetForm) -> Option<FormStart> {
     let screen = editor.screen.read();
-    match form {
-        SheetForm::Title | SheetForm::Add(None) => Some(FormStart::default()),
-        SheetForm::Add(Some(position)) => {
-            let question = screen.questions.get(*position)?.clone();
-            Some(FormStart {
-                heading: question.heading,
-                text: question.text,
-                ..FormStart::default()
-            })
-        }
-        SheetForm::Write(key) | SheetForm::Suggest(key) => {
-            Some(screen.find_section(key)?.start.clone())
-        }
-        SheetForm::Accept { section, suggestion } => {
-            let section = screen.find_section(section)?;
-            let offered = section.suggestions.iter().find(|open| open.key == *suggestion)?;
-            let mut start = FormStart { text: offered.text.clone(), ..section.start.clone() };
-            if !offered.heading.is_empty() {
-                start.heading.clone_from(&offered.heading);
-            }
-            Some(start)
-        }
+    if let SheetForm::Add(Some(position)) = form {
+        let question = screen.questions.get(*position)?.clone();
+        let (heading, text) = (question.heading, question.text);
+        return Some(FormStart { heading, text, ..FormStart::default() });
     }
+    let section = form.find_section().and_then(|key| screen.find_section(key));
+    Some(section.map(|section| section.start.clone()).unwrap_or_default())
+}
+
+fn find_reworded(editor: Editor, form: &SheetForm) -> Option<Suggestion> {
+    let SheetForm::Reword { section, suggestion } = form else { return None };
+    let screen = editor.screen.read();
+    screen.find_section(section)?.suggestions.iter().find(|open| open.key == *suggestion).cloned()
 }
 
 /// The base stays that of the opening, until a refusal has named a later change. A kept draft that
@@ -103,17 +107,25 @@ fn render_fields(
     form: &SheetForm,
     start: FormStart,
     action: Submission<CommandResult>,
+    buttons: AnyView,
 ) -> Vec<AnyView> {
-    let buttons = render_buttons(editor, form);
+    let (mut shown, mut reworded) = (start.clone(), String::new());
+    if let Some(Suggestion { key, heading, text, .. }) = find_reworded(editor, form) {
+        (reworded, shown.text) = (key, text);
+        if !heading.is_empty() {
+            shown.heading = heading;
+        }
+    }
     let mut fields = match form {
         SheetForm::Title => return vec![render_title_fields(editor, buttons)],
-        SheetForm::Add(_) => vec![render_heading(&start, true), render_position(editor)],
-        SheetForm::Write(key) => {
-            vec![render_heading(&start, false), warn_of_change(editor, key.clone(), &start, action)]
+        SheetForm::Add(_) | SheetForm::Unasked(_) => {
+            vec![render_heading(&shown, true), render_position(editor)]
         }
-        SheetForm::Accept { suggestion, .. } => {
-            vec![render_heading(&start, false), hidden("initial[suggestion]", suggestion)]
-        }
+        SheetForm::Write(section) | SheetForm::Reword { section, .. } => vec![
+            render_heading(&shown, false),
+            render_origin(reworded),
+            warn_of_change(editor, section.clone(), &start, action),
+        ],
         SheetForm::Suggest(_) => {
             let hint = "Write a remark for the author, change the text below, or do both.";
             vec![view! { <TextAreaField name="remark" label="Remark" hint rows=2/> }.into_any()]
@@ -127,7 +139,7 @@ fn render_fields(
             hidden("initial[basis]", &start.basis),
         ]);
     }
-    fields.push(render_text(editor, form.find_section().cloned(), start, buttons));
+    fields.push(render_text(editor, form.find_section().cloned(), shown, buttons));
     fields
 }
 
@@ -156,6 +168,12 @@ fn render_heading(start: &FormStart, is_required: bool) -> AnyView {
         />
     }
     .into_any()
+}
+
+/// Names the suggestion that the text began as. It is a text field, because a draft keeps only those.
+fn render_origin(suggestion: String) -> AnyView {
+    view! { <input hidden name="initial[reworded]" value=suggestion autocomplete="off" data-origin-of="text"/> }
+        .into_any()
 }
 
 fn render_position(editor: Editor) -> AnyView {
@@ -223,17 +241,22 @@ fn offer_figure(item: &str) -> Option<AnyView> {
     })
 }
 
-fn render_buttons(editor: Editor, form: &SheetForm) -> AnyView {
-    let submit = match form {
-        SheetForm::Suggest(_) => "Suggest",
-        SheetForm::Accept { .. } => "Accept",
-        _ => "Done",
-    };
+fn render_buttons(
+    editor: Editor,
+    form: &SheetForm,
+    draft_key: String,
+    has_draft: RwSignal<bool>,
+) -> AnyView {
+    let submit = if matches!(form, SheetForm::Suggest(_)) { "Suggest" } else { "Done" };
     let form = form.clone();
+    let discard = move |_| {
+        storage::remove(&draft_key);
+        editor.close(&form);
+    };
     view! {
         <span class="cluster push">
-            <button type="button" class="button quiet needs-script" on:click=move |_| editor.close(&form)>
-                "Cancel"
+            <button type="button" class="button quiet needs-script" on:click=discard>
+                {move || if has_draft.get() { "Discard draft" } else { "Cancel" }}
             </button>
             <button type="submit" class="button">{submit}</button>
         </span>

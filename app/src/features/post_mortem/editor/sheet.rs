@@ -42,7 +42,7 @@ pub(crate) fn render_draft(
                 {render_forms(editor, Box::new(|form| *form == SheetForm::Title))}
             </div>
             {render_sections(list_sections)}
-            {render_forms(editor, Box::new(|form| matches!(form, SheetForm::Add(_))))}
+            {render_forms(editor, Box::new(|form| matches!(form, SheetForm::Add(_) | SheetForm::Unasked(_))))}
             {render_sections(list_appendices)}
             <div class="draft-text" inner_html=closing></div>
         </article>
