@@ -63,8 +63,9 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 14] = [
+const LAYERS: [(&str, &[&str]); 15] = [
     ("chart-script", &[]),
+    ("simulator", &[]),
     ("assets", &["chart-script"]),
     ("evidence", &[]),
     ("analysis", &["api", "charts", "claims", "evidence", "ledger"]),

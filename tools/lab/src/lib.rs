@@ -10,7 +10,6 @@
 //! | `data`, `recording` | Generated and recorded content |
 //! | `prometheus`, `search`, `jaeger` | The servers |
 
-pub mod data;
 mod error;
 mod http;
 pub mod jaeger;
@@ -29,6 +28,7 @@ pub use error::LabError;
 use prometheus::Prometheus;
 pub use recording::Recording;
 use search::Search;
+pub use simulator::data;
 
 /// Both running servers. Dropping it stops them.
 #[derive(Debug)]

@@ -1,0 +1,84 @@
+//! Generates the metrics and logs of the lock convoy incident from a fixed seed.
+//!
+//! The generator uses no clock, randomness or I/O, so recordings made from it can be compared byte
+//! for byte on any machine. Numbers from the incident report are constants; [`noise`] fills in the
+//! rest. The crate's README lists which is which.
+
+pub mod cluster;
+pub mod convoy;
+pub mod drills;
+pub mod logs;
+pub mod metrics;
+pub mod noise;
+mod openmetrics;
+pub mod time;
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use crate::drill::Drill;
+use crate::store::{
+    AlertRule, Document, IndexFamily, Labels, LogStore, Metadata, MetricStore, Sample,
+};
+
+/// The metrics and logs of one scene.
+#[derive(Clone)]
+pub struct Stores {
+    pub metrics: Arc<dyn MetricStore>,
+    pub logs: Arc<dyn LogStore>,
+}
+
+impl Stores {
+    /// A scene without data.
+    pub fn empty() -> Self {
+        Self { metrics: Arc::new(Empty), logs: Arc::new(Empty) }
+    }
+
+    /// The lock convoy of September 2026.
+    pub fn of_convoy() -> Self {
+        let metrics = Arc::new(Empty);
+
+        let logs = Arc::new(Empty);
+        Self { metrics, logs }
+    }
+
+    /// The cluster before, during and after a drill.
+    pub fn of_drill(_drill: &Drill) -> Self {
+        let metrics = Arc::new(Empty);
+
+        let logs = Arc::new(Empty);
+        Self { metrics, logs }
+    }
+}
+
+struct Empty;
+
+impl MetricStore for Empty {
+    fn series(&self) -> &[Labels] {
+        &[]
+    }
+
+    fn read(&self, _: usize, _: RangeInclusive<i64>, _: &mut Vec<Sample>) {}
+
+    fn read_latest(&self, _: usize, _: RangeInclusive<i64>) -> Option<Sample> {
+        None
+    }
+
+    fn metadata(&self) -> &[Metadata] {
+        &[]
+    }
+
+    fn rules(&self) -> &[AlertRule] {
+        &[]
+    }
+}
+
+impl LogStore for Empty {
+    fn families(&self) -> &[IndexFamily] {
+        &[]
+    }
+
+    fn read(&self, _: &str, _: RangeInclusive<i64>) -> Vec<Arc<Document>> {
+        Vec::new()
+    }
+}

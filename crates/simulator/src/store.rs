@@ -1,0 +1,89 @@
+//! What the two servers read. They know nothing else about the cluster.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use serde_json::Value;
+
+/// The name and value of each label of a series, sorted by name. It includes `__name__`, and no
+/// value is empty.
+pub type Labels = Vec<(Arc<str>, Arc<str>)>;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Sample {
+    /// Milliseconds since 1970.
+    pub at_ms: i64,
+    pub value: f64,
+}
+
+/// What an exporter says about a metric.
+#[derive(Clone, Debug)]
+pub struct Metadata {
+    pub name: &'static str,
+    /// A type of the exposition format, such as `gauge`.
+    pub kind: &'static str,
+    pub help: &'static str,
+}
+
+/// An alerting rule. Its alerts are among the series, as `ALERTS`.
+#[derive(Clone, Debug)]
+pub struct AlertRule {
+    pub name: &'static str,
+    pub expression: &'static str,
+    /// The rule's `for`.
+    pub pending_secs: i64,
+    pub labels: &'static [(&'static str, &'static str)],
+    pub annotations: &'static [(&'static str, &'static str)],
+}
+
+/// Series whose samples are computed when they are read. A series is known by its position.
+pub trait MetricStore: Send + Sync {
+    /// Every series, in the order of its labels, so that the series of one metric are adjacent.
+    fn series(&self) -> &[Labels];
+
+    /// Appends the samples of a series that lie in `window_ms`, oldest first. The cost depends on the
+    /// number of those samples only.
+    fn read(&self, series: usize, window_ms: RangeInclusive<i64>, samples: &mut Vec<Sample>);
+
+    /// The newest sample of a series in `window_ms`.
+    fn read_latest(&self, series: usize, window_ms: RangeInclusive<i64>) -> Option<Sample>;
+
+    fn metadata(&self) -> &[Metadata];
+
+    fn rules(&self) -> &[AlertRule];
+}
+
+/// Daily indices that share a mapping, such as `app-logs-2026.09.10` of the family `app-logs`.
+#[derive(Clone, Debug)]
+pub struct IndexFamily {
+    pub name: &'static str,
+    /// The `mappings` of each index, as Elasticsearch takes them.
+    pub mappings: Value,
+}
+
+/// Log lines, which are generated when they are read.
+pub trait LogStore: Send + Sync {
+    fn families(&self) -> &[IndexFamily];
+
+    /// The lines of a family that lie in `window_ms`, oldest first.
+    fn read(&self, family: &str, window_ms: RangeInclusive<i64>) -> Vec<Arc<Document>>;
+}
+
+#[derive(Clone, Debug)]
+pub struct Document {
+    pub index: String,
+    pub id: String,
+    /// The time in `@timestamp`, as milliseconds since 1970.
+    pub at_ms: i64,
+    pub source: Value,
+}
+
+/// A store as one request sees it.
+pub struct Snapshot<Store: ?Sized> {
+    pub store: Arc<Store>,
+    /// The server's clock. It must hide whatever the store has after this time.
+    pub now_ms: i64,
+}
+
+/// Takes a snapshot for each request.
+pub type Snapshots<Store> = Arc<dyn Fn() -> Snapshot<Store> + Send + Sync>;
