@@ -3,7 +3,9 @@
 mod code;
 mod dates;
 mod layout;
+mod markup;
 mod status_page;
+mod unknown_time;
 mod zones;
 
 use crate::formats::skipped::Skipped;
@@ -12,6 +14,7 @@ use crate::time::{Micros, Zone};
 use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike, Weekday};
 use dates::{NumericDates, explain_ambiguity};
 use layout::{Block, Kind};
+use unknown_time::BlankClock;
 use zones::{Stated, parse_zone};
 
 const MAX_HEADING_WORDS: usize = 50;
@@ -34,7 +37,7 @@ const APPROXIMATIONS: [&str; 10] =
 pub struct Paste {
     /// Each with its author, which is empty unless the entry is a chat message.
     pub entries: Vec<(PastedEntry, String)>,
-    /// The code, images and remarks that belong to no entry.
+    /// The code, images and remarks that belong to no entry, and the entries with an unknown time.
     pub skipped: Skipped,
 }
 
@@ -68,7 +71,8 @@ pub struct BadLine {
 /// `about` and a date (`2026-09-10 13:18`, `10 Sep 13:18`). Times are in `zone` unless the line
 /// specifies another (`13:18 UTC`, `15:18 +02:00`). If `zone` is UTC and the first line names a
 /// zone, later lines inherit it. Markdown, wrapped lines, a time above its text, and text copied from
-/// a chat or a status page are accepted too.
+/// a chat or a status page are accepted too. The text after a time keeps its Markdown. A line with
+/// an unknown time, such as `13:??`, is left out.
 ///
 /// A time more than three hours before the previous line belongs to the next day. A smaller step
 /// back is treated as out of order and does not change the date. A line with only a date sets the
@@ -125,6 +129,7 @@ pub fn parse_paste(
     let mut entries = Vec::new();
     let mut errors = Vec::new();
     let mut skipped = Skipped::default();
+    let mut first_unknown_time = None;
     let blocks = layout::split_blocks(text, &parser);
     let last_entry = blocks.iter().rposition(|block| block.kind == Kind::Entry);
     for (index, Block { line, text, author, kind }) in blocks.into_iter().enumerate() {
@@ -140,7 +145,13 @@ pub fn parse_paste(
             Ok(None)
         };
         let parsed = match kind {
-            Kind::Entry => parser.parse(&text),
+            Kind::Entry => parser.pass_unknown_time(&text).and_then(|is_unknown| {
+                if !is_unknown {
+                    return parser.parse(&text);
+                }
+                first_unknown_time.get_or_insert(line);
+                skip("with an unknown time")
+            }),
             Kind::Heading => parser.read_heading(&text).map(|()| None),
             Kind::UnreadableHeading => Err(format!(
                 "the heading \"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18",
@@ -158,6 +169,10 @@ pub fn parse_paste(
             Ok(entry) => entries.extend(entry.map(|entry| (entry, author))),
             Err(why) => errors.push(BadLine { line, why }),
         }
+    }
+    if let Some(line) = first_unknown_time.filter(|_| entries.is_empty() && errors.is_empty()) {
+        let why = "no line has a known time; give an estimate such as about 13:18".to_owned();
+        errors.push(BadLine { line, why });
     }
     errors.sort_by_key(|error| error.line);
     if errors.is_empty() { Ok(Paste { entries, skipped }) } else { Err(errors) }
@@ -205,6 +220,7 @@ impl LineParser<'_> {
         let (_, time) = strip_approximation(time);
         // A malformed time such as `25:00` starts an entry too, so that it is reported.
         written::number::<u8>(time, 1..=2).is_some_and(|(_, rest)| rest.starts_with(':'))
+            || BlankClock::parse(time).is_some()
             || after_day.is_some() && time.trim_start_matches(SEPARATORS).is_empty()
     }
 
@@ -214,7 +230,11 @@ impl LineParser<'_> {
         let after_day = self.strip_day(rest);
         let is_iso = after_day.is_some_and(|gap| gap.starts_with(['T', 't']));
         let time = after_day.and_then(written::after_day).unwrap_or(rest);
-        match TimePrefix::parse(strip_approximation(time).1, is_iso, self.zone) {
+        let (_, time) = strip_approximation(time);
+        if let Some(clock) = BlankClock::parse(time) {
+            return Some(clock.text);
+        }
+        match TimePrefix::parse(time, is_iso, self.zone) {
             Ok(time) => time.map(|time| time.text),
             // Parsing the entry will report what is wrong with its time.
             Err(_) => Some(""),
@@ -307,14 +327,7 @@ impl LineParser<'_> {
                 excerpt(line)
             ));
         }
-        // In `13:18 -20% traffic`, the dash is a minus sign.
-        let is_minus = time
-            .text
-            .strip_prefix(" -")
-            .is_some_and(|rest| rest.starts_with(|ch: char| ch.is_ascii_digit()));
-        let text =
-            if is_minus { time.text.trim() } else { time.text.trim_start_matches(SEPARATORS) };
-        let (about_text, text) = strip_bracketed_approximation(text);
+        let (about_text, text) = strip_bracketed_approximation(strip_separators(time.text));
         let about = about || about_time || about_text;
         if text.is_empty() {
             return Err(format!("\"{}\" has a time but no description", excerpt(line)));
@@ -446,7 +459,16 @@ fn strip_approximation(line: &str) -> (bool, &str) {
 fn strip_bracketed_approximation(text: &str) -> (bool, &str) {
     let rest = text.strip_prefix('(').and_then(strip_approximate_word);
     let rest = rest.and_then(|rest| rest.strip_prefix(')'));
-    (rest.is_some(), rest.map_or(text, |rest| rest.trim_start_matches(SEPARATORS)))
+    (rest.is_some(), rest.map_or(text, strip_separators))
+}
+
+/// Removes what separates a time from its text. In `13:18 -20% traffic` and `13:18 --force was set`,
+/// the dashes belong to the text.
+fn strip_separators(text: &str) -> &str {
+    let words = text.trim_start_matches(SEPARATORS);
+    let gap = text.strip_suffix(words).unwrap_or_default().trim_end_matches(['-', ':']);
+    let is_attached = !words.is_empty() && gap.ends_with(' ');
+    text.strip_prefix(gap).filter(|_| is_attached).unwrap_or(words)
 }
 
 /// The first occurrence of `time` at or after `earliest`.

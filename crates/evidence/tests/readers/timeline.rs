@@ -570,3 +570,72 @@ fn a_long_entry_hides_no_mistyped_time_or_new_day() {
         assert_eq!(list_bad_lines(&WRAPPED.replace("northern belt.", line)), [2], "{line}");
     }
 }
+
+#[test]
+fn the_text_after_a_time_keeps_its_markdown() {
+    for text in [
+        "Ran `find /spool -path '**/old/*' -delete`",
+        "**Rolled back** the _whole_ release",
+        "`pod-1` ran `ps  aux | wc -l`",
+        "Restored __init__.py",
+        "--force was set for issue #",
+    ] {
+        for layout in [
+            "08:10 TEXT",
+            "- **2026-04-07 08:10** - TEXT",
+            "> 1. 2026-04-07 **08:10 UTC:** TEXT",
+            "* `08:10` TEXT",
+            "- ***08:10*** TEXT",
+            "| **08:10** | TEXT |",
+            "_08:10_\nTEXT",
+            "Mira Voss  8:10 AM\nTEXT",
+        ] {
+            let line = layout.replace("TEXT", text);
+            let expected = format!("7 Apr 2026 08:10:00 {text}");
+            assert_eq!(format_entries(&line, "2026-04-07"), [expected], "{line}");
+        }
+    }
+}
+
+#[test]
+fn further_lines_keep_their_markdown_and_code_stays_code() {
+    for (text, expected) in [
+        ("- 08:10 Fails\n  `pod-1` is **down**\n  #12 too", "Fails `pod-1` is **down** #12 too"),
+        ("- 08:10 Ran\n  ```\n  rm  **/__x__\n  ```", "Ran `rm  **/__x__`"),
+        ("08:10 `UTC` was set", "`UTC` was set"),
+        ("`08:10 rm **/a/**`", "`rm **/a/**`"),
+        ("| 08:10 | a \\| b<br>c |", "a | b c"),
+        ("**Resolved** - Ran `rm **/a`\nApr 7, 08:10 UTC", "Resolved: Ran `rm **/a`"),
+    ] {
+        let expected = format!("7 Apr 2026 08:10:00 {expected}");
+        assert_eq!(format_entries(text, "2026-04-07"), [expected], "{text}");
+    }
+}
+
+#[test]
+fn a_line_with_an_unknown_time_is_skipped_and_listed() {
+    for time in ["08:??", "08:1x", "??:??", "XX:XX UTC", "~08:??", "?", "TBD", "2026-04-07 morning"]
+    {
+        for layout in ["TIME Text\n", "- **TIME** Text\n", "| TIME | Text |\n"] {
+            let text = ["08:10", time, "08:31"].map(|time| layout.replace("TIME", time)).concat();
+            let day = "2026-04-07".parse().ok();
+            let paste = parse_paste(&text, day, &Zone::utc(), at("2026-12-17")).expect(&text);
+            assert_eq!(paste.entries.len(), 2, "{text}");
+            let note = "Skipped 1 line with an unknown time (line 2).";
+            assert_eq!(paste.skipped.describe("line"), [note], "{text}");
+        }
+    }
+    assert_eq!(list_bad_lines("08:?? Fails"), [1]);
+}
+
+#[test]
+fn a_line_with_an_unknown_time_still_sets_the_day_and_zone() {
+    for (text, expected) in [
+        ("08:10 Fails\n2026-04-09 ??:?? Noticed\n09:00 Works", "9 Apr 2026 09:00:00 Works"),
+        ("08:10 Fails\n23:?? Noticed\n07:00 Works", "8 Apr 2026 07:00:00 Works"),
+        ("??:?? PDT Fails\n07:00 Works", "7 Apr 2026 14:00:00 Works"),
+    ] {
+        assert_eq!(format_entries(text, "2026-04-07").pop().as_deref(), Some(expected), "{text}");
+    }
+    assert_eq!(list_bad_lines("08:10 Fails\n2026-04-?? Noticed\n09:00 Works"), [3]);
+}

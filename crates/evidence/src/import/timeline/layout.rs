@@ -1,6 +1,7 @@
 //! Reduces Markdown and text copied from a chat to lines that start with a time.
 
 use super::code::{Line, split_lines};
+use super::markup::{collapse_spaces, protect_code, remove_marks, strip_markup};
 use super::{LineParser, status_page};
 use crate::time::written;
 
@@ -49,11 +50,16 @@ impl Block {
         self.text.push(' ');
         self.text.push_str(&collapse_spaces(line));
     }
+
+    fn append_code(&mut self, line: &str) {
+        self.text.push(' ');
+        self.text.push_str(&protect_code(line.trim()));
+    }
 }
 
 pub(super) fn split_blocks(text: &str, parser: &LineParser<'_>) -> Vec<Block> {
     let is_timed = |line: &str| {
-        let text = strip_markup(line, parser);
+        let text = remove_marks(&strip_markup(line, parser));
         parser.starts_entry(&text) && has_clock(&text)
     };
     let mut lines = split_lines(text);
@@ -126,7 +132,8 @@ impl Markdown {
         } else if is_image_or_html(raw) {
             self.push(line, raw.to_owned(), Kind::Markup);
         } else {
-            let text = strip_markup(line.text, parser);
+            let markdown = strip_markup(line.text, parser);
+            let text = remove_marks(&markdown);
             let is_entry = parser.starts_entry(&text);
             let is_underlined = next.is_some_and(|next| {
                 !next.is_code
@@ -141,7 +148,7 @@ impl Markdown {
                     && (line.follows_gap || text.split(' ').count() <= MAX_TIME_WORDS)
                     && (starts_like_time(&text) || parser.mentions_day_or_zone(&text))
             });
-            if self.append(line, &text, is_entry) {
+            if self.append(line, &markdown, is_entry) {
                 return;
             }
             let is_marked = is_underlined || is_heading(raw);
@@ -149,10 +156,10 @@ impl Markdown {
                 && can_continue_sentence(&text, is_marked, parser)
                 && let Some(entry) = self.find_wrapped_entry(line)
             {
-                return entry.append(&text);
+                return entry.append(&markdown);
             }
             let is_lone_time = !is_marked && !is_list_item(raw) && parser.is_lone_time(&text);
-            self.start_block(line, text, is_entry, is_marked);
+            self.start_block(line, if is_entry { markdown } else { text }, is_entry, is_marked);
             if let Some(open) = self.open.as_mut().filter(|_| is_lone_time) {
                 (open.is_lone_time, open.section_depth) = (true, Some(0));
             }
@@ -200,7 +207,11 @@ impl Markdown {
             block.text.push(':');
         }
         open.has_body |= is_body;
-        block.append(text);
+        if is_code {
+            block.append_code(line.text);
+        } else {
+            block.append(text);
+        }
         true
     }
 
@@ -316,7 +327,7 @@ fn is_image_or_html(line: &str) -> bool {
             && !starts_like_time(line.trim_start_matches('<'))
 }
 
-fn is_list_marker(word: &str) -> bool {
+pub(super) fn is_list_marker(word: &str) -> bool {
     matches!(word, "-" | "*" | "+" | "\u{2013}" | "\u{2014}" | "\u{2022}")
         || word.strip_suffix(['.', ')']).is_some_and(|number| number.parse::<u16>().is_ok())
 }
@@ -342,33 +353,6 @@ pub(super) fn is_heading(line: &str) -> bool {
         || ["timeline", "time\t", "time ("].iter().any(|start| lowercase.starts_with(start))
 }
 
-pub(super) fn strip_markup(line: &str, parser: &LineParser<'_>) -> String {
-    let line = collapse_spaces(&line.replace("**", ""));
-    let line = if line.starts_with('#') { line.trim_end_matches(['#', ' ']) } else { &line };
-    let line = line.trim_start_matches(['#', '>', ' ']);
-    let Some(row) = line.strip_prefix('|') else { return strip_leading_marks(line) };
-    let cells = row.split('|').map(|cell| strip_leading_marks(cell.trim()));
-    let mut cells: Vec<String> = cells.filter(|cell| !cell.is_empty()).collect();
-    let position = cells.iter().position(|cell| parser.starts_entry(cell));
-    let mut time = position.map(|position| cells.remove(position)).unwrap_or_default();
-    // The date and the time may be in separate columns.
-    if let Some(position) = position.filter(|at| !time.contains(':') && *at < cells.len()) {
-        time = format!("{time} {}", cells.remove(position));
-    }
-    format!("{time}: {}", cells.join(" \u{b7} ")).trim_start_matches([':', ' ']).to_owned()
-}
-
-/// Removes a list marker, and emphasis or code marks around a leading time.
-fn strip_leading_marks(line: &str) -> String {
-    let line =
-        line.split_once(' ').filter(|(word, _)| is_list_marker(word)).map_or(line, |it| it.1);
-    let unwrapped = ["__", "_", "*", "`"].into_iter().find_map(|mark| {
-        let (inside, rest) = line.strip_prefix(mark)?.split_once(mark)?;
-        inside.contains(|ch: char| ch.is_ascii_digit()).then(|| format!("{inside}{rest}"))
-    });
-    unwrapped.unwrap_or_else(|| line.to_owned())
-}
-
 /// Reads messages that each follow a header with a name and a time. `None` for other layouts.
 fn split_chat(mut lines: &[Line<'_>]) -> Option<Vec<Block>> {
     let mut blocks: Vec<Block> = Vec::new();
@@ -389,7 +373,12 @@ fn split_chat(mut lines: &[Line<'_>]) -> Option<Vec<Block>> {
             (header, lines) = (Some((text.trim(), time)), rest);
         }
         let Some((name, time)) = header else {
-            blocks.last_mut()?.append(text.trim_end().trim_end_matches("(edited)"));
+            let text = text.trim_end().trim_end_matches("(edited)");
+            if is_code {
+                blocks.last_mut()?.append_code(text);
+            } else {
+                blocks.last_mut()?.append(text);
+            }
             continue;
         };
         // A follow-up message repeats neither the name nor AM or PM.
@@ -418,9 +407,4 @@ fn is_capitalized_name(text: &str) -> bool {
     let mut words = text.split_whitespace();
     words.clone().count() <= MAX_NAME_WORDS
         && words.all(|word| word.starts_with(char::is_uppercase))
-}
-
-/// Pasted tables contain tabs, and many programs put a narrow no-break space in `3:18 PM`.
-fn collapse_spaces(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -5,8 +5,9 @@
 //! `Apr 07, 2026 - 08:40 UTC: Resolved: Sales are back.`
 
 use super::code::Line;
-use super::layout::{Block, Kind, has_clock, is_heading, is_rule, is_zone_note, strip_markup};
-use super::{LineParser, SEPARATORS, strip_word};
+use super::layout::{Block, Kind, has_clock, is_heading, is_rule, is_zone_note};
+use super::markup::{protect_code, remove_leading_marks, remove_marks, strip_markup};
+use super::{LineParser, SEPARATORS, strip_separators, strip_word};
 use crate::time::written;
 use chrono::Weekday;
 
@@ -48,9 +49,10 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
     let mut updates: Vec<Update> = Vec::new();
     let (mut blocks, mut remarks) = (Vec::new(), Vec::new());
     for line in lines.iter().filter(|line| !is_rule(line.text)) {
-        let text = strip_markup(line.text, parser);
+        let markdown = strip_markup(line.text, parser);
+        let text = remove_marks(&markdown);
         let time = strip_time_label(&text);
-        if let Some(update) = Update::start(&text, line.number, parser) {
+        if let Some(update) = Update::start(&markdown, line.number, parser) {
             // `Postmortem: Sales fail` may also be the title above the updates.
             let is_first = updates.len() == 1;
             if let Some(title) = updates.pop_if(|above| is_first && above.may_be_title()) {
@@ -73,7 +75,8 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
             if text.split_once(' ').is_some_and(|(_, rest)| parser.is_lone_time(rest)) {
                 return None;
             }
-            update.text.extend([" ", text.as_str()]);
+            let addition = if line.is_code { protect_code(line.text.trim()) } else { markdown };
+            update.text.extend([" ", addition.as_str()]);
         } else if has_clock(&text) {
             return None;
         } else {
@@ -111,8 +114,9 @@ impl Update {
     }
 
     /// `None` unless the text starts with a state. `Monitoring shows errors` is a sentence.
-    fn start(text: &str, line: usize, parser: &LineParser<'_>) -> Option<Self> {
-        let text = text.trim_start_matches('[');
+    fn start(markdown: &str, line: usize, parser: &LineParser<'_>) -> Option<Self> {
+        let words = remove_marks(markdown);
+        let text = words.trim_start_matches('[');
         let stage = STATES.iter().position(|state| strip_word(text, state).is_some())?;
         let (state, rest) = text.split_at_checked(STATES.get(stage)?.len())?;
         let is_mark = |letter: char| SEPARATORS.contains(&letter) || "()\u{b7}".contains(letter);
@@ -122,12 +126,14 @@ impl Update {
             None if rest.is_empty() || rest.trim_start().starts_with(SEPARATORS) => (None, rest),
             None => return None,
         };
+        let length = words.len() - text.len();
+        let markdown = remove_leading_marks(markdown, length);
         Some(Self {
             stage,
             state: state.to_owned(),
             time: time.map(str::to_owned),
             line,
-            text: text.trim_start_matches(SEPARATORS).to_owned(),
+            text: strip_separators(markdown.get(length..).unwrap_or(text)).to_owned(),
             is_closed: false,
         })
     }
@@ -135,7 +141,6 @@ impl Update {
 
 /// Removes words such as `Posted 2 hours ago.` or `Posted on Tuesday,` before a time.
 fn strip_time_label(text: &str) -> &str {
-    let text = text.trim_matches(['_', '*']);
     let text = strip_word(text, "posted").map_or(text, |rest| {
         rest.split_once(" ago").map_or(rest, |(_, time)| time).trim_start_matches(['.', ':', ' '])
     });
