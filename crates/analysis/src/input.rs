@@ -105,6 +105,11 @@ impl<'a> Line<'a> {
         self.text.get(self.locate_content()).unwrap_or_default()
     }
 
+    /// Like [`content`](Self::content), with the marks that would make it a Markdown heading.
+    pub fn content_with_marks(&self) -> &'a str {
+        self.prefix.keep_headings().strip(self.text)
+    }
+
     /// Where [`content`](Self::content) is in the text.
     pub fn locate_content(&self) -> Range<usize> {
         let range = self.content.get_or_init(|| {

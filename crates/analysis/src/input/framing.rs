@@ -12,6 +12,8 @@ const MAX_STERN_WORDS: u8 = 3;
 const MIN_PREFIX_PERCENT: usize = 95;
 /// Enough lines to outnumber a prompt and a first line that is cut off.
 const DOCKER_SAMPLE_LINES: usize = 10;
+/// Markdown has this many levels of headings.
+const MAX_HEADING_MARKS: usize = 6;
 
 /// Whether a line is a code fence or a shell prompt.
 pub(super) fn is_framing(line: &str) -> bool {
@@ -45,9 +47,27 @@ pub(crate) fn strip_framing(text: &str) -> &str {
     text.get(..text.len() - excess).unwrap_or_default().trim()
 }
 
-/// Returns a JSON document without the prompts and fences around it; `None` for other text.
+/// The text of a line that is a Markdown heading, is bold as a whole, or both.
+fn read_heading(line: &str) -> Option<&str> {
+    let rest = line.trim_start_matches('#');
+    let is_marked = (1..=MAX_HEADING_MARKS).contains(&(line.len() - rest.len()));
+    let heading = rest.strip_prefix(' ').filter(|_| is_marked);
+    let bold = heading.unwrap_or(line).strip_prefix("**");
+    let text = bold.and_then(|bold| bold.trim_end().strip_suffix("**")).or(heading)?;
+    // A row of stars is a rule, and the frames of a Go profile start with `#` and an address.
+    (!starts_with_any(text, &[" ", "*", "0x"])).then_some(text)
+}
+
+/// Returns a JSON document without the headings, prompts and fences around it; `None` for other text.
 pub fn find_json(text: &str) -> Option<&str> {
-    let json = strip_framing(text);
+    let mut json = strip_framing(text);
+    // Without a blank line or a fence below it, a line that starts with `#` is a comment.
+    while let Some((first, rest)) = json.split_once('\n')
+        && read_heading(first).is_some()
+        && starts_with_any(rest, &["\n", "```", "~~~"])
+    {
+        json = strip_framing(rest);
+    }
     let object = json.strip_prefix('[').unwrap_or(json).trim_start().strip_prefix('{')?;
     object.trim_start().starts_with('"').then_some(json)
 }
@@ -58,12 +78,19 @@ pub(crate) struct Prefix {
     /// How many of namespace, pod and container stern has printed. Nothing delimits them, so they
     /// are recognized only by being on the other lines too.
     stern_words: usize,
+    /// Whether the marks of a heading count as a prefix. Output that was copied from a ticket has them.
+    strips_headings: bool,
 }
 
 impl Prefix {
     /// Finds the names that are on every line.
     pub fn detect(sample: &str) -> Self {
-        Self::detect_with_share(sample, 100)
+        Self { strips_headings: true, ..Self::detect_with_share(sample, 100) }
+    }
+
+    /// For a format whose own lines start with `#`.
+    pub fn keep_headings(self) -> Self {
+        Self { strips_headings: false, ..self }
     }
 
     /// Like [`detect`](Self::detect), but allows for a few lines that stern itself has printed.
@@ -83,7 +110,7 @@ impl Prefix {
             100 * counts.iter().filter(|count| *count >= words).count() >= percent * counts.len()
         };
         let words = (1..=MAX_STERN_WORDS).rev().find(is_usual).unwrap_or(0);
-        let prefix = Self { stern_words: words.into() };
+        let prefix = Self { stern_words: words.into(), ..Self::default() };
         if words == 0 || counts.is_empty() || prefix.is_column(lines()) {
             Self::default()
         } else {
@@ -137,7 +164,8 @@ impl Prefix {
             return inside.trim_end().trim_end_matches(BORDERS).trim_end();
         }
         let line = strip_delimited(line).unwrap_or_else(|| self.strip_names(line));
-        strip_time_and_bar(line).or_else(|| strip_timestamp(line)).unwrap_or(line)
+        let line = strip_time_and_bar(line).or_else(|| strip_timestamp(line)).unwrap_or(line);
+        if self.strips_headings { read_heading(line).unwrap_or(line) } else { line }
     }
 }
 

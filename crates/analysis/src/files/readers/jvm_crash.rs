@@ -75,6 +75,7 @@ fn detect(sample: &Sample<'_>) -> bool {
 
 fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut parser = Parser::default();
+    input.prefix = input.prefix.keep_headings();
     input.read_lines(|line| parser.read_line(line))?;
     let Parser { mut crash, clock, titles, .. } = parser;
     if titles > 1 {

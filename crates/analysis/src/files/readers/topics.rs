@@ -2,8 +2,9 @@
 
 use super::Reader;
 use crate::files::report::{Content, Present, Report, Section};
-use crate::input::text::contains_any;
+use crate::input::text::{contains_any, copy_field};
 use crate::input::{Input, OVER_LIMIT, Sample, find_json};
+use evidence::display::format_count;
 use evidence::kafka::{Distribution, KnownBrokers, Listing, count_announced_partitions};
 use serde::{Serialize, Serializer};
 use serde_json::json;
@@ -11,6 +12,10 @@ use std::io;
 
 /// About 300,000 partitions, each of which is held in memory.
 const MAX_LISTING_BYTES: usize = 32 * 1024 * 1024;
+/// rpk may print a notice for each partition. The first few name the cause.
+const MAX_NOTICES: usize = 5;
+/// No row of rpk's tables has this many plain words in a row.
+const MIN_SENTENCE_WORDS: usize = 3;
 
 #[derive(Clone, Debug)]
 pub struct Topics {
@@ -57,8 +62,34 @@ pub(crate) fn read_listing(input: &mut Input<'_>) -> io::Result<Option<Listing>>
                 "Some partitions are repeated or cut off. The last complete line of each counts.",
             );
         }
+    } else {
+        warn_of_notices(&text, input);
     }
     Ok(Some(listing))
+}
+
+/// Quotes what rpk printed besides its tables, which may contradict them.
+fn warn_of_notices(text: &str, input: &mut Input<'_>) {
+    let mut notices = text.lines().map(str::trim).filter(|line| is_notice(line));
+    for notice in notices.by_ref().take(MAX_NOTICES) {
+        input.warn(&format!("The output has a notice: {}", copy_field(notice)));
+    }
+    let further = notices.count();
+    if further > 0 {
+        input.warn(&format!("The output has {}.", format_count(further, "further notice")));
+    }
+}
+
+fn is_notice(line: &str) -> bool {
+    let is_plain = |word: &&str| {
+        let word = word.trim_matches(['(', ')', ':', ',', '.']);
+        word.contains(char::is_lowercase) && word.chars().all(char::is_alphabetic)
+    };
+    let words: Vec<&str> = line.split(' ').collect();
+    let is_command = words.contains(&"rpk") && contains_any(line, &[" describe", " list"]);
+    let has_sentence = words.windows(MIN_SENTENCE_WORDS).any(|run| run.iter().all(is_plain));
+    let has_label = words.iter().any(|word| word.ends_with(':'));
+    !is_command && (has_sentence || has_label || line.starts_with('('))
 }
 
 impl Serialize for Topics {

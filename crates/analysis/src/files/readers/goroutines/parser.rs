@@ -119,7 +119,7 @@ fn parse_profile_frame(content: &str) -> Option<Frame> {
 fn is_decoration(content: &str) -> bool {
     let mut words = content.split_ascii_whitespace();
     let is_register = words.nth(1).is_some_and(|it| it.starts_with("0x")) && words.next().is_none();
-    is_register || starts_with_any(content, &["PC=", "[signal ", "...", "# labels:", "-----"])
+    is_register || starts_with_any(content, &["PC=", "[signal ", "...", "labels:", "-----"])
 }
 
 #[derive(Default)]

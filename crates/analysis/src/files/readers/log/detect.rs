@@ -54,8 +54,10 @@ pub(crate) fn has_time_and_level(line: &Line<'_>) -> bool {
 }
 
 fn is_entry(line: &Line<'_>) -> bool {
-    let is_property =
-        |rest: &str| rest.trim_matches([' ', '"', '\'']).is_empty() && has_label(line.content());
+    // The slow log of MySQL starts its entries with `# Time:`, which is no heading.
+    let is_property = |rest: &str| {
+        rest.trim_matches([' ', '"', '\'']).is_empty() && has_label(line.content_with_marks())
+    };
     line.times.parser.parse(line.text).is_some_and(|(_, rest)| !is_property(rest))
         || !line.parse_json().is_empty()
         || is_untimed_entry(line.content())
