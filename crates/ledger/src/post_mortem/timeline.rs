@@ -2,6 +2,7 @@
 
 mod choices;
 mod durations;
+mod imports;
 mod rows;
 mod times;
 

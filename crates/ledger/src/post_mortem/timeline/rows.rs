@@ -1,10 +1,12 @@
 //! The post-mortem's timeline: changes, alerts, milestones and actions.
 //!
-//! Every milestone, trigger, dated cause, pinned entry, cited change and action has a row. Other entries
-//! fill what room is left: changes before alerts before the rest, and each nearest to the onset first.
+//! Every milestone, trigger, dated cause, pinned entry, cited change and action has a row, and so has
+//! every entry that somebody typed or pasted. Imported entries fill what room the former leave: changes
+//! before alerts before the rest, and each nearest to the onset first.
 //! Other findings have no row, because when one was recorded says nothing about the incident.
 //! The many relapses of an alert that flaps share one row.
 
+use super::imports::list_imported_entries;
 use super::times::TimeFormat;
 use crate::id::{AnyId, FindingId};
 use crate::model::actor::Names;
@@ -148,6 +150,12 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let (mut entries, others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
         distinct.partition(is_required);
 
+    // Before an author could leave rows out, written entries had to fit into the room too.
+    let imported_ids = list_imported_entries(state);
+    let (written, others): (Vec<_>, Vec<_>) = others
+        .into_iter()
+        .partition(|entry| !state.predates_editor() && !imported_ids.contains(&entry.id));
+
     // Imported chat messages and log lines are left out until someone pins them or sets their entry
     // type.
     let (mut others, imported): (Vec<_>, Vec<_>) = others.into_iter().partition(|entry| {
@@ -164,7 +172,7 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     // Counting a single entry would take as much room as showing it.
     let mut omitted = if others.len() > room + 1 { others.split_off(room) } else { Vec::new() };
     omitted.extend(imported);
-    entries.extend(others);
+    entries.extend(written.into_iter().chain(others));
     Selection { entries, omitted }
 }
 

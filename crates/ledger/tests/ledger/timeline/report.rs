@@ -161,7 +161,7 @@ fn the_timeline_has_changes_alerts_milestones_and_actions_in_order() {
 }
 
 #[test]
-fn entries_that_do_not_fit_are_counted_and_changes_come_first() {
+fn only_a_version_from_before_the_editor_leaves_out_written_entries() {
     let mut fixture = Fixture::open();
     fixture.advance_secs(86_400);
     for index in 0..20 {
@@ -172,6 +172,9 @@ fn entries_that_do_not_fit_are_counted_and_changes_come_first() {
         &mut fixture,
         NewTimelineEntry { kind: TimelineEntryKind::Change, ..entry_at(0, "Deploy") },
     );
+    assert_eq!(list_rows(&fixture).len(), 21);
+
+    restore_edition(&mut fixture.state);
     let rows = list_rows(&fixture);
     assert_eq!(rows.len(), 13);
     assert_eq!([&rows[0], &rows[12]], ["Deploy", "9 more entries are on record."]);
