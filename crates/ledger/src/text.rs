@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use tokens::{Element, Token, tokenize};
 
+pub(crate) mod document;
 pub mod figure;
 mod html;
 mod lead;
@@ -128,14 +129,31 @@ pub fn mentions(text: &str, name: &str) -> bool {
     text.contains('@') && tokenize(text).iter().any(is_match)
 }
 
-/// Prepares imported text: removes its backticks, then wraps unknown IDs in backticks so they are
-/// not parsed as citations.
+/// Prepares imported text: wraps unknown IDs in backticks, so that they are not parsed as citations.
 pub fn quote_unknown_ids(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
-    let word = |word: &str| {
-        let is_unknown_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
-        if is_unknown_id { format!("`{word}`") } else { word.to_owned() }
+    let cites_unknown = |text: &str| citations(text).into_iter().any(|(id, _)| !is_known(id));
+    if !cites_unknown(source) {
+        return source.to_owned();
+    }
+    let quote_token = |token| match token {
+        Token::Citation(cited) if is_known(cited.id) => cited.to_string(),
+        Token::Citation(cited) => format!("`{cited}`"),
+        Token::Text(text) | Token::Mention(text) => text,
+        _ => String::new(),
     };
-    source.replace('`', "").split(' ').map(word).collect::<Vec<_>>().join(" ")
+    let quote_part = |(index, part): (usize, &str)| {
+        let is_code = index % 2 == 1;
+        if is_code {
+            return part.to_owned();
+        }
+        let mut tokens = Vec::new();
+        scan::scan(part, &mut tokens);
+        tokens.into_iter().map(quote_token).collect()
+    };
+    let parts: Vec<String> = source.split('`').enumerate().map(quote_part).collect();
+    let quoted = parts.join("`");
+    // A stray backtick or an underscore can hide an ID from the scan, but not from the parser.
+    if cites_unknown(&quoted) { code_span(source) } else { quoted }
 }
 
 /// The characters of `text` without terminal colour codes and without the characters that XML

@@ -221,7 +221,7 @@ fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
 
 fn check_section(state: &State, place: Place, text: &str, cites: &[Cite], lints: &mut Vec<Lint>) {
     let faults = wording::check_own_words(state, text, cites);
-    lints.extend(faults.into_iter().map(|fault| fault.into_lint(place)));
+    lints.extend(faults.into_iter().filter_map(|fault| fault.into_lint(place)));
 }
 
 fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {

@@ -1,7 +1,7 @@
 //! Writes Markdown that other renderers display as Inquest does: raw HTML is escaped, line breaks
 //! are explicit and every code fence is closed.
 
-use super::tokens::{Element, Token, tokenize};
+use super::tokens::{Element, LINE_SEPARATOR, Token, tokenize};
 use super::{Citation, Resolver, printable};
 use crate::id::EvidenceId;
 use pulldown_cmark::Alignment;
@@ -13,7 +13,7 @@ pub fn to_markdown(source: &str, resolver: &dyn Resolver) -> String {
 
 /// Writes Markdown that parses back to `tokens`.
 pub(crate) fn to_source(tokens: &[Token]) -> String {
-    write_markdown(tokens, &Verbatim)
+    write_tokens(tokens, &Verbatim, LINE_SEPARATOR)
 }
 
 struct Verbatim;
@@ -29,6 +29,11 @@ impl Resolver for Verbatim {
 }
 
 pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> String {
+    write_tokens(tokens, resolver, "<br>")
+}
+
+/// `cell_break` breaks a line within a table, where a line end would end the row.
+fn write_tokens(tokens: &[Token], resolver: &dyn Resolver, cell_break: &str) -> String {
     let mut writer = Writer::default();
     for token in tokens {
         match token {
@@ -49,6 +54,7 @@ pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> Strin
                     None => format!("{alt} {}", resolver.render_image_source(*id)),
                 });
             }
+            Token::LineBreak if writer.is_in_table => writer.write(cell_break),
             Token::LineBreak => {
                 writer.write("  ");
                 writer.break_line(1);

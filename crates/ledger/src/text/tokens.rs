@@ -66,6 +66,9 @@ impl Element {
 /// A noncharacter that is inserted to disable syntax, and removed after parsing.
 pub(super) const GUARD: char = '\u{ffff}';
 
+/// Breaks a line where Markdown has no way to, as in the cell of a table.
+pub(super) const LINE_SEPARATOR: &str = "\u{2028}";
+
 /// The deepest nesting of quotes and lists. An export repeats their indentation on every line.
 const MAX_BLOCK_DEPTH: usize = 8;
 /// Far more than the markers and indentation of that many levels take.
@@ -82,6 +85,7 @@ const LINK_BYTES_PER_BYTE: usize = 4;
 pub(crate) fn is_plain(source: &str) -> bool {
     source.starts_with(char::is_alphabetic)
         && !source.bytes().any(|byte| b"*_~`[<&\\\n\r".contains(&byte))
+        && !source.contains(LINE_SEPARATOR)
 }
 
 pub(crate) fn tokenize(source: &str) -> Vec<Token> {
@@ -98,7 +102,7 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token> {
         match event {
             Event::Start(tag) => builder.start(tag, range, &mut events),
             Event::End(_) => builder.end(),
-            Event::Text(text) => builder.text.push_str(&text),
+            Event::Text(text) => builder.push_text(&text),
             Event::Code(code) => builder.push(Token::Code(unguard(&code))),
             Event::SoftBreak | Event::HardBreak => builder.push(Token::LineBreak),
             Event::Rule => builder.push(Token::Rule),
@@ -121,6 +125,15 @@ impl Prepared {
             options |= Options::ENABLE_TABLES;
         }
         Self { source: guard(&limit_nesting(source)), options }
+    }
+
+    /// Also reads task lists, footnotes and the definitions of all links.
+    pub fn for_document(source: &str) -> Self {
+        let Self { source, options } = Self::new(source);
+        Self {
+            source: source.replace(&format!("]{GUARD}"), "]"),
+            options: options | Options::ENABLE_TASKLISTS | Options::ENABLE_FOOTNOTES,
+        }
     }
 
     pub fn parse(&self) -> OffsetIter<'_> {
@@ -226,6 +239,15 @@ impl<'a> Builder<'a> {
             scan(&text, &mut self.tokens);
         }
         self.tokens.push(token);
+    }
+
+    fn push_text(&mut self, text: &str) {
+        for (index, line) in text.split(LINE_SEPARATOR).enumerate() {
+            if index > 0 {
+                self.push(Token::LineBreak);
+            }
+            self.text.push_str(line);
+        }
     }
 
     fn push_source(&mut self, range: Range<usize>) {

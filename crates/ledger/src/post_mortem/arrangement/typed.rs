@@ -13,6 +13,7 @@ use crate::post_mortem::report::{
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::{Block, is_image};
 use crate::rules::{HypothesisState, state_of};
+use crate::text::document::{Footnotes, convert_document};
 use crate::text::figure::{Figure, FoundFigure, find_figures};
 use crate::text::{Prose, citations, escape_markdown};
 
@@ -57,8 +58,21 @@ impl Compiler<'_> {
         let key_figures = (key.as_str() == SectionKey::KEY_FIGURES).then(|| read_key_figures(text));
         match key_figures.flatten() {
             Some(figures) => vec![Content::KeyFigures(figures)],
-            None => self.split_at_figures(text, find_figures(text)),
+            None => {
+                let text = convert_document(text, &self.list_footnotes(text)).text;
+                self.split_at_figures(&text, find_figures(&text))
+            }
         }
+    }
+
+    /// A document has its footnotes at its end, so `text` may refer to those of any section.
+    fn list_footnotes(self, text: &str) -> Footnotes {
+        if !text.contains("[^") {
+            return Footnotes::default();
+        }
+        let sections = self.state.list_section_edits();
+        let texts: Vec<String> = sections.filter_map(|stored| stored.value.text).collect();
+        Footnotes::collect(texts.iter().map(String::as_str).chain([text]))
     }
 
     /// The commands of actions stay out of the typed text, because management may read that.

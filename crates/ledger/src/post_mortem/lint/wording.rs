@@ -6,6 +6,7 @@ use crate::model::authoring::{SectionEdits, SectionKey};
 use crate::model::event::{CitationKind, Cite};
 use crate::model::state::State;
 use crate::rules::drafts::list_quotes;
+use crate::text::document::{Footnotes, convert_document};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{citations, code_span, one_line};
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,8 @@ pub(in crate::post_mortem) enum WordingFault {
     /// Holds the start of the sentence.
     UncitedNumber(String),
     RelativeTime(String),
+    /// Holds the address of the image.
+    MissingImage(String),
 }
 
 impl WordingFault {
@@ -46,13 +49,18 @@ impl WordingFault {
             Self::RelativeTime(words) => {
                 format!("says \"{words}\", which depends on when it is read")
             }
+            Self::MissingImage(address) => format!(
+                "has the image \"{address}\", which must be uploaded and inserted as a figure"
+            ),
         }
     }
 
-    pub(super) fn into_lint(self, place: Place) -> Lint {
+    pub(super) fn into_lint(self, place: Place) -> Option<Lint> {
         match self {
-            Self::UncitedNumber(sentence) => Lint::UncitedNumber { place, sentence },
-            Self::RelativeTime(words) => Lint::RelativeTime { place, words },
+            Self::UncitedNumber(sentence) => Some(Lint::UncitedNumber { place, sentence }),
+            Self::RelativeTime(words) => Some(Lint::RelativeTime { place, words }),
+            // Only a typed section has this fault, and no place names such a section.
+            Self::MissingImage(_) => None,
         }
     }
 
@@ -73,6 +81,8 @@ pub(in crate::post_mortem) fn check_typed_section(
     let to_cite = |(id, line)| Cite { id, line, how: CitationKind::RestsOn };
     let mut faults =
         check_own_words(state, text, &Vec::from_iter(citations(text).into_iter().map(to_cite)));
+    let images = convert_document(text, &Footnotes::default()).missing_images;
+    faults.extend(images.into_iter().map(WordingFault::MissingImage));
     faults.dedup();
     faults
 }

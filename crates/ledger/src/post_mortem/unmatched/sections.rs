@@ -53,8 +53,15 @@ impl NumberPoints {
         &mut self,
         state: &State,
         section: &SectionEdits,
-        numbers: Option<Vec<DoubtfulNumber>>,
+        mut numbers: Option<Vec<DoubtfulNumber>>,
     ) {
+        let is_footnote = |number: &DoubtfulNumber| {
+            let before = section.text.as_deref().and_then(|text| text.get(..number.offset));
+            before.is_some_and(|before| before.ends_with("[^"))
+        };
+        if let Some(numbers) = &mut numbers {
+            numbers.retain(|number| !is_footnote(number));
+        }
         let wording = check_typed_section(state, section);
         if wording.is_empty() && numbers.as_ref().is_some_and(Vec::is_empty) {
             return;
