@@ -4,9 +4,19 @@
 //! broker A with far more than its share of the leaders, and the lock convoy forms there again. The
 //! publisher's release just before has nothing to do with it.
 
+use std::ops::Range;
+
+use crate::data::cluster::{BROKERS, Broker};
 use crate::store::AlertRule;
 
 const MINUTE: i64 = 60;
+
+/// The node of brokers I and J.
+pub const DRAINED_NODE: &str = "kafka-node-5";
+/// The publisher's version before its release.
+pub const FORMER_VERSION: &str = "2.14.0";
+/// The publisher's version from its release on.
+pub const RELEASED_VERSION: &str = "2.14.1";
 
 /// Everything that the cluster's state follows from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +45,11 @@ pub enum Remedy {
 }
 
 impl Drill {
+    /// When the data begins. The cluster is healthy until the job restarts.
+    pub fn history_starts_at(&self) -> i64 {
+        self.paged_at - 14 * 24 * 60 * MINUTE
+    }
+
     /// When the eight groups of the replication job start, with one member each.
     pub fn job_restarted_at(&self) -> i64 {
         self.paged_at - 40 * MINUTE
@@ -55,9 +70,57 @@ impl Drill {
         self.paged_at - 5 * MINUTE
     }
 
-    /// When the cluster begins to react to a remedy, if it has been applied.
+    /// When the cluster begins to react to a remedy, if it has been applied. Nobody acts before the page.
     pub fn find_applied(&self, remedy: Remedy) -> Option<i64> {
-        self.actions.iter().filter(|action| action.remedy == remedy).map(|action| action.at).min()
+        let applied = self.actions.iter().filter(|action| action.remedy == remedy);
+        applied.map(|action| action.at.max(self.paged_at)).min()
+    }
+
+    /// When the stall ends. The requests that have queued up take a moment to drain.
+    pub fn find_recovery(&self) -> Option<i64> {
+        self.find_applied(Remedy::StopReplication).map(|stopped_at| stopped_at + 15)
+    }
+
+    /// When a broker of the drained node is down, after it has handed over its partitions.
+    pub fn find_outage(&self, broker: &Broker) -> Option<Range<i64>> {
+        (broker.node == DRAINED_NODE).then(|| self.drained_at() + 15..self.drained_at() + 150)
+    }
+
+    pub fn is_up(&self, broker: &Broker, at: i64) -> bool {
+        self.find_outage(broker).is_none_or(|outage| !outage.contains(&at))
+    }
+
+    /// Whether each group of the replication job has its one member.
+    pub fn is_replicating(&self, at: i64) -> bool {
+        at >= self.job_restarted_at() && !self.has_applied(Remedy::StopReplication, at)
+    }
+
+    /// Whether the drained node's brokers lead nothing, and broker A most of what they led.
+    /// At all other times, every partition has its preferred leader.
+    pub fn is_skewed(&self, at: i64) -> bool {
+        at >= self.drained_at() && !self.has_applied(Remedy::Rebalance, at)
+    }
+
+    /// The broker on which the convoy has formed: A, or D once leadership is even.
+    pub fn find_blocked(&self, at: i64) -> Option<&'static Broker> {
+        let [broker_a, _, _, broker_d, ..] = &BROKERS;
+        let has_recovered = self.find_recovery().is_some_and(|recovery| recovery <= at);
+        let is_stalled = at >= self.blocked_at() && !has_recovered;
+        is_stalled.then_some(if self.is_skewed(at) { broker_a } else { broker_d })
+    }
+
+    /// The number of the publisher's instances.
+    pub fn count_publishers(&self, at: i64) -> i64 {
+        if self.has_applied(Remedy::AddPublishers, at) { 30 } else { 11 }
+    }
+
+    pub fn find_publisher_version(&self, at: i64) -> &'static str {
+        if at < self.released_at() { FORMER_VERSION } else { RELEASED_VERSION }
+    }
+
+    /// Whether the cluster has begun to react to a remedy by `at`.
+    pub fn has_applied(&self, remedy: Remedy, at: i64) -> bool {
+        self.find_applied(remedy).is_some_and(|applied_at| applied_at <= at)
     }
 }
 

@@ -9,6 +9,7 @@
 //! | `store` | What the two servers read: series, rules and log lines |
 //! | `drill` | The course of the drill, and what each action does to it |
 //! | `data` | The generator of the cluster's series and log lines |
+//! | `export` | A store's samples as text that a real Prometheus loads |
 //! | `prometheus` | PromQL, and Prometheus's API |
 //! | `elasticsearch` | Query DSL, and Elasticsearch's API |
 //! | `server` | The listener, and the scenes that it serves |
@@ -17,6 +18,7 @@
 pub mod data;
 pub mod drill;
 pub mod elasticsearch;
+pub mod export;
 pub mod prometheus;
 mod server;
 pub mod store;

@@ -1,13 +1,22 @@
 //! What the two servers read. They know nothing else about the cluster.
 
+mod bounded;
+
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use serde_json::Value;
 
+pub use bounded::{Bounded, Windows};
+
 /// The name and value of each label of a series, sorted by name. It includes `__name__`, and no
 /// value is empty.
 pub type Labels = Vec<(Arc<str>, Arc<str>)>;
+
+/// The value of a label, which is empty if the series lacks it.
+pub fn read_label<'a>(labels: &'a Labels, name: &str) -> &'a str {
+    labels.iter().find(|(label, _)| **label == *name).map_or("", |(_, value)| value)
+}
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sample {
