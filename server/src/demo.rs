@@ -5,6 +5,7 @@
 //! The scripts and the recordings are embedded from `demo/`. Visitors' changes are appended to the
 //! incidents in their data folder.
 
+pub(crate) mod cluster;
 mod replay;
 mod story;
 mod tickets;

@@ -11,7 +11,7 @@ use crate::http::build_router;
 use crate::oidc::Provider;
 use axum::serve::ListenerExt;
 use sources::config::ConfigError;
-use startup::{Settings, announce};
+use startup::{Settings, Started, announce};
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -48,7 +48,7 @@ pub enum ServeError {
         "the demo has no authentication, so it listens on loopback only, not on {0}; use 127.0.0.1, or `inquest serve`"
     )]
     DemoInPublic(SocketAddr),
-    /// A configured source has the name of one of the demo's recordings.
+    /// A configured source has the name of one of the demo's.
     #[error(
         "the demo has a source named \"{0}\" already; give yours another name in the configuration"
     )]
@@ -91,7 +91,8 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let unusable = |source| ServeError::Listen { address: options.listen, source };
     let listener = TcpListener::bind(options.listen).await.map_err(unusable)?;
     let address = listener.local_addr().map_err(unusable)?;
-    let engine = settings.start_engine(&storage, address).await?;
+    // The demo's cluster runs until shutdown.
+    let Started { engine, cluster: _cluster } = settings.start_engine(&storage, address).await?;
     let provider = Provider::from_engine(&engine)?;
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let tasks = Tasks::start(&engine, &settings.automation, stopped.clone()).await?;

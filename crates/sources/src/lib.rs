@@ -162,6 +162,12 @@ impl Source {
         matches!(self.config.reach, Connection::Recorded(_))
     }
 
+    /// Whether its server generates the data, as the demo's cluster does. It is queried like any
+    /// other live source.
+    pub fn is_simulated(&self) -> bool {
+        self.options.is_simulated
+    }
+
     /// Applies the configured limits and access rules.
     fn check_configured(&self, query: &Query) -> Result<(), QueryRejection> {
         policy::check(&self.config, query)?;

@@ -1,6 +1,7 @@
 //! Reads the configuration and builds the engine.
 
 use super::{Flags, Options, ServeError};
+use crate::demo::cluster::Cluster;
 use crate::http::build_id;
 use analysis::changes::{CustomEntries, DeclaredScopes};
 use analysis::playbooks::{Playbook, load_folder};
@@ -8,12 +9,11 @@ use engine::access::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;
-use sources::config::{
-    AutomationConfig, Config, ConfigError, SignInConfig, SourceConfig, SourceOptionsMap,
-};
+use sources::config::{AutomationConfig, Config, ConfigError, SignInConfig, SourceOptionsMap};
 use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use store::coordination::Coordination;
 use store::{Location, Storage, StoreError};
 
@@ -29,6 +29,12 @@ pub(super) struct Settings {
     playbook_folder: PathBuf,
     max_file_mib: Option<u32>,
     demo: bool,
+}
+
+pub(super) struct Started {
+    pub engine: Engine,
+    /// `None` outside the demo.
+    pub cluster: Option<Arc<Cluster>>,
 }
 
 impl Settings {
@@ -62,9 +68,12 @@ impl Settings {
         &self,
         storage: &Storage,
         address: SocketAddr,
-    ) -> Result<Engine, ServeError> {
-        let (parts, playbooks) =
-            (self.build_parts(storage, address).await?, self.load_playbooks()?);
+    ) -> Result<Started, ServeError> {
+        let clock = self.choose_clock(storage).await?;
+        let cluster = self.start_cluster(&clock).await?;
+        let sources = self.build_sources(cluster.as_deref(), &clock)?;
+        let parts = self.build_parts(storage, address, clock, sources);
+        let playbooks = self.load_playbooks()?;
         let traps = self.load_traps()?;
         let engine = Engine::with_coordination(parts, Coordination::join(storage).await?);
         engine.set_playbooks(playbooks);
@@ -82,28 +91,39 @@ impl Settings {
         if self.demo {
             crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
         }
-        Ok(engine)
+        Ok(Started { engine, cluster })
     }
 
-    async fn build_parts(
+    async fn choose_clock(&self, storage: &Storage) -> Result<Clock, ServeError> {
+        // Real sources need the real time.
+        if !self.demo || !self.config.sources.is_empty() {
+            return Ok(Clock::system());
+        }
+        let clock = crate::demo::clock(storage.ledgers().as_ref()).await;
+        clock.map_err(|error| ServeError::Demo(error.to_string()))
+    }
+
+    async fn start_cluster(&self, clock: &Clock) -> Result<Option<Arc<Cluster>>, ServeError> {
+        if !self.demo {
+            return Ok(None);
+        }
+        let cluster = Cluster::start(clock.clone()).await.map_err(|error| {
+            ServeError::Demo(format!("the simulated cluster cannot listen on loopback: {error}"))
+        })?;
+        Ok(Some(Arc::new(cluster)))
+    }
+
+    fn build_parts(
         &self,
         storage: &Storage,
         address: SocketAddr,
-    ) -> Result<Parts, ServeError> {
-        let store = storage.ledgers();
-        // Real sources need the real time.
-        let clock = if self.demo && self.config.sources.is_empty() {
-            let clock = crate::demo::clock(store.as_ref()).await;
-            clock.map_err(|error| ServeError::Demo(error.to_string()))?
-        } else {
-            Clock::system()
-        };
-        let sources =
-            Sources::with_options(&self.list_sources()?, &self.source_options, clock.clone())?;
+        clock: Clock,
+        sources: Sources,
+    ) -> Parts {
         sources.use_folder(&self.playbook_folder.with_file_name("sources"));
-        Ok(Parts {
+        Parts {
             auth: Auth::new(storage.people()).with_config(self.sign_in.clone()),
-            store,
+            store: storage.ledgers(),
             bodies: storage.blobs(),
             sources,
             clock,
@@ -113,20 +133,27 @@ impl Settings {
                 |url| url.as_str().trim_end_matches('/').to_owned(),
             ),
             demo: self.demo,
-        })
+        }
     }
 
-    fn list_sources(&self) -> Result<Vec<SourceConfig>, ServeError> {
+    fn build_sources(
+        &self,
+        cluster: Option<&Cluster>,
+        clock: &Clock,
+    ) -> Result<Sources, ServeError> {
         let mut sources = self.config.sources.clone();
-        let recorded = if self.demo { crate::demo::sources() } else { Vec::new() };
-        for source in recorded {
-            // With a shared name, the demo's queries would be sent to a real source.
-            if sources.iter().any(|other| other.name == source.name) {
-                return Err(ServeError::NameOfDemo(source.name));
+        let mut options = self.source_options.clone();
+        if let Some(cluster) = cluster {
+            let simulated = cluster.configure_sources(&mut options)?;
+            for source in crate::demo::sources().into_iter().chain(simulated) {
+                // With a shared name, the demo's queries would be sent to a real source.
+                if sources.iter().any(|other| other.name == source.name) {
+                    return Err(ServeError::NameOfDemo(source.name));
+                }
+                sources.push(source);
             }
-            sources.push(source);
         }
-        Ok(sources)
+        Ok(Sources::with_options(&sources, &options, clock.clone())?)
     }
 
     fn load_traps(&self) -> Result<Vec<traps::Trap>, StoreError> {

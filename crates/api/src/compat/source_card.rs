@@ -1,8 +1,8 @@
 //! Fits a [`SourceDescription`] into the released, closed [`SourceCard`], and reads it back. No other
 //! module knows this encoding.
 //!
-//! The notes, the activity and each unsupported language are rows of `policy`. A connector that
-//! `SourceKind` cannot name is encoded in `time_field`, by [`Descriptor::encode`].
+//! The notes, the activity, a simulation and each unsupported language are rows of `policy`. A
+//! connector that `SourceKind` cannot name is encoded in `time_field`, by [`Descriptor::encode`].
 
 use crate::records::{SourceCard, SourceDescription};
 use evidence::query::connector::Descriptor;
@@ -13,6 +13,8 @@ pub const ACTIVITY: &str = "activity";
 pub const UNSUPPORTED: &str = "unsupported";
 /// The label of the notes in its configuration.
 pub const NOTES: &str = "notes";
+/// The label of the row that only a simulated source has.
+const SIMULATED: &str = "simulated";
 
 impl From<SourceDescription> for SourceCard {
     fn from(source: SourceDescription) -> Self {
@@ -26,6 +28,7 @@ impl From<SourceDescription> for SourceCard {
         policy.extend(source.limits);
         policy.extend(unsupported);
         policy.extend(source.activity.map(|activity| (ACTIVITY.to_owned(), activity)));
+        policy.extend(source.simulated.then(|| (SIMULATED.to_owned(), "yes".to_owned())));
         Self {
             name: source.name,
             kind,
@@ -58,6 +61,7 @@ impl SourceCard {
             match label.as_str() {
                 NOTES => source.notes = Some(text.clone()),
                 ACTIVITY => source.activity = Some(text.clone()),
+                SIMULATED => source.simulated = true,
                 UNSUPPORTED => {}
                 _ => source.limits.push((label.clone(), text.clone())),
             }
@@ -70,6 +74,11 @@ impl SourceCard {
         let mut descriptor = Descriptor::decode(self.kind, &self.time_field);
         descriptor.languages.retain(|language| self.accepts(&language.label));
         descriptor
+    }
+
+    /// Only [`SourceDescription::simulated`], for pages that choose among sources.
+    pub fn is_simulated(&self) -> bool {
+        self.find_row(SIMULATED).is_some()
     }
 
     #[doc(hidden)]

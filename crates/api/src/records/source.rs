@@ -18,6 +18,8 @@ pub struct SourceDescription {
     pub build: Option<String>,
     /// Whether responses are replayed from a recording.
     pub recording: bool,
+    /// Whether its server generates the data, as the demo's cluster does.
+    pub simulated: bool,
     /// The default index for searches.
     pub index: String,
     /// The default date field. Empty unless the source searches documents.
@@ -50,6 +52,7 @@ impl SourceDescription {
             unsupported,
             build: None,
             recording: false,
+            simulated: false,
             index: String::new(),
             time_field: String::new(),
             limits: Vec::new(),

@@ -65,6 +65,7 @@ fn describe_source(source: &Source) -> SourceDescription {
     description.health = health_of(&health);
     description.build = health.build;
     description.recording = source.is_recording();
+    description.simulated = source.is_simulated();
     description.index.clone_from(&config.index);
     description.time_field = source.time_field().to_owned();
     description.limits = source.list_limits();

@@ -14,6 +14,14 @@ use url::Url;
 pub struct SourceOptionsMap(pub(super) BTreeMap<String, SourceOptions>);
 
 impl SourceOptionsMap {
+    /// Adds the options of sources whose data is generated, and marks those sources as
+    /// [simulated](crate::Source::is_simulated). No key of a configuration file does that.
+    pub fn add_simulated(&mut self, simulated: Self) {
+        for (source, options) in simulated.0 {
+            self.0.insert(source, SourceOptions { is_simulated: true, ..options });
+        }
+    }
+
     pub(crate) fn get(&self, source: &str) -> SourceOptions {
         self.0.get(source).cloned().unwrap_or_default()
     }
@@ -31,6 +39,7 @@ pub(crate) struct SourceOptions {
     pub query_timeout_secs: Option<u64>,
     pub roles: Roles,
     pub notes: String,
+    pub is_simulated: bool,
     pub client: Option<Arc<dyn Client>>,
 }
 

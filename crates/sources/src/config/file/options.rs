@@ -54,6 +54,7 @@ impl OptionsReader<'_> {
                 .or(Some(Policy::default().timeout.as_secs())),
             roles: roles.map_err(|why| self.location.invalid("roles", why))?,
             notes: String::new(),
+            is_simulated: false,
             client: None,
         })
     }
