@@ -10,9 +10,10 @@
 //! 4. It follows from confirmed numbers of its sentence (`derive`).
 //!
 //! A match confirms a number only if it is unlikely to be chance (`chance`). Otherwise the number
-//! is ambiguous, which is neither an assurance nor a warning. Text that an agent typed confirms
-//! nothing. A number without a match is absent. It gets a warning only if the evidence contradicts
-//! it (`search::contradiction`), and is otherwise merely not traced.
+//! is ambiguous, as is one that matches only at another time than its sentence states. Text that an
+//! agent typed confirms nothing. A number without a match is absent. Ambiguous and absent numbers
+//! are both shown as not traced, and only one that the evidence contradicts is called wrong
+//! (`search::contradiction`).
 //!
 //! For example, a table has 137 failures, 619 requests and a latency of 95 ms. In `137 of 619
 //! requests failed (22%). Latency was 950 ms.`, the first two numbers are found, 22% is computed
@@ -166,7 +167,13 @@ impl Sources<'_> {
             return verdict;
         }
         let verdict = match repeat::find(wanted, &self.cited.findings) {
-            Some(verdict @ NumberMatch::Confirmed { .. }) if !is_misattributed() => verdict,
+            Some(verdict @ NumberMatch::Confirmed { .. }) if !is_misattributed() => {
+                // The finding may have the same number from another time.
+                match wanted.stated_time.map(|_| self.judge_values(wanted, &search)) {
+                    Some(found @ NumberMatch::Confirmed { .. }) => found,
+                    _ => verdict,
+                }
+            }
             repeated => match (self.judge_values(wanted, &search), repeated) {
                 // A finding's unconfirmed number is not called absent when it is repeated.
                 (

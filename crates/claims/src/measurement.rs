@@ -7,8 +7,10 @@
 mod proposal;
 mod prose;
 mod sentence;
+mod stated_time;
 
 pub use prose::split_sentences;
+pub use stated_time::{Relation, StatedTime};
 
 use super::tokens::{Clock, Quantity, SECS_PER_DAY};
 use super::wording::Wording;
@@ -30,6 +32,8 @@ pub struct Measurement {
     pub wording: Wording,
     /// The times around it. The one that most likely belongs to it is first.
     pub clocks: Vec<Clock>,
+    /// When the sentence says that it held. Its clock is the first of `clocks`.
+    pub stated_time: Option<StatedTime>,
     /// Whether the first clock can only be its own, as in `8.6 ms at 22:04` and
     /// `At 22:04 it was 8.6 ms`.
     pub is_timed: bool,

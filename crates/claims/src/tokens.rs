@@ -71,6 +71,18 @@ impl Clock {
         (0..self.length_secs()).contains(&self.measure_secs_to(at))
     }
 
+    /// Whether a value that was measured `at` is close enough to be meant by this time. People read
+    /// times off a chart, so it may be off by half a minute, or by two steps of its series.
+    pub fn is_near(self, at: Micros, step_secs: i64) -> bool {
+        const MIN_MARGIN_SECS: i64 = 30;
+        const MARGIN_STEPS: i64 = 2;
+        self.is_within(at, MIN_MARGIN_SECS.max(MARGIN_STEPS * step_secs))
+    }
+
+    pub fn is_within(self, at: Micros, margin_secs: i64) -> bool {
+        (-margin_secs..self.length_secs() + margin_secs).contains(&self.measure_secs_to(at))
+    }
+
     /// How long it stands for: a second or a minute.
     pub fn length_secs(self) -> i64 {
         if self.has_seconds { 1 } else { 60 }

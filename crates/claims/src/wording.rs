@@ -11,7 +11,7 @@ mod clauses;
 mod intervals;
 mod roles;
 
-pub(crate) use clauses::is_one_clause;
+pub(crate) use clauses::{cut_last_clause, is_one_clause};
 
 use super::words::{HIGHEST, LOWEST, MEAN, MEDIAN, Numerals, visit_words};
 use bounds::{AT_LEAST, read_bound};
@@ -201,7 +201,7 @@ impl Wording {
             is_role_strict: role.is_some_and(|stated| stated.is_strict),
             is_superlative: bound.is_none() && has_superlative(&clause.lead),
             bound,
-            is_qualified: split(&lead).iter().chain(&split(&trail)).any(is_in(&QUALIFIERS)),
+            is_qualified: has_qualifier(&lead) || has_qualifier(&trail),
             // An adjective may precede the noun, as in `48 slow requests`.
             is_count: word_after == "of" || clause.trail.iter().take(2).any(is_plural),
             is_time_apart: is_time_apart(&clause.lead, &clause.trail),
@@ -303,6 +303,11 @@ fn is_goal(lead: &[&str]) -> bool {
     let phrase = earlier.iter().rev().copied().take_while(|word| !PHRASE_BORDERS.contains(word));
     let mut parts = phrase.flat_map(|word| word.split('-'));
     parts.any(|part| GOAL_WORDS.contains(&part.trim_end_matches('s')))
+}
+
+/// `text` must be in lower case.
+pub(crate) fn has_qualifier(text: &str) -> bool {
+    split(text).iter().any(is_in(&QUALIFIERS))
 }
 
 fn has_contrast(text: &str) -> bool {

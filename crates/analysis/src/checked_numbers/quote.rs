@@ -135,7 +135,8 @@ impl Passage {
             return false;
         }
         // The words around the passage may claim more than it does.
-        let claims_more = wording.role.is_some() || wording.bound.is_some() || wanted.is_timed;
+        let claims_more =
+            wording.role.is_some() || wording.bound.is_some() || wanted.stated_time.is_some();
         self.is_self_contained || !(claims_more || is_misattributed())
     }
 }

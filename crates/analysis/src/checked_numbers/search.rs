@@ -111,13 +111,13 @@ impl<'a> Search<'a> {
         self.list_matches(&self.scopes).first().map(|best| best.to_origin(self.wanted))
     }
 
-    /// Whether the evidence has the number only for something else than the sentence names.
+    /// Whether the evidence has the number only for another thing or time than the sentence names.
     pub fn is_misattributed(&self) -> bool {
         let mut has_own = false;
         let mut has_other = false;
         for scope in &self.scopes {
             scope.visit(&self.wanted.range, &mut |candidate| {
-                has_other |= candidate.is_other_named;
+                has_other |= candidate.is_other_named || candidate.is_at_other_time;
                 has_own |= !candidate.is_other_named && candidate.doubt == Doubt::None;
             });
         }

@@ -1,16 +1,19 @@
 //! Reads one sentence: its numbers, and the words and times that belong to each.
 //!
-//! A time can belong to a number in three ways. The first binds the search most firmly.
+//! A time can belong to a number in four ways. The first binds the search most firmly.
 //!
 //! | Sentence | The time is |
 //! |---|---|
 //! | `It was 8.6 ms at 22:04` | The number's own (`is_timed`) |
+//! | `It rose from 2 to 8.6 ms by 22:04` | Stated for the number (`stated_time`) |
 //! | `It rose to 8.6 ms after the deploy at 22:04` | Near the number's (`is_near_clock`) |
 //! | `It peaked at 8.6 ms from 22:00 to 22:10` | A period that contains it |
 
-use super::Measurement;
+mod timing;
+
 use super::proposal::measure_proposal;
 use super::prose::overwrite;
+use super::{Measurement, Relation, StatedTime};
 use crate::place::{Place, remove_names};
 use crate::tokens::{Clock, Quantity, SECS_PER_DAY, Token, tokenize};
 use crate::unit::Unit;
@@ -87,14 +90,24 @@ impl<'a> Sentence<'a> {
         // A period takes two times, so any more belong to something else.
         let has_other_clocks = clocks.len() > 2;
         let attached = self.find_attached_clock(&clocks, quantity);
-        let own_start = attached.map(|(clock, _)| clock.start);
+        // At most one word precedes `at`, as in `8.6 ms at 22:04` and `48 requests at 22:04`.
+        let is_directly_timed = attached.is_some_and(|(_, between)| {
+            between.trim_start().chars().all(char::is_alphabetic)
+                && is_one_clause(&format!("{between} "))
+        });
+        let is_near_clock = self.is_near_clock();
+        let is_timed = is_directly_timed || (is_near_clock && self.is_reading(&wording));
+        let attached = attached.map(|(clock, _)| clock);
+        let stated_time = if is_timed {
+            let own = attached.or(clocks.first().copied());
+            own.map(|clock| StatedTime { clock, relation: Relation::At })
+        } else {
+            self.find_stated_time(&clocks, quantity, &wording)
+        };
+        let own_start = stated_time.map(|time| time.clock).or(attached).map(|clock| clock.start);
         clocks.sort_by_key(|clock| {
             (Some(clock.start) != own_start, clock.start.abs_diff(quantity.start))
         });
-        // At most one word precedes `at`, as in `8.6 ms at 22:04` and `48 requests at 22:04`.
-        let is_directly_timed = attached
-            .is_some_and(|(_, between)| between.trim_start().chars().all(char::is_alphabetic));
-        let is_near_clock = self.is_near_clock();
 
         let is_proposed = quantity.start < self.proposal_bytes;
         Measurement {
@@ -104,7 +117,8 @@ impl<'a> Sentence<'a> {
             sentence: self.position,
             other_numbers: self.quantities.len() - 1,
             clocks,
-            is_timed: is_directly_timed || (is_near_clock && self.is_reading(&wording)),
+            stated_time,
+            is_timed,
             is_near_clock,
             is_period_own: !has_other_clocks
                 && period.as_ref().is_some_and(|period| period.is_adjacent),
@@ -166,14 +180,19 @@ impl<'a> Sentence<'a> {
             && wording.role.is_none()
     }
 
-    /// The period that is closest to the quantity. Its words are not the [`RANGE_WORDS`], since `or`
-    /// makes no period. `and` is meant for `between 12:00 and 12:05`, but joins any two times.
-    fn find_period(&self, clocks: &[Clock], quantity: &Quantity) -> Option<Period> {
-        let is_period = |(from, to): &(&Clock, &Clock)| {
+    /// The start and end of each period. Its words are not the [`RANGE_WORDS`], since `or` makes no
+    /// period. `and` is meant for `between 12:00 and 12:05`, but joins any two times.
+    fn list_periods(&self, clocks: &[Clock]) -> impl Iterator<Item = (Clock, Clock)> {
+        let is_period = |(from, to): &(Clock, Clock)| {
             let gap = self.text.get(from.end..to.start).unwrap_or_default().trim();
             matches!(gap, "-" | "–" | "to" | "and" | "until")
         };
-        let periods = clocks.iter().zip(clocks.iter().skip(1)).filter(is_period);
+        clocks.iter().copied().zip(clocks.iter().copied().skip(1)).filter(is_period)
+    }
+
+    /// The period that is closest to the quantity.
+    fn find_period(&self, clocks: &[Clock], quantity: &Quantity) -> Option<Period> {
+        let periods = self.list_periods(clocks);
         let (from, to) = periods.min_by_key(|(from, _)| from.start.abs_diff(quantity.start))?;
         let length = (to.secs - from.secs).rem_euclid(SECS_PER_DAY) + to.length_secs();
         let gap =

@@ -7,7 +7,8 @@
 
 use super::PLACEHOLDER;
 
-const CLAUSE_BREAKS: [&str; 7] = [", ", "; ", " and ", " but ", " while ", " against ", " versus "];
+const CLAUSE_BREAKS: [&str; 8] =
+    [", ", "; ", " and ", " but ", ", yet ", " while ", " against ", " versus "];
 
 /// The words between a number and the nearest clause breaks.
 pub(super) struct Clause<'a> {
@@ -43,7 +44,7 @@ pub(super) fn find_own_end(after: &str) -> &str {
     after.split_once(PLACEHOLDER).map_or(after, |(gap, _)| cut_first_clause(gap))
 }
 
-fn cut_last_clause(text: &str) -> &str {
+pub(crate) fn cut_last_clause(text: &str) -> &str {
     let ends = CLAUSE_BREAKS.iter().filter_map(|mark| Some(text.rfind(mark)? + mark.len()));
     text.get(ends.max().unwrap_or(0)..).unwrap_or(text)
 }

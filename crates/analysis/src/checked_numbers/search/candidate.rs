@@ -16,7 +16,7 @@ pub(super) enum Doubt {
     None,
     /// It may be a different quantity. Citing it would settle that.
     Uncited,
-    /// It may not be the peak or mean that the sentence calls it.
+    /// It may not be the peak or mean that the sentence calls it, or it is a sample of another time.
     Unproven,
     /// The evidence has another value for the stated time, name or unit, or as that peak or mean.
     Contradicted,
@@ -45,6 +45,8 @@ pub(super) struct Candidate<'a> {
     pub is_unrelated: bool,
     /// Whether it is at the time that belongs to the measurement.
     pub is_at_own_time: bool,
+    /// Whether the sentence states a time for the measurement that excludes it.
+    pub is_at_other_time: bool,
 }
 
 impl Candidate<'_> {

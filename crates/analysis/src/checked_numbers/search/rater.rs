@@ -183,6 +183,7 @@ impl<'s, 'a> Rater<'s, 'a> {
             is_other_named: (row.is_other_named || row.is_about_other) && !is_cited,
             is_unrelated: is_unrelated && !is_cited,
             is_at_own_time: false,
+            is_at_other_time: false,
         }
     }
 

@@ -11,7 +11,7 @@ use super::FigureOptions;
 use claims::measurement::{Measurement, extract};
 use claims::names::{find_name, read_value};
 use claims::unit::{Dimension, Unit};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -65,13 +65,13 @@ impl ClaimText {
     }
 
     /// The percentages, as shares from 0 to 1.
-    pub fn list_shares(&self) -> Vec<Cited> {
+    pub fn list_shares(&self) -> Vec<Cited<'_>> {
         let shares = self.numbers.iter().filter(|number| number.quantity.unit == Unit::PERCENT);
         shares.filter_map(|share| Cited::of(share, "ratio")).collect()
     }
 
     /// The ranges of absolute values that the claim cites, in a chart's unit.
-    pub fn list_cited(&self, unit: &str) -> Vec<Cited> {
+    pub fn list_cited(&self, unit: &str) -> Vec<Cited<'_>> {
         self.numbers.iter().filter_map(|number| Cited::of(number, unit)).collect()
     }
 }
@@ -93,14 +93,15 @@ fn list_values(name: &str) -> impl Iterator<Item = String> {
 
 /// The magnitudes that round to a number, in a chart's unit.
 #[derive(Clone, Copy)]
-pub(super) struct Cited {
+pub(super) struct Cited<'a> {
+    number: &'a Measurement,
     lowest: f64,
     highest: f64,
 }
 
-impl Cited {
+impl<'a> Cited<'a> {
     /// `None` if the number measures something else.
-    fn of(number: &Measurement, chart_unit: &str) -> Option<Self> {
+    fn of(number: &'a Measurement, chart_unit: &str) -> Option<Self> {
         let unit = number.quantity.unit;
         let own = if chart_unit == "bytes/s" { Unit::BYTE } else { Unit::of_headline(chart_unit) };
         let factor = match unit.dimension {
@@ -112,10 +113,35 @@ impl Cited {
             Dimension::Percentage => unit.scale,
             _ => 1.0,
         };
-        Some(Self { lowest: number.range.start * factor, highest: number.range.end * factor })
+        Some(Self {
+            number,
+            lowest: number.range.start * factor,
+            highest: number.range.end * factor,
+        })
     }
 
     pub fn includes(self, value: f64) -> bool {
         (self.lowest..self.highest).contains(&value.abs())
+    }
+
+    /// Whether the claim states another time or period for the number. The sample's line has a value
+    /// every `step_secs` throughout `covered`.
+    pub fn excludes_time(self, at: Micros, step_secs: i64, covered: Window) -> bool {
+        let number = self.number;
+        let is_outside_period = number.is_period_own
+            && [-step_secs, 0, step_secs]
+                .iter()
+                .all(|shift| !number.is_in_period(at.secs() + shift));
+        is_outside_period
+            || number.stated_time.is_some_and(|time| time.excludes(at, step_secs, covered))
+    }
+
+    /// How many seconds a sample is from the time that the claim gives for the number. `None` if it
+    /// gives none, or if the sample is not near it.
+    pub fn measure_secs_off(self, at: Micros, step_secs: i64) -> Option<u64> {
+        let Measurement { clocks, stated_time, is_near_clock, .. } = self.number;
+        let clock = clocks.first().filter(|_| stated_time.is_some() || *is_near_clock)?;
+        let secs = if clock.contains(at) { 0 } else { clock.measure_secs_to(at).unsigned_abs() };
+        clock.is_near(at, step_secs).then_some(secs)
     }
 }

@@ -86,15 +86,16 @@ pub(super) fn choose_range(
     Some(range)
 }
 
-/// The times of a line that must stay in view: its marked extremes and its change. Other marked
-/// values, such as the normal level, could have been sampled at any time, so they do not count. A
-/// trend extends to the end of the data.
+/// The times of a line that must stay in view: its marked extremes, the dots at times that the claim
+/// gives, and its change. Other marked values, such as the normal level, could have been sampled at any
+/// time, so they do not count. A trend extends to the end of the data.
 fn list_moments(shown: &ShownLine, data: TimeAxis) -> Vec<i64> {
     let extremes = Extremes::of(&shown.line);
     let is_extreme =
         |value: f64| extremes.is_some_and(|own| value >= own.highest.1 || value <= own.lowest.1);
     let dots = shown.dots.iter().filter(|(_, value)| is_extreme(*value));
     let mut moments: Vec<i64> = dots.map(|(at, _)| *at).collect();
+    moments.extend(&shown.claimed_times);
     if let Some(change) = shown.change {
         moments.push(change.began);
         moments.extend(if change.kind == ShiftKind::Trend { Some(data.end) } else { change.until });

@@ -11,7 +11,7 @@ use super::metrics::MetricLines;
 use crate::model::{Line, LineKind, Sample};
 use crate::{COLOURS, colour};
 use evidence::reading::{Point, Series, ShiftKind, rank_changes};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
 use std::collections::BTreeMap;
 
@@ -38,6 +38,8 @@ pub(super) struct ShownLine {
     pub dashes: &'static str,
     /// The samples that have a dot with their value.
     pub dots: Vec<Sample>,
+    /// The times of those dots that are at a time which the claim gives, in Unix milliseconds.
+    pub claimed_times: Vec<i64>,
     /// The line's largest change. It is computed only for subjects.
     pub change: Option<Change>,
 }
@@ -55,13 +57,27 @@ pub(super) struct Change {
 impl ShownLine {
     fn new_reference(line: Line) -> Self {
         let line = Line { colour: "var(--neutral-fill)".to_owned(), ..line };
-        Self { line, is_subject: false, dashes: "4 4", dots: Vec::new(), change: None }
+        Self {
+            line,
+            is_subject: false,
+            dashes: "4 4",
+            dots: Vec::new(),
+            claimed_times: Vec::new(),
+            change: None,
+        }
     }
 
     pub fn new_subject(line: Line, position: usize) -> Self {
         let line = Line { colour: colour(position).to_owned(), ..line };
         let dashes = DASHES.get(position % DASHES.len()).copied().unwrap_or("none");
-        Self { line, is_subject: true, dashes, dots: Vec::new(), change: None }
+        Self {
+            line,
+            is_subject: true,
+            dashes,
+            dots: Vec::new(),
+            claimed_times: Vec::new(),
+            change: None,
+        }
     }
 
     /// Marks its lowest sample if it fell, and otherwise its highest.
@@ -192,7 +208,7 @@ pub(super) fn choose_lines(
 fn list_candidates<'a>(
     metric: &'a MetricLines,
     claim: &ClaimText,
-    cited: &[Cited],
+    cited: &[Cited<'_>],
 ) -> Vec<Candidate<'a>> {
     let names: Vec<&str> = metric.lines.iter().map(|line| line.name.as_str()).collect();
     let rate = |((line, mentions), is_named): ((&'a Line, usize), bool)| {
@@ -212,33 +228,58 @@ struct Match {
     position: usize,
     sample: Sample,
     is_extreme: bool,
+    /// How far it is from the time that the claim gives for the value, if it is near that time.
+    secs_off: Option<u64>,
 }
 
-/// Puts dots on the samples whose values the claim cites. A line's extreme is preferred, because a
-/// ramp passes through every value. Among several matching samples, the nearest to `near` gets the
-/// dot.
-fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
-    let mut found: Vec<Match> = Vec::new();
-    for cited in cited {
-        let find = |(position, subject): (usize, &ShownLine)| {
-            let Extremes { lowest, highest } = Extremes::of(&subject.line)?;
-            let extreme = [highest.1, lowest.1].into_iter().find(|value| cited.includes(*value));
-            let samples = subject.line.samples().filter(|(_, value)| match extreme {
-                Some(extreme) => value.total_cmp(&extreme).is_eq(),
-                None => cited.includes(*value),
-            });
-            let sample = samples.min_by_key(|(at, _)| near.map(|near| near.abs_diff(*at)))?;
-            Some(Match { position, sample, is_extreme: extreme.is_some() })
+impl Match {
+    /// The best sample of a line. Among equally good ones, it is the nearest to `near`.
+    fn find(position: usize, line: &Line, cited: Cited<'_>, near: Option<i64>) -> Option<Self> {
+        let Extremes { lowest, highest } = Extremes::of(line)?;
+        let extreme = [highest.1, lowest.1].into_iter().find(|value| cited.includes(*value));
+        let times: Vec<Micros> = line.samples().map(|(at, _)| to_micros(at)).collect();
+        let covered = Window { start: *times.first()?, end: *times.last()? };
+        let gaps = times.iter().zip(times.iter().skip(1));
+        let step_secs = gaps.map(|(one, next)| next.secs() - one.secs()).min().unwrap_or(0);
+        let is_meant = |&(at, value): &Sample| {
+            cited.includes(value) && !cited.excludes_time(to_micros(at), step_secs, covered)
         };
-        found
-            .extend(subjects.iter().enumerate().filter_map(find).min_by_key(|one| !one.is_extreme));
+        let matches = line.samples().filter(is_meant).map(|sample @ (at, value)| Self {
+            position,
+            sample,
+            is_extreme: extreme.is_some_and(|extreme| value.total_cmp(&extreme).is_eq()),
+            secs_off: cited.measure_secs_off(to_micros(at), step_secs),
+        });
+        matches.min_by_key(|one| (one.rank(), near.map(|near| near.abs_diff(one.sample.0))))
     }
+
+    /// A sample at the claim's time comes first. Then comes a line's extreme, because a ramp passes
+    /// through every value.
+    fn rank(&self) -> (u64, bool) {
+        (self.secs_off.unwrap_or(u64::MAX), !self.is_extreme)
+    }
+}
+
+fn to_micros(millis: i64) -> Micros {
+    Micros(millis.saturating_mul(1_000))
+}
+
+/// Puts dots on the samples whose values the claim cites, unless it states another time for them.
+fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited<'_>], near: Option<i64>) {
+    let find_best = |cited: &Cited<'_>| {
+        let lines = subjects.iter().map(|subject| &subject.line).enumerate();
+        let matches =
+            lines.filter_map(|(position, line)| Match::find(position, line, *cited, near));
+        matches.min_by_key(Match::rank)
+    };
+    let mut found: Vec<Match> = cited.iter().filter_map(find_best).collect();
     found.sort_by_key(|one| !one.is_extreme);
-    for Match { position, sample, .. } in found.into_iter().take(MAX_DOTS) {
+    for Match { position, sample, secs_off, .. } in found.into_iter().take(MAX_DOTS) {
         if let Some(subject) = subjects.get_mut(position)
             && !subject.dots.contains(&sample)
         {
             subject.dots.push(sample);
+            subject.claimed_times.extend(secs_off.map(|_| sample.0));
         }
     }
 }
@@ -248,8 +289,7 @@ fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
 /// shows as a gap.
 fn find_change(line: &Line, all: &[Line]) -> Option<Change> {
     let to_point = |(at, value): Sample| {
-        let at = Micros(at.saturating_mul(1_000));
-        Some(Point { at, value: Number::parse(&value.to_string())? })
+        Some(Point { at: to_micros(at), value: Number::parse(&value.to_string())? })
     };
     let to_series =
         |line: &Line| Series::new(Vec::new(), line.samples().filter_map(to_point).collect(), 0);

@@ -3,8 +3,8 @@
 //! Among many samples, some other one has nearly any value, so a stated time must hold. For
 //! example, with a sample each minute and the sentence `It was 57 at 12:05`, the sample at 12:05
 //! gains relevance. One at 12:04 needs a citation, and one at 12:01 is contradicted. If the
-//! evidence does not cover 12:05 at all, the sentence probably uses another time zone, and no
-//! sample is doubted.
+//! evidence does not cover 12:05 at all, the sentence may use another time zone, so no sample is
+//! contradicted, but none confirms the number either.
 
 use super::weight;
 use crate::checked_numbers::index::{Column, Kind, NameId};
@@ -12,10 +12,6 @@ use crate::checked_numbers::search::candidate::{Candidate, Doubt};
 use crate::checked_numbers::search::scope::Scope;
 use claims::tokens::Clock;
 use evidence::time::Micros;
-
-/// People read times off a chart, so a value may be this far from its stated time, or two steps.
-const MIN_TIME_MARGIN_SECS: i64 = 30;
-const TIME_MARGIN_STEPS: i64 = 2;
 
 pub(super) struct TimeCheck<'s, 'a> {
     scope: &'s Scope<'a>,
@@ -45,8 +41,8 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
         let Some((&own, others)) = wanted.clocks.split_first() else { return };
         candidate.is_at_own_time = own.contains(at);
         // A time between two samples stands for both.
-        let is_near = candidate.is_at_own_time
-            || (!self.has_own_time && is_within(own, at, self.step_secs()));
+        let is_near =
+            candidate.is_at_own_time || (!self.has_own_time && own.is_within(at, self.step_secs()));
         if candidate.is_at_own_time {
             candidate.relevance += weight::STATED;
         } else if is_near || others.iter().any(|clock| clock.contains(at)) {
@@ -58,6 +54,19 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
             candidate.doubt =
                 candidate.doubt.max(self.doubt_other_time(own, at, candidate.is_cited));
         }
+        // A cited line may tell of another time than its own, but a sample cannot.
+        let is_sample = self.column.kind == Kind::Samples;
+        if (is_sample || !candidate.is_cited) && self.is_excluded(at) {
+            let doubt = if is_sample { Doubt::Unproven } else { Doubt::Uncited };
+            candidate.doubt = candidate.doubt.max(doubt);
+            candidate.is_at_other_time = true;
+        }
+    }
+
+    /// Whether the sentence states another time for the number.
+    fn is_excluded(&self, at: Micros) -> bool {
+        let stated = self.scope.wanted.stated_time.zip(self.scope.index.covered);
+        stated.is_some_and(|(time, covered)| time.excludes(at, self.step_secs(), covered))
     }
 
     /// For a value that is not at the number's `own` time.
@@ -85,15 +94,11 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
 
     /// Whether a value is too far from a stated time to be meant by it.
     fn is_far(&self, clock: Clock, at: Micros) -> bool {
-        !is_within(clock, at, MIN_TIME_MARGIN_SECS.max(TIME_MARGIN_STEPS * self.step_secs()))
+        !clock.is_near(at, self.step_secs())
     }
 
     /// One second for evidence without a step.
     fn step_secs(&self) -> i64 {
         i64::from(self.scope.index.step_secs).max(1)
     }
-}
-
-fn is_within(clock: Clock, at: Micros, margin_secs: i64) -> bool {
-    (-margin_secs..clock.length_secs() + margin_secs).contains(&clock.measure_secs_to(at))
 }
