@@ -29,6 +29,10 @@ test("the timeline has the fix once", () => {
   assert.equal(readSection("Timeline").match(/^- 10 Sep 17:41/gm).length, 1);
 });
 
+test("every number is traced to its evidence", () => {
+  assert.doesNotMatch(archive, /were not found in its evidence/);
+});
+
 test("no typed section has a wrong number, an open point or an unsettled retraction", async () => {
   assert.doesNotMatch(archive, /differs from the cited evidence|^- The section /im);
   const { view } = JSON.parse(await read("/rpc/report-draft?slug=lock-convoy&profile=internal"));

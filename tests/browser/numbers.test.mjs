@@ -67,7 +67,7 @@ test("a claim shows its marks, and a draft its hints", async (context) => {
   assert.deepEqual(complaints, []);
 });
 
-test("an ambiguous number is no warning, and choosing a candidate confirms it", async (context) => {
+test("a number that could match by chance is not traced, and choosing a candidate confirms it", async (context) => {
   const lines = Array.from({ length: 80 }, (_, index) => `served in ${index + 10} ms`);
   const { id } = await api.call("/evidence", { stream: "prometheus", title: "Timings", text: lines.join("\n") });
   const finding = await api.call("/findings", { stream: "prometheus", text: "It took 41 ms.", evidence: [id] });
@@ -76,13 +76,14 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
 
   const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
-  await page.getByRole("button", { name: "41 ms, could match by chance" }).waitFor();
-  assert.deepEqual(await page.locator(".number-key .number-sample").allInnerTexts(), ["Uncertain"]);
+  await page.getByRole("button", { name: "41 ms, not traced to the cited evidence" }).waitFor();
+  assert.deepEqual(await page.locator(".number-key .number-sample").allInnerTexts(), ["Not traced"]);
   assert.equal(await page.locator(".number-status").count(), 0);
 
   await page.goto(`${server.address}/i/${server.slug}/${id}`);
   const field = page.getByRole("textbox", { name: "Finding" });
   await field.fill("It took 57 ms.");
+  await page.getByText("57 ms could not be traced to the cited evidence.").waitFor();
   await page.getByRole("button", { name: `Cite ${id}:48` }).focus();
   assert.deepEqual(await findBarriers(page), []);
   await page.keyboard.press("Enter");
@@ -127,7 +128,7 @@ test("a draft that cites nothing says so, instead of missing its numbers in the 
   assert.doesNotMatch(await dialog.innerText(), /the cited evidence/);
 });
 
-test("a number that is merely not traced is shown only to its author, and has no mark in print", async (context) => {
+test("a number that is merely not traced is underlined for every reader, and has no mark in print", async (context) => {
   const own = await api.call("/findings", { stream: "prometheus", text: "The restart took 17 s.", evidence: ["E-1"] });
   const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}/${own.id}`);
   context.after(() => profile.close());
@@ -135,7 +136,7 @@ test("a number that is merely not traced is shown only to its author, and has no
   assert.equal(await page.locator(".number-status, .checked.unmatched").count(), 0);
   await page.goto(`${server.address}/i/${server.slug}/F-1`);
   await page.getByRole("button", { name: "93, computed" }).waitFor();
-  assert.equal(await page.locator(".checked.untraced").count(), 0);
+  assert.deepEqual(await page.locator(".claim .checked.untraced").allInnerTexts(), ["4 s"]);
   assert.match(await api.call("/exports/findings/prometheus"), /The restart took 17 s\./);
 });
 
@@ -150,7 +151,7 @@ test("only the internal export lists unmatched numbers", () => {
   const exported = (profile) => inquest(["export", server.slug, "--data", server.data, "--format", "md", "--profile", profile]).stdout;
   assert.match(exported("internal"), OPEN_POINT);
   assert.match(exported("internal"), /A-1 has numbers that were not found in its evidence: 9,012 ms/);
-  assert.doesNotMatch(exported("internal"), /were not found in its evidence: 41 ms/);
+  assert.match(exported("internal"), /were not found in its evidence: 41 ms/);
   assert.match(exported("management"), /Under test/);
   assert.doesNotMatch(exported("management"), /were not found in its evidence/);
 });

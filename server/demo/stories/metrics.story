@@ -345,7 +345,7 @@ metrics queries prometheus-main by demo-metrics
     broker-a has now been blocked for 90 minutes with no CPU pressure.
 
 2026-09-10T14:55:30Z test-result Q-6 observed yes on E-70 E-72
-    By 14:48, broker-a had been blocked for 90 minutes with no CPU pressure.
+    From 13:18 to 14:48, broker-a was blocked for 90 minutes with no CPU pressure.
 
 2026-09-10T14:56:00Z finding F-19 on E-19 E-20 E-21 E-22 E-70
     The CPU bursts are only a trigger. They coincide with both evening stalls, but not with today's.

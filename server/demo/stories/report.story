@@ -42,8 +42,8 @@ coordinator by demo-coordinator
     {"rename": {"section": "proof", "heading": "How one fetch stalled a broker"}}
 
 2026-09-11T09:40:00Z write-section proof
-    The replication job copies our topics to another environment. Each of its 8 consumers reads
-    4,742 partitions (E-42), so its fetches are *wide*: they list hundreds of partitions for one
+    The replication job copies our topics to another environment. Each of its 8 consumers (E-48)
+    reads 4,742 partitions (E-42), so its fetches are *wide*: they list hundreds of partitions for one
     broker. That has two costs. More writes need the fetch's lock, and each holds it for longer,
     because the check visits every partition on the list (F-20).
 

@@ -7,14 +7,13 @@ import { reveal } from "./reveal.js";
 export const OUTCOMES = {
   found: { label: "Found in the cited evidence", tone: "success", icon: "ok", mark: "confirmed" },
   computed: { label: "Computed", tone: "success", icon: "ok", mark: "confirmed" },
-  ambiguous: { label: "Could match by chance", tone: "", icon: "ring", mark: "unconfirmed" },
   unsearched: { label: "Some evidence was not searched", tone: "", icon: "ring", mark: "unconfirmed" },
   reported: { label: "Reported by an agent, not verified", tone: "warning", icon: "ring", mark: "reported" },
   untraced: { label: "Not traced to the cited evidence", tone: "", icon: "ring", mark: "untraced" },
   contradicted: { label: "Differs from the cited evidence", tone: "warning", icon: "warn", mark: "unmatched" },
 };
 
-const KEY = { confirmed: "Found in the evidence", unconfirmed: "Uncertain", reported: "Reported", unmatched: "Differs from the evidence" };
+const KEY = { confirmed: "Found in the evidence", untraced: "Not traced", unconfirmed: "Not searched", reported: "Reported", unmatched: "Differs from the evidence" };
 
 /**
  * @param {CheckedNumber} number
@@ -22,6 +21,8 @@ const KEY = { confirmed: "Found in the evidence", unconfirmed: "Uncertain", repo
  */
 export function getOutcome(number) {
   if (number.status !== "not_found") return number.status;
+  // A match that could be chance is no match.
+  if (number.reason === "ambiguous") return number.unsearched.length > 0 ? "unsearched" : "untraced";
   if (number.reason !== "absent") return number.reason;
   return number.nearest ? "contradicted" : "untraced";
 }
@@ -138,7 +139,7 @@ function listFacts(slug, number) {
       if (number.reason === "reported" && number.nearest) return listPlace(slug, number.nearest);
       if (number.reason === "ambiguous") {
         const places = (number.candidates ?? []).map(({ origin }) => create("div", {}, renderLinkToValue(slug, origin), ` ${describeValue(origin)}`));
-        return [["Could be", ...places]];
+        return [["Uncertain matches", ...places], ["Not searched", ...links(number.unsearched)]];
       }
       return [
         ["Its value", number.nearest ? create("b", {}, number.nearest.as_written) : ""],
@@ -165,7 +166,12 @@ export function explain(slug, number) {
  * What would fix a number, in a few words; may be empty.
  * @param {NotFound} number
  */
-export function suggest({ nearest, elsewhere }) {
+export function suggest({ reason, nearest, elsewhere, candidates = [] }) {
+  if (reason === "ambiguous") {
+    // A match that can be cited has a button of its own.
+    const isOffered = candidates.some(({ citation }) => citation);
+    return nearest && !isOffered ? `${nearest.evidence} has only an uncertain match: ${describeValue(nearest)}.` : "";
+  }
   const others = elsewhere.map(({ evidence }) => evidence).join(", ");
   return [nearest && `${nearest.evidence} has ${nearest.as_written}.`, others && `The same number occurs in ${others}; check that it means the same.`].filter(Boolean).join(" ");
 }

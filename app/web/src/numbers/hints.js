@@ -70,23 +70,34 @@ function render(numbers, findField, isCited) {
   const list = /** @type {const} */ ([
     ["found", "Found in the cited evidence: "],
     ["computed", "Computed: "],
-    ["ambiguous", "Could match by chance: "],
     ["reported", "Reported by an agent, not verified: "],
     ["unsearched", "Not searched: "],
   ]).flatMap(([outcome, label]) => {
     const texts = new Set(numbers.filter((number) => getOutcome(number) === outcome).map(({ text }) => text));
     return texts.size > 0 ? [renderStatus(outcome, label, [...texts].join(" · "))] : [];
   });
-  const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
-  const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
-  if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, findField))));
+  list.push(...renderChoices(listNotFound(numbers, "unsearched"), findField));
   const untraced = listNotFound(numbers, "untraced");
   if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers cannot be looked up.")];
-  for (const number of untraced) list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
+  for (const number of untraced) {
+    list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
+    list.push(...renderChoices(numbers.filter(({ text }) => text === number.text), findField));
+  }
   for (const number of listNotFound(numbers, "contradicted")) {
     list.push(renderStatus("contradicted", create("b", {}, number.text), ` differs from the cited evidence. ${suggest(number)}`));
   }
   return list;
+}
+
+/**
+ * The citations that would confirm these numbers, each once.
+ * @param {CheckedNumber[]} numbers
+ * @param {() => unknown} findField
+ */
+function renderChoices(numbers, findField) {
+  const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
+  const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
+  return choices.length > 0 ? [create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, findField)))] : [];
 }
 
 /**

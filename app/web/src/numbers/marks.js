@@ -9,6 +9,8 @@ import { attachPopover } from "./popover.js";
 const MAX_REMEMBERED = 500;
 /** Their text is quoted or withdrawn. */
 const UNCHECKED = "pre, s, a:not(.chip), .sr-only, .number-popover";
+/** Evidence, or an item that rests on evidence. */
+const SOURCE_ID = /\b[EFHQ]-[1-9]/;
 const BLOCKS = "p, li, td, th, br, h3, h4";
 
 /**
@@ -37,14 +39,15 @@ export function markClaim(claim, slug, signal) {
     // The page may have replaced the content in the meantime.
     const current = readText(claim);
     if (signal.aborted || isPast() || !numbers?.length || current.text !== text || claim.querySelector(".checked")) return;
-    const marks = wrapNumbers(current, numbers.filter((number) => isShown(number, claim)));
+    const shown = numbers.filter((number) => isShown(number, claim));
+    const marks = wrapNumbers(current, shown);
     if (marks.length === 0) return;
     observer.takeRecords();
     if (!claim.closest("a, button, summary")) makeInteractive(marks, slug, signal);
     removeNotices();
     notices = claim.matches("div") ? renderNotice(numbers) : [];
     // An item's own page has room for the key. Elsewhere it is in each number's popover.
-    if (claim.matches(".claim > div")) notices.push(...renderKey(numbers));
+    if (claim.matches(".claim > div")) notices.push(...renderKey(shown));
     claim.after(...notices);
   };
   const observer = new MutationObserver(update);
@@ -144,7 +147,7 @@ function makeInteractive(marks, slug, signal) {
 }
 
 /**
- * A heading or a draft shows only what is wrong, and only its author sees that a number is not traced.
+ * A heading or a draft shows only what is wrong, and a text that cites no evidence has nothing to trace its numbers to.
  * @param {CheckedNumber} number
  * @param {HTMLElement} claim
  */
@@ -153,7 +156,7 @@ function isShown(number, claim) {
   if (claim.closest("h3, a, .summary-draft")) return outcome === "contradicted";
   // The narrow column of the note marks only the numbers in doubt. The note at full width, and an entry's own page, mark all.
   if (OUTCOMES[outcome].mark === "confirmed" && claim.closest(".with-rail:not(.note-expanded) .note")) return false;
-  return outcome !== "untraced" || claim.closest(".is-own-claim") !== null;
+  return outcome !== "untraced" || SOURCE_ID.test(`${claim.dataset.cites} ${claim.textContent}`);
 }
 
 /** @param {CheckedNumber[]} numbers */

@@ -9,7 +9,7 @@ use ledger::id::{AnyId, EvidenceId};
 use serde::Serialize;
 use utoipa::ToSchema;
 
-const AMBIGUOUS_HINT: &str = "Ambiguous is not wrong. To trace a number, add the right \
+const AMBIGUOUS_HINT: &str = "Ambiguous counts as not traced. To trace a number, add the right \
                               candidate's `citation` in brackets, or cite a calculation's row.";
 
 /// A measurement in a text, checked against the evidence that the text cites.

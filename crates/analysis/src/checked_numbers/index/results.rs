@@ -125,14 +125,24 @@ fn infer_unit(query: &str, inferred: &str) -> Unit {
     if unit == Unit::PLAIN
         && let Some((unscaled, factor)) = scaled_unit_of(query)
     {
-        return Unit::of_headline(&unscaled).rescale(factor).unwrap_or(Unit::PLAIN);
+        // The factor itself accounts for one `*` or `/`.
+        let unit = if unscaled.is_empty() {
+            find_named_unit(query, 1)
+        } else {
+            Unit::of_headline(&unscaled)
+        };
+        return unit.rescale(factor).unwrap_or(Unit::PLAIN);
     }
-    if unit != Unit::PLAIN || UNIT_CHANGES.iter().any(|mark| query.contains(mark)) {
-        return unit;
-    }
+    if unit == Unit::PLAIN { find_named_unit(query, 0) } else { unit }
+}
+
+/// The unit in the name of a query's only metric, as in the recording rule `job:lag_seconds:max`.
+/// It holds only if the query has no more [`UNIT_CHANGES`] than the caller has accounted for.
+fn find_named_unit(query: &str, known_changes: usize) -> Unit {
+    let changes: usize = UNIT_CHANGES.iter().map(|mark| query.matches(mark).count()).sum();
     match metric_names(query).as_slice() {
-        [name] => Unit::of_name(name),
-        _ => unit,
+        [name] if changes <= known_changes => Unit::of_name(name),
+        _ => Unit::PLAIN,
     }
 }
 

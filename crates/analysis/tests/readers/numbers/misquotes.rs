@@ -85,6 +85,8 @@ fn a_query_that_divides_by_a_constant_has_the_unit_that_results() {
     }
     let cases = [("It took 85.4 ms.", "found"), ("It took 85.4 s.", "absent")];
     assert_outcomes(&cite([index_series("1000 * wait_seconds", &[27.0, 85.38], &[])]), &cases);
+    let cases = [("It was 40 hours behind.", "found"), ("It was 40 s behind.", "absent")];
+    assert_outcomes(&cite([index_series("job:lag_seconds:max / 3600", &[2.0, 40.0], &[])]), &cases);
 }
 
 #[test]

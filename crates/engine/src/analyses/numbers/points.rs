@@ -6,7 +6,7 @@ use super::{CHECK_MIB, CHECKS, Checker, run_until};
 use crate::parsing::{check_reads, has_read_all};
 use analysis::checked_numbers::{Support, has_measurements, list_claims};
 use api::error::ApiError;
-use api::numbers::{Claim, Reason, TracedNumber};
+use api::numbers::{Claim, NumberStatus, Reason, TracedNumber};
 use futures::FutureExt;
 use ledger::id::LedgerId;
 use ledger::model::state::State;
@@ -142,10 +142,16 @@ fn hash_evidence(state: &State) -> DefaultHasher {
     hasher
 }
 
-/// A number that is merely not traced is an open point, but gets no mark.
+/// A number that is merely not traced is an open point, but gets no mark. A match that could be
+/// chance is no match. Neither is a point while the number may be in unsearched evidence.
 fn find_doubt(traced: &TracedNumber) -> Option<DoubtfulNumber> {
+    let is_searched = matches!(
+        &traced.number.status,
+        NumberStatus::NotFound { unsearched, .. } if unsearched.is_empty()
+    );
     let doubt = match traced.reason? {
         Reason::Absent => Doubt::Absent,
+        Reason::Ambiguous if is_searched => Doubt::Absent,
         Reason::Reported => Doubt::Reported,
         _ => return None,
     };
