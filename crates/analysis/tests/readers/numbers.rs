@@ -150,8 +150,9 @@ fn a_sample_far_from_the_stated_time_is_not_a_match() {
     let status = check("The queue held 41 at 12:04.", &cited).remove(0).status;
     assert!(matches!(status, NumberStatus::NotFound { nearest: Some(it), .. } if it.value == 15.0));
     assert_eq!(origin_of("It held 41 at 12:01.", &cited), None);
-    for text in ["It held 41 at 12:00.", "It held 41 at 14:04.", "It fell from 41 to 15 at 12:04."]
-    {
+    // A time beyond the evidence may be in another zone, so it contradicts nothing.
+    meaning::assert_outcomes(&cited, &[("It held 41 at 14:04.", "ambiguous")]);
+    for text in ["It held 41 at 12:00.", "It fell from 41 to 15 at 12:04."] {
         assert!(origin_of(text, &cited).is_some(), "{text}");
     }
 }

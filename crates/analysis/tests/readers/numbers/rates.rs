@@ -97,7 +97,7 @@ impl Rates {
         assert!(self.share_unmatched(&[QUOTED, DERIVED]) <= 0.05);
     }
 
-    /// The share that becomes an open point: accused, or merely absent.
+    /// The share without any match: accused, or merely absent.
     pub fn share_unmatched(&self, groups: &[&str]) -> f64 {
         self.share(groups, "accused") + self.share(groups, "absent")
     }
