@@ -30,7 +30,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     record_tickets(tempfile::tempdir()?.path())
 }
 
-/// Runs every query in the stories and extras. A script then submits the stories' forms to a server.
+/// Runs every query in the stories. A script then submits the stories' forms to a server.
 async fn record_convoy(folder: &Path) -> Result<(), Box<dyn Error>> {
     let queries = demo::queries()?;
     println!("starting the lab with the lock convoy");

@@ -1,6 +1,6 @@
 //! The demo: a finished investigation of a Kafka cluster, and the unsolved incident of a ticket
 //! shop. Their scripts are replayed through the normal commands, with responses recorded from real
-//! servers.
+//! servers. New queries about the Kafka cluster go to its simulation, in `cluster`.
 //!
 //! The scripts and the recordings are embedded from `demo/`. Visitors' changes are appended to the
 //! incidents in their data folder.
@@ -27,7 +27,7 @@ use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::model::command::Command;
 use sources::Sources;
 use sources::clock::Clock;
-use sources::config::SourceConfig;
+use sources::config::{SourceConfig, SourceOptionsMap};
 use sources::recording::{Recording, RecordingError};
 use std::sync::{Arc, OnceLock};
 use store::blobs::BlobIdentity;
@@ -46,16 +46,6 @@ const SCRIPTS: [Script; 8] = [
     Script { file: "code-review.story", text: include_str!("../demo/stories/code-review.story") },
     Script { file: "analyses.story", text: include_str!("../demo/stories/analyses.story") },
     Script { file: "report.story", text: include_str!("../demo/stories/report.story") },
-];
-
-/// Additional queries for visitors to try. They are recorded but are not part of the incident.
-const EXTRAS: [Script; 3] = [
-    Script { file: "metrics.extra", text: include_str!("../demo/extras/metrics.extra") },
-    Script { file: "broker-logs.extra", text: include_str!("../demo/extras/broker-logs.extra") },
-    Script {
-        file: "application-logs.extra",
-        text: include_str!("../demo/extras/application-logs.extra"),
-    },
 ];
 
 /// Name and content of each file attached to the incident.
@@ -125,10 +115,21 @@ pub fn ledger() -> LedgerId {
     LedgerId("01a08a39-34c0-7000-8000-6c6f636b6376".to_owned())
 }
 
-/// Returns the recorded sources. Those of an invalid recording are left out, which [`prepare`]
-/// reports.
+/// Returns the sources of both recordings, for a program that runs no simulated cluster. Those of an
+/// invalid recording are left out, which [`prepare`] reports.
 pub fn sources() -> Vec<SourceConfig> {
     [recording(), tickets::recording()].iter().flatten().flat_map(sources_of).collect()
+}
+
+/// Returns the sources that `inquest demo` serves, and adds their options to `options`.
+pub(crate) fn configure_sources(
+    cluster: &cluster::Cluster,
+    options: &mut SourceOptionsMap,
+) -> Result<Vec<SourceConfig>, DemoError> {
+    let mut sources = cluster.configure_sources(options)?;
+    limit_stressed_source(&mut sources);
+    sources.extend(sources_of(&tickets::recording()?));
+    Ok(sources)
 }
 
 /// The users a visitor can sign in as.
@@ -148,8 +149,8 @@ pub fn people() -> Vec<DemoPerson> {
 /// [`DemoError::Unclear`].
 pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
     let mut queries = Vec::new();
-    for script in SCRIPTS.iter().chain(&EXTRAS) {
-        for entry in parse_script(*script)? {
+    for script in SCRIPTS {
+        for entry in parse_script(script)? {
             if let (Command::AskQuery { source, query, .. }, false) =
                 (entry.command, entry.unanswered)
                 && !query.ask.is_tally()
@@ -299,10 +300,14 @@ fn sources_of(recording: &Arc<Recording>) -> Vec<SourceConfig> {
         SourceConfig::recorded(recording, &recorded.name)
     };
     let mut sources: Vec<SourceConfig> = recording.sources().iter().filter_map(source).collect();
+    limit_stressed_source(&mut sources);
+    sources
+}
+
+fn limit_stressed_source(sources: &mut [SourceConfig]) {
     for stressed in sources.iter_mut().filter(|source| source.name == STRESSED_SOURCE.0) {
         stressed.policy.stressed = true;
         stressed.policy.permits = 1;
         stressed.policy.max_window_hours = Some(STRESSED_SOURCE.1);
     }
-    sources
 }

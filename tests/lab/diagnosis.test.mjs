@@ -147,13 +147,13 @@ test("invalid KQL is refused with its cause, and fields are completed for any in
   assert.ok((await listFields(`${index}-audit`)).includes("created"));
 });
 
-test("the demo's recording answers the probes for its misleading search", async (context) => {
+test("the demo's simulated cluster answers the probes for its misleading search", async (context) => {
   const demo = await startDemo();
   context.after(() => demo.stop());
   const cookie = await demo.be("demo-broker-logs");
   await desk(demo.address, cookie).send("diagnose-empty", { slug: "lock-convoy", evidence: "E-46" });
   const { diagnoses, evidence } = await readDemoState(demo.address, cookie);
-  assert.equal(diagnoses[0].cause, "ignore_above", "update the probes in server/demo/extras/broker-logs.extra");
+  assert.equal(diagnoses[0].cause, "ignore_above");
   assert.deepEqual(diagnoses[0].correction, evidence["E-50"].what.run.query);
 });
 

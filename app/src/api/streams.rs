@@ -90,6 +90,8 @@ pub struct ItemData {
     /// Empty for an untitled item other than evidence.
     pub title: String,
     pub links: ResultLinks,
+    /// Whether it is evidence that rests on simulated data.
+    pub is_simulated: bool,
     pub discussion: Discussion,
     /// Only a hypothesis has one.
     pub review: Option<HypothesisReview>,
@@ -105,6 +107,7 @@ impl ItemData {
                 AnyId::EvidenceId(id) => ResultLinks::find(state, id),
                 _ => ResultLinks::default(),
             },
+            is_simulated: matches!(id, AnyId::EvidenceId(id) if state.is_simulated(id)),
             discussion: build_discussion(state, names, viewer, id),
             review: match id {
                 AnyId::HypothesisId(id) => {

@@ -110,7 +110,11 @@ pub mod panels {
         }
     }
     pub mod record {
-        pub use crate::features::evidence::details::render_provenance as record_view;
+        pub fn record_view(
+            record: &ledger::view::evidence::EvidencePage,
+        ) -> leptos::prelude::AnyView {
+            crate::features::evidence::details::render_provenance(record, false)
+        }
     }
     pub mod lines {
         pub use crate::features::evidence::lines::{LinesView, LinesViewProps};

@@ -178,6 +178,19 @@ impl Context {
         evidence.iter().filter_map(warn).collect()
     }
 
+    /// One warning if any of the evidence is simulated.
+    pub fn warn_of_simulated(&self, evidence: &[EvidenceId]) -> Option<String> {
+        let is_simulated = evidence.iter().any(|id| self.state.is_simulated(*id));
+        is_simulated.then(|| "The data is simulated.".to_owned())
+    }
+
+    /// The warnings about where the inputs of an analysis came from.
+    pub fn warn_of_origins(&self, evidence: &[EvidenceId]) -> Vec<String> {
+        let mut warnings = self.warn_of_supplied(evidence);
+        warnings.extend(self.warn_of_simulated(evidence));
+        warnings
+    }
+
     /// API callers have no local time zone.
     pub fn times(&self) -> TimeContext {
         self.state.anchor_times(TimeContext::new(self.engine().now()))

@@ -13,6 +13,7 @@ pub mod record;
 pub mod refusal;
 pub mod result_views;
 pub mod search;
+pub mod simulated;
 pub mod state;
 pub mod system_event;
 pub mod transfers;

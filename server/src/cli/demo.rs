@@ -11,8 +11,9 @@ use std::path::PathBuf;
 
 /// Serve the demo incidents on localhost.
 ///
-/// Visitors choose a demo user. Query results come from a recording and are labelled as such.
-/// The clock continues from the later incident's page, unless --config adds real sources.
+/// Visitors choose a demo user. The drill and the finished Kafka incident query a simulated cluster,
+/// and the ticket shop replays a recording. Results are labelled as simulated or recorded.
+/// The clock continues from the ticket shop's page, unless --config adds real sources.
 /// Without --data or --database, changes go to a temporary folder that is deleted on exit.
 #[derive(Args)]
 #[command(mut_arg("data", make_optional))]

@@ -32,6 +32,10 @@ impl Cluster {
         options: &mut SourceOptionsMap,
     ) -> Result<Vec<SourceConfig>, ConfigError> {
         let tables = [
+            // The finished incident's events name these three.
+            self.write_metrics_source(Scene::Convoy, "prometheus-main"),
+            self.write_log_source(Scene::Convoy, "broker-logs", "broker-logs-*"),
+            self.write_log_source(Scene::Convoy, "app-logs", "app-logs-*"),
             self.write_metrics_source(Scene::Drill, DRILL_METRICS),
             self.write_log_source(Scene::Drill, DRILL_BROKER_LOGS, "broker-logs-*"),
             self.write_log_source(Scene::Drill, DRILL_APP_LOGS, "app-logs-*"),

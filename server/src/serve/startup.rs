@@ -144,8 +144,9 @@ impl Settings {
         let mut sources = self.config.sources.clone();
         let mut options = self.source_options.clone();
         if let Some(cluster) = cluster {
-            let simulated = cluster.configure_sources(&mut options)?;
-            for source in crate::demo::sources().into_iter().chain(simulated) {
+            let of_demo = crate::demo::configure_sources(cluster, &mut options)
+                .map_err(|error| ServeError::Demo(error.to_string()))?;
+            for source in of_demo {
                 // With a shared name, the demo's queries would be sent to a real source.
                 if sources.iter().any(|other| other.name == source.name) {
                     return Err(ServeError::NameOfDemo(source.name));

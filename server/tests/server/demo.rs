@@ -518,7 +518,7 @@ fn the_recording_has_at_most_3_mb() {
 }
 
 #[test]
-fn every_query_of_stories_and_extras_is_recorded() {
+fn every_query_of_the_stories_is_recorded() {
     let recording = demo::recording().unwrap();
     let missing: Vec<_> = demo::queries()
         .unwrap()

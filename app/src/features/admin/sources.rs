@@ -79,9 +79,10 @@ fn source_card(status: &SourceStatus, lift: Submission<()>) -> AnyView {
 fn health_badge(source: &SourceDescription) -> AnyView {
     match source.health {
         _ if source.recording => badge(Tone::Neutral, Icon::Play, "Recorded demo data"),
+        Health::Fails { .. } => badge(Tone::Danger, Icon::Stop, "Failing"),
+        _ if source.simulated => badge(Tone::Neutral, Icon::Play, "Simulated data"),
         Health::Unknown => badge(Tone::Unknown, Icon::Ask, "Not checked"),
         Health::Answers { .. } => badge(Tone::Success, Icon::Ok, "Healthy"),
-        Health::Fails { .. } => badge(Tone::Danger, Icon::Stop, "Failing"),
     }
 }
 

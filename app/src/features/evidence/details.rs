@@ -10,6 +10,7 @@ use evidence::query::connector::FieldName;
 use evidence::query::{Query, QueryKind};
 use ledger::model::calculations::list_inputs;
 use ledger::model::event::Material;
+use ledger::model::simulated::label_origin;
 use ledger::text::one_line;
 use ledger::view::evidence::{EvidenceBody, EvidencePage, RunView};
 use leptos::prelude::*;
@@ -39,7 +40,7 @@ pub(super) fn render_query(query: &Query) -> AnyView {
     .into_any()
 }
 
-pub fn render_provenance(record: &EvidencePage) -> AnyView {
+pub(crate) fn render_provenance(record: &EvidencePage, is_simulated: bool) -> AnyView {
     let (mut list, mut more) = (Properties::default(), Properties::default());
     list.add_view("Stream", stream_link(&record.stream));
     if let Some((id, text)) = &record.question {
@@ -47,7 +48,7 @@ pub fn render_provenance(record: &EvidencePage) -> AnyView {
     }
     match &record.body {
         EvidenceBody::Run(run) => {
-            list_run(&mut list, run);
+            list_run(&mut list, run, is_simulated);
             list_request(&mut more, run);
         }
         EvidenceBody::Material { material, .. } => list_material(&mut list, material),
@@ -73,12 +74,10 @@ pub fn render_provenance(record: &EvidencePage) -> AnyView {
     .into_any()
 }
 
-fn list_run(list: &mut Properties, run: &RunView) {
+fn list_run(list: &mut Properties, run: &RunView, is_simulated: bool) {
     let is_replayed = run.answer.as_ref().is_some_and(|answer| answer.replayed.is_some());
-    list.add(
-        "Source",
-        format!("{}{}", run.source, if is_replayed { " (recorded data)" } else { "" }),
-    );
+    let source = label_origin(&run.source, is_simulated);
+    list.add("Source", if is_replayed { format!("{source} (recorded data)") } else { source });
     if !run.query.ask.is_timeless() {
         list.add("Time range", describe_range(&run.query));
     }

@@ -16,6 +16,7 @@ pub(crate) fn EvidenceDetails(
     record: Memo<EvidencePage>,
     #[prop(into)] title: Signal<String>,
     #[prop(optional)] links: Signal<ResultLinks>,
+    #[prop(optional)] is_simulated: bool,
     #[prop(optional)] comments: Option<AnyView>,
 ) -> impl IntoView {
     let chips = Signal::from(Memo::new(move |_| record.read().chips.clone()));
@@ -57,7 +58,7 @@ pub(crate) fn EvidenceDetails(
             <div class="stack"><ResultCard record title links is_detailed=true/> {query}</div>
             <div class="card">
                 <div class="card-body stack loose">
-                    <div class="stack">{move || render_provenance(&record.read())}</div>
+                    <div class="stack">{move || render_provenance(&record.read(), is_simulated)}</div>
                     {move || render_cited_by(record.read().cited_by.clone(), chips)}
                     {comments}
                 </div>

@@ -65,7 +65,8 @@ pub(super) fn ItemBody(page: PageContext, initial: ItemData) -> impl IntoView {
         });
         let (links, comments) =
             (Signal::derive(move || item.read().links.clone()), comments.into_any());
-        return view! { <EvidenceDetails record title links comments/> }.into_any();
+        let is_simulated = item.read_untracked().is_simulated;
+        return view! { <EvidenceDetails record title links is_simulated comments/> }.into_any();
     }
     let body = move || match content.get() {
         ItemPage::Evidence(_) => ().into_any(),

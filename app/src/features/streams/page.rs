@@ -327,9 +327,11 @@ fn Editor(
         let found = extract_query(pasted.0.as_ref()?)?;
         fits_source(found, &source.read_untracked()).then(|| Fields::of(found.0))
     });
-    // A recording answers only its own queries, so start with one of them.
-    let example =
-        examples.first().filter(|_| linked.read_untracked().text.is_empty()).map(Fields::of);
+    // A recording answers only its own queries, so start with one of them. Above a result, it would
+    // be taken for that result's query.
+    let needs_example = linked.read_untracked().text.is_empty()
+        && use_context::<OffersExamples>().is_some_and(|offers| offers.0.get_untracked());
+    let example = examples.first().filter(|_| needs_example).map(Fields::of);
     let last_used = explorer
         .and_then(Explorer::last_editor_fields)
         .filter(|_| find_param(&search.get_untracked(), "language").is_none());

@@ -10,8 +10,9 @@ use leptos::prelude::*;
 pub(super) fn render_health(source: &SourceDescription) -> AnyView {
     match &source.health {
         _ if source.recording => status(Tone::Neutral, Icon::Play, "Recorded demo data"),
-        Health::Unknown => status(Tone::Neutral, Icon::None, "Not checked yet"),
         Health::Fails { .. } => status(Tone::Danger, Icon::Stop, "Unavailable"),
+        _ if source.simulated => status(Tone::Neutral, Icon::Play, "Simulated data"),
+        Health::Unknown => status(Tone::Neutral, Icon::None, "Not checked yet"),
         Health::Answers { skew_millis: Some(skew), .. } if skew.unsigned_abs() >= 1_000 => {
             let direction = if *skew > 0 { "ahead" } else { "behind" };
             let text = format!("Connected, clock {} s {direction}", skew.unsigned_abs() / 1_000);

@@ -283,6 +283,7 @@ impl Evidence {
         if is_content_redacted(state, id) {
             warnings.push("The content was redacted.".to_owned());
         }
+        warnings.extend(context.warn_of_simulated(&[id]));
         Ok(Self {
             id: id.into(),
             stream: record.stream.to_string(),

@@ -247,6 +247,9 @@ impl Source {
         if description.recording {
             warnings.push("This is a recording: it answers only the recorded queries.".to_owned());
         }
+        if description.simulated {
+            warnings.push("This source is simulated: its data is generated.".to_owned());
+        }
         Self {
             name: description.name,
             product: description.build,

@@ -28,6 +28,7 @@ use ledger::model::command::{Command, Expectation, SystemCommand};
 use ledger::model::event::{BlobRef, Event, QueryEnd};
 use ledger::model::linked_runs::{RunLink, record_original};
 use ledger::model::refusal::{Refusal, RefusalKind};
+use ledger::model::simulated::record_simulated;
 use ledger::model::state::State;
 use shared::ScanKey;
 use sources::connectors::QueryForm;
@@ -252,6 +253,7 @@ impl Engine {
         // No list shows a probe.
         let is_probe = matches!(link, Some(RunLink::ProbeOf(_)));
         let description = (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
+        let is_simulated = self.sources.find(&source).is_some_and(sources::Source::is_simulated);
         let incident = self.load_incident_through(ledger, state.seq).await?;
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.
@@ -266,6 +268,7 @@ impl Engine {
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
                 events
                     .extend(description.as_ref().map(|found| record_description(evidence, found)));
+                events.extend(is_simulated.then(|| record_simulated(evidence)));
             };
             let Executed { made: result, repeated } =
                 engine.execute_all(&actor, &incident, &command_id, &[command], &add_links).await?;

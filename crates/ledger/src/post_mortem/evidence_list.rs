@@ -67,12 +67,12 @@ pub(super) fn format_window(window: Window) -> String {
 }
 
 /// The source, window, execution time and digest, as Markdown.
-pub(super) fn describe_origin(record: &Evidence) -> String {
+pub(super) fn describe_origin(state: &State, record: &Evidence) -> String {
     let (source, verb, raw) = match &record.what {
         EvidenceKind::Run(run) => {
             let raw = run.answer().and_then(|answered| answered.raw.as_ref());
             let index = run.query.ask.index().map(|index| format!(", index {index}"));
-            let source = format!("{}{}", run.source, index.unwrap_or_default());
+            let source = state.label_source(record.id, run) + &index.unwrap_or_default();
             let window = (!run.query.ask.is_timeless()).then(|| run.query.window.text());
             (source + &window.map(|text| format!(" · {text}")).unwrap_or_default(), "run", raw)
         }

@@ -92,7 +92,7 @@ fn describe_evidence(state: &State, record: &Evidence) -> Vec<Block> {
         "**{}: {}**\n{}",
         record.id,
         title_of(state, record),
-        describe_origin(record)
+        describe_origin(state, record)
     ))];
     if let EvidenceKind::Run(run) = &record.what {
         blocks.push(prose(code_block("", &mask(&run.query.ask.entered_text()))));

@@ -93,7 +93,9 @@ pub(super) async fn analyze(
     let max_bytes = context.pager.requested_bytes.unwrap_or(DEFAULT_BYTES);
     let pager = Pager { max_bytes, ..context.pager };
     let chosen = input.service.map(|name| describe_service(&scans, &name)).transpose()?;
+    let simulated = context.warn_of_simulated(&scans.result.evidence);
     let mut changed = describe_all(&context.state, scans);
+    changed.warnings.extend(simulated);
     if let Some(service) = chosen {
         changed.keep_only(service);
     } else if pager.is_compact {

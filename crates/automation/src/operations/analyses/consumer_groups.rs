@@ -63,7 +63,7 @@ pub(super) async fn analyze(
     Ok(ConsumerGroups {
         summary: snapshot.summary,
         evidence: Some(snapshot.evidence.into()),
-        warnings: [warnings, context.warn_of_supplied(&[snapshot.evidence])].concat(),
+        warnings: [warnings, context.warn_of_origins(&[snapshot.evidence])].concat(),
         tables: snapshot.tables.into_iter().map(TitledTable::from).collect(),
     })
 }

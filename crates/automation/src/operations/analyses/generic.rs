@@ -59,11 +59,11 @@ async fn analyze(
     let (engine, params) = (context.engine(), Params(input.params));
     let result =
         engine.analyze(context.session(), &context.slug, &context.state, &name, &params).await?;
-    let supplied = context.warn_of_supplied(&result.evidence);
+    let origins = context.warn_of_origins(&result.evidence);
     Ok(AnalysisSummary {
         summary: non_empty(&result.headline).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
         coverage: non_empty(&result.coverage),
-        warnings: [result.warnings, supplied].concat(),
+        warnings: [result.warnings, origins].concat(),
         pending: result.is_pending,
         evidence: to_strings(result.evidence),
         tables: result.tables.into_iter().map(TitledTable::from).collect(),

@@ -112,7 +112,7 @@ pub(super) async fn analyze(
         }));
     }
     for section in &mut sections {
-        section.remarks.extend(context.warn_of_supplied(&section.cites));
+        section.remarks.extend(context.warn_of_origins(&section.cites));
     }
     Ok(Leadership {
         shifts: shifts

@@ -100,7 +100,7 @@ pub(super) async fn analyze(
     };
     path.episodes = episodes.into_iter().map(BrokerEpisode::from).collect();
     path.warnings.extend(page.assumed.map(|id| format!("{id} is assumed to be a healthy window.")));
-    path.warnings.extend(context.warn_of_supplied(&page.cites));
+    path.warnings.extend(context.warn_of_origins(&page.cites));
     Ok(RequestPath { scope: page.about, evidence: to_strings(page.cites), ..path })
 }
 

@@ -13,7 +13,7 @@ use charts::Chart;
 use evidence::time::{Micros, Window};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Names;
-use ledger::model::state::{EvidenceKind, State};
+use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::effect_title;
 use ledger::rules::evidence_title::title_evidence;
@@ -174,8 +174,6 @@ fn describe_source(state: &State, names: &Names, id: AnyId) -> String {
         return format!(", {}", sourcing.describe(state, &Names::default()));
     }
     let record = if let AnyId::EvidenceId(id) = id { state.evidence.get(&id) } else { None };
-    match record.map(|record| &record.what) {
-        Some(EvidenceKind::Run(run)) => format!(", queried from {}", run.source),
-        Some(EvidenceKind::Material { .. }) | None => String::new(),
-    }
+    let source = record.and_then(|record| Some(state.label_source(record.id, record.run()?)));
+    source.map(|source| format!(", queried from {source}")).unwrap_or_default()
 }

@@ -4,6 +4,7 @@ use super::{ProofContext, counts_in_window};
 use analysis::framework::proofs::format_window;
 use evidence::time::Window;
 use ledger::id::AnyId;
+use ledger::model::simulated::label_origin;
 use ledger::model::state::State;
 use ledger::post_mortem::placed_figures::find_measured_window;
 use ledger::proof::{Presentation, Proof, ProofContent, ProofRequest};
@@ -20,9 +21,10 @@ pub(super) fn describe_origin(
     let run = record.run()?;
     let executed = record.executed_at().unwrap_or(record.recorded.at).short();
     if record.is_calculation() {
-        return Some(format!("Calculated on {executed}"));
+        let origin = format!("Calculated on {executed}");
+        return Some(label_origin(&origin, state.is_simulated(record.id)));
     }
-    let source = format!("Source: {}", run.source);
+    let source = format!("Source: {}", state.label_source(record.id, run));
     let spec = &run.query.ask;
     let time = if counts_in_window(state, proof) && !matches!(request, ProofRequest::KeyChart(_)) {
         // The detail has the window already.

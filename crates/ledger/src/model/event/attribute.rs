@@ -178,6 +178,8 @@ pub enum Attribute {
     MetricDescription,
     /// The [`LoanEnds`](crate::rules::alert::LoanEnds) of restricted sources.
     LoanEnds,
+    /// `true` on a query of a [simulated](crate::model::simulated) source.
+    Simulated,
 }
 
 impl Attribute {
@@ -273,6 +275,7 @@ impl Attribute {
             Self::CurrentVersion => "current version",
             Self::QuotedVerdict => "quoted verdict",
             Self::MetricDescription => "description of a metric",
+            Self::Simulated => "mark of simulated data",
             Self::Conclusion => "conclusion",
             Self::DraftConclusion => "draft of the conclusion",
         }
@@ -364,6 +367,7 @@ impl Attribute {
             | Self::PlaybookCheck
             | Self::Original
             | Self::MetricDescription
+            | Self::Simulated
             | Self::AnalysisRun => matches!(item, Some(AnyId::EvidenceId(_))),
         }
     }
@@ -390,7 +394,7 @@ impl Attribute {
             || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::MetricDescription)
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
-            || matches!(self, Self::ReportEdit | Self::ReportOutline)
+            || matches!(self, Self::ReportEdit | Self::ReportOutline | Self::Simulated)
             || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
             || self.is_keyed()
     }

@@ -4,6 +4,7 @@
 use super::numbering::list_proof_evidence;
 use crate::model::actor::Names;
 use crate::model::event::{Material, Profile};
+use crate::model::simulated::label_origin;
 use crate::model::state::{Evidence, EvidenceKind, Run, State};
 use crate::model::webhook::is_notification;
 use crate::post_mortem::evidence_list::format_window;
@@ -59,7 +60,7 @@ pub(in crate::post_mortem) fn build_reference(
 ) -> Reference {
     let title = title_evidence(state, record);
     let (origin, query) = match &record.what {
-        EvidenceKind::Run(run) => (describe_run(record, run), quote_query(run)),
+        EvidenceKind::Run(run) => (describe_run(state, record, run), quote_query(run)),
         EvidenceKind::Material { title: typed, material, .. } => {
             let origin = describe_supply(state, names, record).unwrap_or_default();
             let location = locate(material).unwrap_or_else(|| typed.clone());
@@ -161,12 +162,13 @@ fn name_supplier(state: &State, names: &Names, supply: &Supply) -> String {
 }
 
 /// The source, and the time that the result covers.
-fn describe_run(record: &Evidence, run: &Run) -> String {
+fn describe_run(state: &State, record: &Evidence, run: &Run) -> String {
     if record.is_calculation() {
-        return format!("Calculated from {}", join_ids(record.inputs()));
+        let origin = format!("Calculated from {}", join_ids(record.inputs()));
+        return label_origin(&origin, state.is_simulated(record.id));
     }
     let spec = &run.query.ask;
-    let mut parts = vec![run.source.clone()];
+    let mut parts = vec![state.label_source(record.id, run)];
     parts.extend(spec.index().map(|index| format!("index {index}")));
     if spec.is_tool_call() {
         parts.push(format!("tool {}", ToolCall::split(spec.text()).0));

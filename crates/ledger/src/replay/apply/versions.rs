@@ -133,6 +133,7 @@ fn is_measurement(event: &Event) -> bool {
                 | Attribute::Original
                 | Attribute::PlaybookCheck
                 | Attribute::MetricDescription
+                | Attribute::Simulated
         ),
         _ => false,
     }
