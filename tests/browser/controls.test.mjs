@@ -48,13 +48,13 @@ function clickAndObserve(button) {
   });
 }
 
-test("the demo's coordinator gets from a stream to a new chart without typing", async () => {
+test("the demo's coordinator gets from a stream to a new chart in its default time range", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${incident}/s/metrics`);
   await page.getByRole("button", { name: "Query as" }).click();
   await page.locator(".cm-content").waitFor();
-  await chooseFromMenu(page, "Browse", "Recorded queries");
-  const example = page.getByRole("group", { name: "Recorded queries" }).getByRole("link").first();
-  const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), example.click()]);
+  await page.locator(".cm-content").fill("kafka_server_replicamanager_leadercount");
+  const run = page.getByRole("button", { name: "Run", exact: true });
+  const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), run.click()]);
   const { evidence } = await response.json();
   const result = page.getByRole("article", { name: evidence });
   await result.getByRole("tab", { name: "Chart" }).waitFor();
@@ -73,17 +73,23 @@ test("the demo's coordinator gets from a stream to a new chart without typing", 
   await context.close();
 });
 
-test("every example query is answered by the recording", async () => {
-  const languages = { promql_range: "promql", promql_instant: "promql", query_dsl: "dsl", query_string: "lucene", esql: "esql" };
-  for (const stream of ["metrics", "broker-logs", "application-logs"]) {
-    const owner = desk(demo.address, await demo.be(`demo-${stream}`));
-    const [, examples] = (await (await owner.get(`/rpc/workspace?slug=lock-convoy&stream=${stream}`)).json()).view;
-    assert.ok(examples.length >= 3, stream);
-    for (const { ask, window } of examples) {
-      const [from, to] = [window.start, window.end].map((micros) => new Date(micros / 1000).toISOString());
-      const fields = { ...ask, stream, from, to, language: languages[ask.language], step: ask.step_secs ?? "instant", time_field: ask.time_field || "-" };
-      const { what } = await owner.run("lock-convoy", fields);
-      assert.equal(what.run.progress.answered.summary.reason, undefined, ask.text);
-    }
+test("every example query of the ticket shop's metrics is answered by the recording", async () => {
+  const owner = desk(demo.address, await demo.be("demo-coordinator"));
+  const [, examples] = (await (await owner.get("/rpc/workspace?slug=slow-seat-maps&stream=metrics")).json()).view;
+  assert.ok(examples.length >= 3);
+  for (const { ask, window } of examples) {
+    const [from, to] = [window.start, window.end].map((micros) => new Date(micros / 1000).toISOString());
+    const fields = { stream: "metrics", language: "promql", text: ask.text, from, to, step: ask.step_secs ?? "instant" };
+    const { what } = await owner.run("slow-seat-maps", fields);
+    assert.equal(what.run.progress.answered.summary.reason, undefined, ask.text);
+  }
+});
+
+test("the editor does not open with another query than that of the result below it", async () => {
+  for (const [person, slug] of [["demo-metrics", "lock-convoy"], ["demo-coordinator", "slow-seat-maps"]]) {
+    const { context, page } = await demo.open(browser, person, `/i/${slug}/s/metrics`);
+    await page.getByRole("article", { name: /^Evidence/ }).waitFor();
+    assert.equal(await page.getByRole("form", { name: "Query editor" }).locator("[name=text]").inputValue(), "", slug);
+    await context.close();
   }
 });

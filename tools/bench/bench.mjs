@@ -17,6 +17,7 @@ import { findFreePort } from "../../tests/support/ports.mjs";
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
+import { measureDemo } from "./demo.mjs";
 import { measureFirstLookCpu } from "./first-look.mjs";
 import { measureCompany } from "./company.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
@@ -367,7 +368,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu, measureCompany, measureGrowth, measureReport,
+  measureFirstLookCpu, measureCompany, measureGrowth, measureReport, measureDemo,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -66,7 +66,13 @@ export const GOALS = {
   patternSpeedup: atLeast(10),
   traceComparisonMs: under(500),
   largeTraceMs: under(1000),
+
+  simulatedQueryMs: under(100),
+  simulatorMib: under(100),
 };
+
+/** The goal of demo.mjs when it runs alone, and is given an earlier binary to compare with. */
+export const DEMO_START_DELAY_MS = atMost(1000);
 
 /** The goal of steady-memory.mjs, which runs alone. It leaves room for an allocator that takes and returns several MiB at once. */
 export const HEAP_GROWTH_PERCENT = atMost(5);

@@ -7,8 +7,10 @@ const FINDING = "What does this result show?";
 /** @type {Record<string, (you: Visitor) => Promise<void>>} */
 export const TUTORIAL = {
   async "Open the incident"(you) {
-    await you.click("Solve an incident");
-    await you.page.waitForURL("**/i/*");
+    await you.click("Explore the demo");
+    await you.click("All incidents", you.sidebar);
+    await you.click("Seat maps are slow or fail to load");
+    await you.page.waitForURL("**/i/slow-seat-maps");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
     const leads = you.main.getByRole("region", { name: "Leads" });
     await leads.getByRole("list", { name: "Where it fails" }).getByRole("heading", { name: /pricing/ }).waitFor({ timeout: 180_000 });

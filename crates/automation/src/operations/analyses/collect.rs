@@ -172,6 +172,8 @@ async fn run(
             && context.state.is_listed(record.id)
     });
     let ids: BTreeSet<EvidenceId> = recorded.map(|record| record.id).chain(ids).collect();
+    let mut warnings = skipped;
+    warnings.extend(context.warn_of_simulated(&ids.iter().copied().collect::<Vec<_>>()));
     let describe = |id: EvidenceId| {
         let run = context.state.find_run(id)?;
         let kind = RequestQueryKind::classify(&run.query);
@@ -182,7 +184,7 @@ async fn run(
     };
     Ok(CollectedEvidence {
         evidence: ids.into_iter().filter_map(describe).collect(),
-        warnings: (!skipped.is_empty()).then_some(skipped),
+        warnings: (!warnings.is_empty()).then_some(warnings),
         hint,
     })
 }

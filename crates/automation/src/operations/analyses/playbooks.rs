@@ -26,6 +26,7 @@ pub(super) struct PlaybookPage {
     /// Suggested playbooks first.
     playbooks: Vec<Playbook>,
     next_cursor: Option<String>,
+    warnings: Option<Vec<String>>,
     hint: Option<&'static str>,
 }
 
@@ -74,12 +75,16 @@ pub(super) async fn analyze(
             checks.clear();
         }
     }
+    let checks = report.playbooks.iter().flat_map(|playbook| &playbook.checks);
+    let evidence: Vec<EvidenceId> = checks.flat_map(|check| check.evidence.clone()).collect();
+    let warnings = context.warn_of_simulated(&evidence).map(|warning| vec![warning]);
     let (playbooks, next_cursor) =
         context.pager.page(report.playbooks.into_iter().map(Playbook::from));
     Ok(PlaybookPage {
         window: report.run.map(|run| run.window.into()),
         playbooks,
         next_cursor,
+        warnings,
         hint,
     })
 }
