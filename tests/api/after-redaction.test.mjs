@@ -102,7 +102,7 @@ describe("redacting a result", { concurrency: true }, () => {
     await site.act();
     const measured = [(await site.waitForVerdict())[1].evidence];
     // The state has only the latest measurement, and these are in a person's name.
-    for (const _ of [1, 2]) {
+    for (let round = 0; round < 2; round += 1) {
       await site.ben.send("measure-action", { slug: site.slug, action: "A-1" });
       measured.push((await site.waitForVerdict())[1].evidence);
     }
