@@ -1,0 +1,132 @@
+//! The parts of a planned query, and the values that pass between them.
+//!
+//! A node is never evaluated at an earlier time than before, so it can forget old samples.
+
+use super::labels::{ENTRY_BYTES, IdMap, IdSet, LabelSets, LabelsId};
+use crate::prometheus::budget::Budget;
+use crate::prometheus::error::{Error, Result};
+use crate::prometheus::storage::Storage;
+use crate::store::Sample;
+
+/// What the nodes of one query share.
+pub struct Context<'store> {
+    pub storage: Storage<'store>,
+    pub budget: &'store Budget,
+    pub labels: LabelSets<'store>,
+}
+
+/// The value of one series at one step.
+#[derive(Clone, Copy)]
+pub struct Element {
+    pub labels: LabelsId,
+    pub value: f64,
+}
+
+pub type Vector = Vec<Element>;
+
+type Evaluate<Output> = dyn FnMut(&mut Context<'_>, i64) -> Result<Output>;
+
+/// Computes a scalar or an instant vector at a time.
+pub struct Node<Output>(Box<Evaluate<Output>>);
+
+impl<Output> Node<Output> {
+    pub fn new(evaluate: impl FnMut(&mut Context<'_>, i64) -> Result<Output> + 'static) -> Self {
+        Self(Box::new(evaluate))
+    }
+
+    pub fn evaluate(&mut self, context: &mut Context<'_>, at_ms: i64) -> Result<Output> {
+        context.budget.check_deadline()?;
+        self.0(context, at_ms)
+    }
+}
+
+pub fn evaluate_all(
+    scalars: &mut [Node<f64>],
+    context: &mut Context<'_>,
+    at_ms: i64,
+) -> Result<Vec<f64>> {
+    scalars.iter_mut().map(|scalar| scalar.evaluate(context, at_ms)).collect()
+}
+
+/// The samples of one series in a range. Both ends belong to it, and it has at least one sample.
+#[derive(Clone, Copy)]
+pub struct Window<'samples> {
+    pub samples: &'samples [Sample],
+    pub start_ms: i64,
+    pub end_ms: i64,
+}
+
+pub type Visitor<'visit> = dyn FnMut(LabelsId, Window<'_>) -> Result<()> + 'visit;
+
+/// Computes a range vector one series at a time, since all of it might not fit in memory.
+pub trait RangeNode {
+    fn visit(
+        &mut self,
+        context: &mut Context<'_>,
+        at_ms: i64,
+        visitor: &mut Visitor<'_>,
+    ) -> Result<()>;
+}
+
+pub struct Row {
+    pub labels: LabelsId,
+    pub samples: Vec<Sample>,
+}
+
+/// Collects the vectors of several steps.
+#[derive(Default)]
+pub struct Matrix {
+    /// In the order in which the series first appeared.
+    pub rows: Vec<Row>,
+    positions: IdMap<LabelsId, usize>,
+}
+
+impl Matrix {
+    pub fn append(&mut self, vector: &[Element], at_ms: i64, budget: &Budget) -> Result<()> {
+        vector.iter().try_for_each(|&Element { labels, value }| {
+            self.push(labels, Sample { at_ms, value }, budget)
+        })
+    }
+
+    pub fn push(&mut self, labels: LabelsId, sample: Sample, budget: &Budget) -> Result<()> {
+        let position = *self.positions.entry(labels).or_insert(self.rows.len());
+        if position == self.rows.len() {
+            budget.hold(ENTRY_BYTES + size_of::<Row>())?;
+            self.rows.push(Row { labels, samples: Vec::new() });
+        }
+        let row = self.rows.get_mut(position).ok_or(Error::Internal)?;
+        budget.grow(&mut row.samples, |samples| samples.push(sample))
+    }
+}
+
+pub struct Group<Member> {
+    pub labels: LabelsId,
+    pub members: Vec<Member>,
+}
+
+/// Sorts members into groups, which keep the order in which they first appeared.
+pub fn group<Member>(
+    members: impl IntoIterator<Item = Result<(LabelsId, Member)>>,
+) -> Result<Vec<Group<Member>>> {
+    let mut groups: Vec<Group<Member>> = Vec::new();
+    let mut positions = IdMap::default();
+    for member in members {
+        let (labels, member) = member?;
+        let position = *positions.entry(labels).or_insert(groups.len());
+        match groups.get_mut(position) {
+            Some(group) => group.members.push(member),
+            None => groups.push(Group { labels, members: vec![member] }),
+        }
+    }
+    Ok(groups)
+}
+
+/// Fails if changing their labels has made two series alike.
+pub fn require_distinct(vector: Vector) -> Result<Vector> {
+    let distinct: IdSet<LabelsId> = vector.iter().map(|element| element.labels).collect();
+    if distinct.len() == vector.len() { Ok(vector) } else { Err(refuse_duplicates()) }
+}
+
+pub fn refuse_duplicates() -> Error {
+    Error::Execution("vector cannot contain metrics with the same labelset".to_owned())
+}

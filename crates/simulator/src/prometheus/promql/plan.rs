@@ -1,0 +1,104 @@
+//! Turns the parser's tree into nodes. It refuses what it does not know before any sample is read.
+
+use promql_parser::parser::{Expr, MatrixSelector, SubqueryExpr};
+
+use super::node::{Context, Node, RangeNode, Vector};
+use super::{aggregate, binary, calls, select};
+use crate::prometheus::error::{Error, Result};
+
+pub struct Planner<'plan, 'store> {
+    pub context: &'plan mut Context<'store>,
+    /// The time of `@ start()`.
+    pub start_ms: i64,
+    /// The time of `@ end()`.
+    pub end_ms: i64,
+    /// The step of the innermost range query or subquery, if there is one.
+    pub step_ms: Option<i64>,
+}
+
+impl Planner<'_, '_> {
+    pub fn plan_scalar(&mut self, expr: &Expr) -> Result<Node<f64>> {
+        match strip_parens(expr) {
+            Expr::NumberLiteral(number) => {
+                let value = number.val;
+                Ok(Node::new(move |_, _| Ok(value)))
+            }
+            Expr::Unary(negation) => {
+                let mut operand = self.plan_scalar(&negation.expr)?;
+                Ok(Node::new(move |context, at_ms| Ok(-operand.evaluate(context, at_ms)?)))
+            }
+            Expr::Binary(operation) => binary::plan_scalar(self, operation),
+            Expr::Call(call) => calls::plan_scalar(self, call),
+            other => Err(refuse_type("scalar", other)),
+        }
+    }
+
+    pub fn plan_vector(&mut self, expr: &Expr) -> Result<Node<Vector>> {
+        match strip_parens(expr) {
+            Expr::VectorSelector(selector) => {
+                select::plan_instant(self, selector, |sample| sample.value)
+            }
+            Expr::Unary(negation) => Ok(calls::negate(self.plan_vector(&negation.expr)?)),
+            Expr::Binary(operation) => binary::plan_vector(self, operation),
+            Expr::Aggregate(aggregation) => aggregate::plan(self, aggregation),
+            Expr::Call(call) => calls::plan_vector(self, call),
+            other => Err(refuse_type("instant vector", other)),
+        }
+    }
+
+    pub fn plan_range(&mut self, expr: &Expr) -> Result<Box<dyn RangeNode>> {
+        match strip_parens(expr) {
+            Expr::MatrixSelector(selector) => select::plan_range(self, selector),
+            Expr::Subquery(subquery) => select::plan_subquery(self, subquery),
+            other => Err(refuse_type("range vector", other)),
+        }
+    }
+}
+
+pub fn read_string(expr: &Expr) -> Result<&str> {
+    match strip_parens(expr) {
+        Expr::StringLiteral(literal) => Ok(&literal.val),
+        other => Err(refuse_type("string", other)),
+    }
+}
+
+pub fn strip_parens(mut expr: &Expr) -> &Expr {
+    while let Expr::Paren(parens) = expr {
+        expr = &parens.expr;
+    }
+    expr
+}
+
+/// Whether `@` fixes the time of any part of the expression.
+pub fn is_pinned(expr: &Expr) -> bool {
+    contains(expr, |part| match part {
+        Expr::VectorSelector(selector)
+        | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => selector.at.is_some(),
+        Expr::Subquery(SubqueryExpr { at, .. }) => at.is_some(),
+        _ => false,
+    })
+}
+
+/// Whether a scalar is made of numbers alone. Anything else would need a function.
+pub fn is_constant(scalar: &Expr) -> bool {
+    !contains(scalar, |part| matches!(part, Expr::Call(_)))
+}
+
+fn contains(expr: &Expr, is_wanted: fn(&Expr) -> bool) -> bool {
+    let parts: Vec<&Expr> = match expr {
+        Expr::Aggregate(aggregation) => {
+            aggregation.param.as_deref().into_iter().chain([&*aggregation.expr]).collect()
+        }
+        Expr::Binary(operation) => vec![&operation.lhs, &operation.rhs],
+        Expr::Call(call) => call.args.args.iter().map(Box::as_ref).collect(),
+        Expr::Paren(parens) => vec![&parens.expr],
+        Expr::Subquery(subquery) => vec![&subquery.expr],
+        Expr::Unary(negation) => vec![&negation.expr],
+        _ => Vec::new(),
+    };
+    is_wanted(expr) || parts.into_iter().any(|part| contains(part, is_wanted))
+}
+
+fn refuse_type(expected: &str, found: &Expr) -> Error {
+    Error::in_syntax(format!("expected type {expected}, got {}", found.value_type()))
+}
