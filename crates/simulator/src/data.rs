@@ -10,7 +10,6 @@ pub mod drills;
 pub mod logs;
 pub mod metrics;
 pub mod noise;
-mod openmetrics;
 pub mod time;
 
 use std::ops::RangeInclusive;
@@ -36,15 +35,15 @@ impl Stores {
 
     /// The lock convoy of September 2026.
     pub fn of_convoy() -> Self {
-        let metrics = Arc::new(Empty);
+        let metrics = metrics::of_convoy();
 
         let logs = Arc::new(Empty);
         Self { metrics, logs }
     }
 
     /// The cluster before, during and after a drill.
-    pub fn of_drill(_drill: &Drill) -> Self {
-        let metrics = Arc::new(Empty);
+    pub fn of_drill(drill: &Drill) -> Self {
+        let metrics = metrics::of_drill(drill);
 
         let logs = Arc::new(Empty);
         Self { metrics, logs }

@@ -11,6 +11,8 @@ use crate::store::AlertRule;
 
 const MINUTE: i64 = 60;
 
+/// The Kubernetes namespace of the brokers and the publisher.
+pub const NAMESPACE: &str = "kafka";
 /// The node of brokers I and J.
 pub const DRAINED_NODE: &str = "kafka-node-5";
 /// The publisher's version before its release.
@@ -42,6 +44,13 @@ pub enum Remedy {
     Rebalance,
     /// The wide fetches end, and the stall with them.
     StopReplication,
+}
+
+/// A time during which the convoy blocks a broker.
+#[derive(Clone, Debug)]
+pub struct Block {
+    pub broker: &'static Broker,
+    pub span: Range<i64>,
 }
 
 impl Drill {
@@ -83,7 +92,7 @@ impl Drill {
 
     /// When a broker of the drained node is down, after it has handed over its partitions.
     pub fn find_outage(&self, broker: &Broker) -> Option<Range<i64>> {
-        (broker.node == DRAINED_NODE).then(|| self.drained_at() + 15..self.drained_at() + 150)
+        (broker.node == DRAINED_NODE).then(|| self.drained_at() + MINUTE..self.drained_at() + 165)
     }
 
     pub fn is_up(&self, broker: &Broker, at: i64) -> bool {
@@ -101,12 +110,22 @@ impl Drill {
         at >= self.drained_at() && !self.has_applied(Remedy::Rebalance, at)
     }
 
-    /// The broker on which the convoy has formed: A, or D once leadership is even.
-    pub fn find_blocked(&self, at: i64) -> Option<&'static Broker> {
+    /// The convoy forms on broker A, and moves to broker D once leadership is even. A span that
+    /// has not ended reaches to the end of time, and one that never begins is empty.
+    pub fn list_blocks(&self) -> [Block; 2] {
         let [broker_a, _, _, broker_d, ..] = &BROKERS;
-        let has_recovered = self.find_recovery().is_some_and(|recovery| recovery <= at);
-        let is_stalled = at >= self.blocked_at() && !has_recovered;
-        is_stalled.then_some(if self.is_skewed(at) { broker_a } else { broker_d })
+        let recovery = self.find_recovery().unwrap_or(i64::MAX);
+        let moved_at = self.find_applied(Remedy::Rebalance).unwrap_or(i64::MAX).min(recovery);
+        [
+            Block { broker: broker_a, span: self.blocked_at()..moved_at },
+            Block { broker: broker_d, span: moved_at..recovery },
+        ]
+    }
+
+    /// The broker on which the convoy has formed.
+    pub fn find_blocked(&self, at: i64) -> Option<&'static Broker> {
+        let block = self.list_blocks().into_iter().find(|block| block.span.contains(&at));
+        block.map(|block| block.broker)
     }
 
     /// The number of the publisher's instances.

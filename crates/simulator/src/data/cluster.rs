@@ -141,7 +141,7 @@ impl Broker {
         self.find_outage().map(|outage| outage.end).filter(|end| *end <= at).unwrap_or(STARTED_AT)
     }
 
-    fn find_outage(&self) -> Option<Range<i64>> {
+    pub(crate) fn find_outage(&self) -> Option<Range<i64>> {
         match self.id {
             8 => Some(sep(4, 10, 20)..sep(5, 6, 0)),
             9 | 10 => Some(NODE_LOST_AT..NODE_BACK_AT),
@@ -155,7 +155,19 @@ impl Broker {
     }
 }
 
-/// One partition of the replication job.
+/// The number of the cluster's partitions.
+pub(crate) fn count_partitions() -> u32 {
+    BROKERS.iter().map(|broker| broker.leads.balanced).sum()
+}
+
+/// The machines, each of which runs two brokers.
+pub(crate) fn list_nodes() -> Vec<&'static str> {
+    let mut nodes: Vec<_> = BROKERS.iter().map(|broker| broker.node).collect();
+    nodes.dedup();
+    nodes
+}
+
+/// One partition of a topic.
 #[derive(Debug, Clone)]
 pub struct Partition {
     pub topic: String,

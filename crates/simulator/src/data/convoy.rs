@@ -65,6 +65,36 @@ pub enum Grip {
     Blocked,
 }
 
+impl Grip {
+    pub(crate) fn follower_fetches_per_sec(self) -> f64 {
+        match self {
+            Self::Blocked => 60.0,
+            Self::Elevated => 310.0,
+            Self::Signature => 280.0,
+            Self::Clean => 520.0,
+        }
+    }
+
+    /// CPU cores in use. A blocked broker uses fewer, because its handlers are parked.
+    pub(crate) fn cores(self) -> f64 {
+        match self {
+            Self::Blocked => 2.4,
+            Self::Elevated => 6.1,
+            Self::Signature => 6.8,
+            Self::Clean => 8.5,
+        }
+    }
+
+    pub(crate) fn request_queue(self, broker: &Broker, at: i64) -> f64 {
+        let jitter = noise(broker.key(6), at / 60);
+        match self {
+            Self::Blocked | Self::Signature => QUEUE_CAPACITY,
+            Self::Elevated => (20.0 + 120.0 * jitter).round(),
+            Self::Clean => (4.0 * jitter).round(),
+        }
+    }
+}
+
 /// Returns how severely the convoy affects `broker` at `at`.
 pub fn grip(broker: &Broker, at: i64) -> Grip {
     let blocked_broker = match at {
@@ -117,12 +147,7 @@ pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
 
 /// Returns the follower fetches that a broker serves per second, a whole number.
 pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
-    let usual = match grip(broker, at) {
-        Grip::Blocked => 60.0,
-        Grip::Elevated => 310.0,
-        Grip::Signature => 280.0,
-        Grip::Clean => 520.0,
-    };
+    let usual = grip(broker, at).follower_fetches_per_sec();
     wobble(usual, 0.04, broker.key(3), at / 300).round()
 }
 
@@ -195,12 +220,7 @@ pub fn replicator_members(index: i64, at: i64) -> f64 {
 
 /// Returns the true request queue length. The metric shows it only on non-controller brokers.
 pub fn request_queue(broker: &Broker, at: i64) -> f64 {
-    let key = broker.key(6);
-    match grip(broker, at) {
-        Grip::Blocked | Grip::Signature => QUEUE_CAPACITY,
-        Grip::Elevated => (20.0 + 120.0 * noise(key, at / 60)).round(),
-        Grip::Clean => (4.0 * noise(key, at / 60)).round(),
-    }
+    grip(broker, at).request_queue(broker, at)
 }
 
 fn experiment_minute(at: i64) -> Option<(f64, f64)> {

@@ -1,28 +1,47 @@
-//! The series of the lock convoy as OpenMetrics text.
+//! The series of both scenes. Their samples are computed when they are read.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `model` | The state of the cluster at any time, for each scene |
+//! | `families` | The metrics, which derive from a model |
+//! | `catalog`, `schedule` | The store that holds the series, and the times of their samples |
+//! | `sparse` | The part of the lock convoy that the lab loads |
 
-mod brokers;
-mod consumers;
-mod machines;
-mod network;
-mod requests;
-mod rules;
+mod catalog;
+mod families;
+mod model;
 mod schedule;
+mod sparse;
 
-use super::openmetrics::OpenMetrics;
+use std::sync::Arc;
 
-/// Writes all series, 2026-09-02 00:00 to 2026-09-11 12:00 UTC; ends with `# EOF`.
-///
-/// About 35 MB. The scrape intervals differ by family and time; the README of this crate has the
-/// table.
+use catalog::Generated;
+use model::{ConvoyModel, DrillModel};
+
+use crate::drill::{ALERT_RULE, Drill};
+use crate::export;
+use crate::store::{Bounded, MetricStore};
+
+/// The lock convoy, with a sample each minute until 2026-09-11 12:00 UTC.
+pub fn of_convoy() -> Arc<dyn MetricStore> {
+    Arc::new(Generated::new(|| ConvoyModel, families::add_to_convoy, &[]))
+}
+
+/// A drill, with a sample every 15 seconds from two weeks before the page. It never ends.
+pub fn of_drill(drill: &Drill) -> Arc<dyn MetricStore> {
+    let drill = drill.clone();
+    Arc::new(Generated::new(|| DrillModel::new(drill), families::add_to_drill, &[ALERT_RULE]))
+}
+
+/// The samples of the lock convoy that the lab loads. `tools/lab/README.md` lists their times.
+pub fn of_lab() -> Bounded {
+    let sparse = sparse::Sparse::new();
+    Bounded::per_series(of_convoy(), |labels| sparse.choose(labels).clone())
+}
+
+/// Writes [`of_lab`] as OpenMetrics text of just under 60 MB, which ends with `# EOF`.
 pub fn openmetrics() -> String {
-    let mut text = OpenMetrics::default();
-    brokers::write(&mut text);
-    requests::write(&mut text);
-    network::write(&mut text);
-    consumers::write(&mut text);
-    machines::write(&mut text);
-    rules::write(&mut text);
-    text.finish()
+    export::openmetrics(&of_lab(), i64::MIN..=i64::MAX)
 }
 
 #[cfg(test)]

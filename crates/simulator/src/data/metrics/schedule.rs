@@ -1,66 +1,105 @@
-//! Scrape schedules: frequent around the experiment, sparse over the ten days.
+//! When a series has samples. Times are seconds since 1970.
 
-use crate::data::drills;
-use crate::data::time::{Scrapes, sep};
+use std::iter;
+use std::ops::{Range, RangeInclusive};
 
-/// Time of the incident's first sample.
-pub const FIRST: i64 = sep(2, 0, 0);
-/// Time of the last sample.
-pub const LAST: i64 = sep(11, 12, 0);
+/// The interval of a fine scrape, which is Prometheus's customary one.
+pub const FINE_SECS: i64 = 15;
 
-/// The whole span every five minutes, and the [`onset`].
-pub fn days() -> Scrapes {
-    onset().and(FIRST, LAST, 300)
+/// Regular scrapes, of which those outside the series' life are left out.
+#[derive(Clone, Debug)]
+pub struct Schedule {
+    /// The first scrape of the target. All others lie a whole number of intervals after it.
+    first: i64,
+    interval_secs: i64,
+    /// When the interval is [`FINE_SECS`] instead. Both ends are regular scrapes.
+    fine: Range<i64>,
+    life: Range<i64>,
+    /// When the target is down.
+    outage: Range<i64>,
 }
 
-/// Start of the frequently scraped period on the day of the experiment.
-pub const MAIN_START: i64 = sep(10, 12, 30);
-/// Last sample of that span.
-pub const MAIN_END: i64 = sep(10, 18, 0);
+impl Schedule {
+    /// Starts at `first`, and never ends.
+    pub fn new(first: i64, interval_secs: i64) -> Self {
+        Self { first, interval_secs, fine: 0..0, life: first..i64::MAX, outage: 0..0 }
+    }
 
-/// 10 September 12:30 to 18:00, every minute.
-pub fn main() -> Scrapes {
-    Scrapes::default().and(MAIN_START, MAIN_END, 60)
+    pub fn first(&self) -> i64 {
+        self.first
+    }
+
+    pub fn refine(&mut self, span: Range<i64>) {
+        self.fine = span;
+    }
+
+    /// Leaves out the scrapes outside `life`.
+    pub fn limit(&mut self, life: Range<i64>) {
+        self.life = self.life.start.max(life.start)..self.life.end.min(life.end);
+    }
+
+    /// Leaves out the scrapes within `outage`.
+    pub fn interrupt(&mut self, outage: Range<i64>) {
+        self.outage = outage;
+    }
+
+    /// The scrapes in `window`, oldest first.
+    pub fn list(&self, window: RangeInclusive<i64>) -> impl Iterator<Item = i64> {
+        let (start, end) = self.clip(window);
+        let first = (start <= end).then(|| self.find_next(start - 1));
+        iter::successors(first, |at| Some(self.find_next(*at))).take_while(move |at| *at <= end)
+    }
+
+    pub fn find_latest(&self, window: RangeInclusive<i64>) -> Option<i64> {
+        let (start, end) = self.clip(window);
+        let mut latest = (start <= end).then(|| self.round_down(end))?;
+        if self.outage.contains(&latest) {
+            latest = self.round_down(self.outage.start - 1);
+        }
+        (latest >= start).then_some(latest)
+    }
+
+    /// The time of the scrape at or before `at`, whether or not the series has a sample then.
+    pub fn round_down(&self, at: i64) -> i64 {
+        at - (at - self.first).rem_euclid(self.find_interval(at))
+    }
+
+    fn find_next(&self, after: i64) -> i64 {
+        let step = |at| self.round_down(at) + self.find_interval(at);
+        let next = step(after);
+        if self.outage.contains(&next) { step(self.outage.end - 1) } else { next }
+    }
+
+    fn find_interval(&self, at: i64) -> i64 {
+        if self.fine.contains(&at) { FINE_SECS } else { self.interval_secs }
+    }
+
+    fn clip(&self, window: RangeInclusive<i64>) -> (i64, i64) {
+        (self.life.start.max(*window.start()), (self.life.end - 1).min(*window.end()))
+    }
 }
 
-/// 10 September 12:30 to 18:00, every two minutes.
-pub fn main_two_minutes() -> Scrapes {
-    Scrapes::default().and(MAIN_START, MAIN_END, 120)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// As [`main()`], and every 15 seconds around the experiment.
-pub fn main_fine() -> Scrapes {
-    main().and(sep(10, 17, 35), sep(10, 17, 55), 15)
-}
+    const SCRAPES: [i64; 8] = [67, 127, 142, 157, 172, 187, 367, 427];
 
-/// 10 September 12:30 to 18:00 every five minutes, and every minute around the experiment.
-pub fn main_coarse() -> Scrapes {
-    Scrapes::default().and(MAIN_START, MAIN_END, 300).and(sep(10, 17, 35), sep(10, 17, 55), 60)
-}
+    fn build_schedule() -> Schedule {
+        let mut schedule = Schedule::new(7, 60);
+        schedule.refine(127..187);
+        schedule.interrupt(200..367);
+        schedule.limit(10..487);
+        schedule
+    }
 
-/// The [`onset`], half an hour of the convoy, and the same time of day before the onset, every minute.
-pub fn compared() -> Scrapes {
-    onset().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(sep(10, 13, 30), sep(10, 14, 0), 60)
-}
-
-/// Every minute around the onset, which What changed compares with the time before it.
-pub fn onset() -> Scrapes {
-    Scrapes::default().and(sep(2, 17, 20), sep(2, 18, 0), 60)
-}
-
-/// The drills of 1 September, every two minutes.
-pub fn drills() -> Scrapes {
-    Scrapes::default().and(drills::START, drills::END, 120)
-}
-
-/// Every five minutes around the onset, the hot topic's move, the two evening episodes, the aborted
-/// rebalances and the producer deployment. It includes the [`onset`].
-pub fn episodes() -> Scrapes {
-    onset()
-        .and(sep(2, 17, 0), sep(2, 19, 0), 300)
-        .and(sep(7, 15, 0), sep(7, 18, 30), 300)
-        .and(sep(8, 18, 0), sep(8, 22, 0), 300)
-        .and(sep(9, 18, 0), sep(9, 22, 0), 300)
-        .and(sep(10, 7, 0), MAIN_START, 300)
-        .and(sep(11, 7, 30), sep(11, 9, 30), 300)
+    #[test]
+    fn every_window_has_the_scrapes_that_lie_in_it() {
+        let schedule = build_schedule();
+        for window in (0..500).flat_map(|start| (0..500).map(move |end| start..=end)) {
+            let expected: Vec<i64> = SCRAPES.into_iter().filter(|at| window.contains(at)).collect();
+            assert_eq!(schedule.list(window.clone()).collect::<Vec<_>>(), expected);
+            assert_eq!(schedule.find_latest(window), expected.last().copied());
+        }
+    }
 }

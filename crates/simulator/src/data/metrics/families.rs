@@ -1,0 +1,33 @@
+//! The metrics of the cluster. Each is defined once, in terms of a [`Model`].
+
+pub mod brokers;
+pub mod consumers;
+mod kubernetes;
+pub mod machines;
+pub mod network;
+pub mod requests;
+mod rules;
+
+use super::catalog::Catalog;
+use super::model::{ConvoyModel, DrillModel, Model};
+
+pub fn add_to_convoy(catalog: &mut Catalog<ConvoyModel>) {
+    add_shared(catalog);
+    rules::add_reported_figures(catalog);
+}
+
+pub fn add_to_drill(catalog: &mut Catalog<DrillModel>) {
+    add_shared(catalog);
+    consumers::add_offsets(catalog);
+    kubernetes::add(catalog);
+    rules::add_alerts(catalog);
+}
+
+fn add_shared<M: Model>(catalog: &mut Catalog<M>) {
+    brokers::add(catalog);
+    requests::add(catalog);
+    network::add(catalog);
+    consumers::add(catalog);
+    machines::add(catalog);
+    rules::add(catalog);
+}
