@@ -12,6 +12,8 @@ mod families;
 mod model;
 mod schedule;
 mod sparse;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -42,34 +44,4 @@ pub fn of_lab() -> Bounded {
 /// Writes [`of_lab`] as OpenMetrics text of just under 60 MB, which ends with `# EOF`.
 pub fn openmetrics() -> String {
     export::openmetrics(&of_lab(), i64::MIN..=i64::MAX)
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::HashMap;
-
-    use super::*;
-
-    #[test]
-    fn the_text_is_below_60_megabytes() {
-        let length = openmetrics().len();
-        assert!(length < 60_000_000, "{length} bytes");
-    }
-
-    #[test]
-    fn the_text_is_the_same_every_time() {
-        assert!(openmetrics() == openmetrics());
-    }
-
-    #[test]
-    fn samples_of_a_series_come_oldest_first() {
-        let text = openmetrics();
-        let mut last: HashMap<&str, i64> = HashMap::new();
-        for line in text.lines().filter(|line| !line.starts_with('#')) {
-            let (rest, at) = line.rsplit_once(' ').expect("a sample ends with its time");
-            let (series, _) = rest.rsplit_once(' ').expect("a sample has a value");
-            let at = at.parse().expect("a time is a whole number of seconds");
-            assert!(last.insert(series, at).is_none_or(|before| before < at), "{line}");
-        }
-    }
 }
