@@ -134,9 +134,11 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
         periods.clear();
     }
     let are_relapses_summarized = summarize_relapses(state).is_some();
+    let is_summarized =
+        |entry: &TimelineEntry| are_relapses_summarized && state.is_further_onset(entry.id);
     let is_required = |entry: &&TimelineEntry| {
-        let is_summarized = are_relapses_summarized && state.is_further_onset(entry.id);
-        let needs_row = |milestone: &Milestone| *milestone != Milestone::Onset || !is_summarized;
+        let needs_row =
+            |milestone: &Milestone| *milestone != Milestone::Onset || !is_summarized(entry);
         state.pinned.contains(&entry.id.into())
             || state.list_milestones(entry.id).iter().any(needs_row)
             || periods.iter().skip(1).any(|period| period.began == entry.occurred.at)
@@ -152,9 +154,9 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
 
     // Before an author could leave rows out, written entries had to fit into the room too.
     let imported_ids = list_imported_entries(state);
-    let (written, others): (Vec<_>, Vec<_>) = others
-        .into_iter()
-        .partition(|entry| !state.predates_editor() && !imported_ids.contains(&entry.id));
+    let (written, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|entry| {
+        !state.predates_editor() && !imported_ids.contains(&entry.id) && !is_summarized(entry)
+    });
 
     // Imported chat messages and log lines are left out until someone pins them or sets their entry
     // type.
