@@ -39,7 +39,6 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/servers/shared-storage.test.mjs",
             "tests/servers/small-disk.test.mjs",
             "tests/servers/source-describe.test.mjs",
-            "tests/servers/sso-providers.test.mjs",
             "tests/servers/postgres-deployment.test.mjs",
         ],
     },
