@@ -12,7 +12,7 @@ pub mod metrics;
 pub mod noise;
 pub mod time;
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use crate::drill::Drill;
@@ -36,16 +36,14 @@ impl Stores {
     /// The lock convoy of September 2026.
     pub fn of_convoy() -> Self {
         let metrics = metrics::of_convoy();
-
-        let logs = Arc::new(Empty);
+        let logs = logs::of_convoy();
         Self { metrics, logs }
     }
 
     /// The cluster before, during and after a drill.
     pub fn of_drill(drill: &Drill) -> Self {
         let metrics = metrics::of_drill(drill);
-
-        let logs = Arc::new(Empty);
+        let logs = logs::of_drill(drill);
         Self { metrics, logs }
     }
 }
@@ -77,7 +75,11 @@ impl LogStore for Empty {
         &[]
     }
 
-    fn read(&self, _: &str, _: RangeInclusive<i64>) -> Vec<Arc<Document>> {
-        Vec::new()
+    fn days(&self) -> Range<i64> {
+        0..0
+    }
+
+    fn read(&self, _: &str, _: i64, _: i64) -> Arc<[Document]> {
+        Arc::default()
     }
 }

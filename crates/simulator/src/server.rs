@@ -92,5 +92,6 @@ fn route(scene: Scene, stores: &Arc<RwLock<Stores>>, clock: &Clock) -> Router {
     }));
     Router::new()
         .nest(&format!("/{}/prometheus", scene.path()), metrics)
-        .nest(&format!("/{}/elasticsearch", scene.path()), logs)
+        // Unlike `nest`, this also takes the request for `/`.
+        .nest_service(&format!("/{}/elasticsearch", scene.path()), logs)
 }

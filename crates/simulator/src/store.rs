@@ -1,13 +1,13 @@
 //! What the two servers read. They know nothing else about the cluster.
 
 mod bounded;
+mod logs;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use serde_json::Value;
-
 pub use bounded::{Bounded, Windows};
+pub use logs::{DAY_MS, Document, IndexFamily, LogStore, Scalar, TIME_FIELD, name_index};
 
 /// The name and value of each label of a series, sorted by name. It includes `__name__`, and no
 /// value is empty.
@@ -60,31 +60,6 @@ pub trait MetricStore: Send + Sync {
     fn metadata(&self) -> &[Metadata];
 
     fn rules(&self) -> &[AlertRule];
-}
-
-/// Daily indices that share a mapping, such as `app-logs-2026.09.10` of the family `app-logs`.
-#[derive(Clone, Debug)]
-pub struct IndexFamily {
-    pub name: &'static str,
-    /// The `mappings` of each index, as Elasticsearch takes them.
-    pub mappings: Value,
-}
-
-/// Log lines, which are generated when they are read.
-pub trait LogStore: Send + Sync {
-    fn families(&self) -> &[IndexFamily];
-
-    /// The lines of a family that lie in `window_ms`, oldest first.
-    fn read(&self, family: &str, window_ms: RangeInclusive<i64>) -> Vec<Arc<Document>>;
-}
-
-#[derive(Clone, Debug)]
-pub struct Document {
-    pub index: String,
-    pub id: String,
-    /// The time in `@timestamp`, as milliseconds since 1970.
-    pub at_ms: i64,
-    pub source: Value,
 }
 
 /// A store as one request sees it.

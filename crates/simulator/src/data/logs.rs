@@ -1,11 +1,29 @@
 //! Publisher and broker logs as search engine documents.
 
-mod broker;
-mod publisher;
+mod convoy;
+mod drill;
+mod wording;
+
+use std::sync::{Arc, LazyLock};
 
 use serde_json::{Value, json};
 
-use super::time::{day_of, iso, sep};
+use crate::drill::Drill;
+use crate::store::{DAY_MS, IndexFamily, LogStore, name_index};
+
+const APP_LOGS: &str = "app-logs";
+const BROKER_LOGS: &str = "broker-logs";
+
+static FAMILIES: LazyLock<[IndexFamily; 2]> =
+    LazyLock::new(|| mappings().map(|(name, mappings)| IndexFamily { name, mappings }));
+
+pub(super) fn of_convoy() -> Arc<dyn LogStore> {
+    Arc::new(convoy::ConvoyLogs::new())
+}
+
+pub(super) fn of_drill(drill: &Drill) -> Arc<dyn LogStore> {
+    Arc::new(drill::DrillLogs::new(drill.clone()))
+}
 
 #[derive(Debug, Clone)]
 pub struct LogLine {
@@ -33,42 +51,39 @@ pub fn mappings() -> [(&'static str, Value); 2] {
         "host": {"properties": {"name": text}}, "count": long,
         "request": {"properties": {"api": keyword, "client_id": keyword, "total_ms": double, "queue_ms": double, "local_ms": double, "remote_ms": double}},
     });
-    [("app-logs", app), ("broker-logs", broker)]
+    [(APP_LOGS, app), (BROKER_LOGS, broker)]
         .map(|(family, fields)| (family, json!({"dynamic": "strict", "properties": fields})))
 }
 
 /// Returns all lines from 2 to 11 September 2026, sorted by time within each family.
 pub fn lines() -> Vec<LogLine> {
-    let mut lines = publisher::lines();
-    lines.extend(broker::lines());
-    lines
+    export(of_convoy().as_ref(), i64::MAX)
 }
 
-/// Adds the timestamp `at_ms` (Unix milliseconds) to `document` and selects its daily index.
-fn line(family: &str, at_ms: i64, mut document: Value) -> LogLine {
-    if let Some(fields) = document.as_object_mut() {
-        fields.insert("@timestamp".to_owned(), Value::String(iso(at_ms)));
+/// Returns a store's lines up to `until_ms`, sorted by time within each family.
+pub fn export(store: &dyn LogStore, until_ms: i64) -> Vec<LogLine> {
+    let mut lines = Vec::new();
+    for family in store.families() {
+        for day in store.days().take_while(|day| day * DAY_MS <= until_ms) {
+            let (index, of_day) =
+                (name_index(family.name, day), store.read(family.name, day, until_ms));
+            let visible = of_day.iter().take_while(|line| line.at_ms <= until_ms);
+            lines.extend(
+                visible
+                    .map(|line| LogLine { index: index.clone(), document: line.to_json(|_| true) }),
+            );
+        }
     }
-    LogLine { index: format!("{family}-2026.09.{:02}", day_of(at_ms.div_euclid(1_000))), document }
-}
-
-/// The sort is stable.
-fn sort_by_time(lines: &mut [LogLine]) {
-    lines.sort_by(|left, right| timestamp(left).cmp(timestamp(right)));
-}
-
-fn timestamp(line: &LogLine) -> &str {
-    line.document.get("@timestamp").and_then(Value::as_str).unwrap_or_default()
-}
-
-/// The start of each of the ten days, in Unix seconds.
-fn days() -> impl Iterator<Item = i64> {
-    (sep(2, 0, 0)..sep(12, 0, 0)).step_by(86_400)
+    lines
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn timestamp(line: &LogLine) -> &str {
+        line.document["@timestamp"].as_str().expect("a line has a time")
+    }
 
     fn sum_of_failures(day: i64) -> u64 {
         let index = format!("app-logs-2026.09.{day:02}");

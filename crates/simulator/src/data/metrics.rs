@@ -9,7 +9,7 @@
 
 mod catalog;
 mod families;
-mod model;
+pub(super) mod model;
 mod schedule;
 mod sparse;
 #[cfg(test)]

@@ -8,7 +8,7 @@ mod totals;
 use std::ops::Range;
 
 pub use convoy::{ConvoyModel, FIRST, LAST, ONSET_SPAN, count_delay_secs};
-pub use drill::DrillModel;
+pub use drill::{DrillModel, Placement, publisher_per_sec};
 
 use super::schedule::Schedule;
 use crate::data::cluster::{BROKERS, Broker, HOT_TOPIC, Partition};

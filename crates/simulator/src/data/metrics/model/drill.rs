@@ -312,7 +312,8 @@ impl Model for DrillModel {
     }
 }
 
-fn publisher_per_sec(drill: &Drill, at: i64) -> f64 {
+/// The publisher's produce requests per second.
+pub fn publisher_per_sec(drill: &Drill, at: i64) -> f64 {
     if drill.find_blocked(at).is_some() {
         STALLED_PUBLISHER_PER_SEC
     } else if find_catching_up(drill).is_some_and(|span| span.contains(&at)) {

@@ -1,13 +1,12 @@
 //! Publisher logs: batches that time out, successful batches and a daily reconciliation.
 
-use serde_json::json;
-
-use super::{LogLine, days, line, sort_by_time};
+use super::DAYS;
 use crate::data::convoy::{ONSET, REWRITTEN_AT, publisher_instances};
+use crate::data::logs::wording::{Batches, log_publisher_event, log_reconciliation};
 use crate::data::noise::mix;
 use crate::data::time::{DAY, sep};
+use crate::store::Document;
 
-const FAMILY: &str = "app-logs";
 /// The batch timeout before and after it was raised on 8 September.
 const BUDGETS_MS: (i64, i64) = (120_000, 240_000);
 const BUDGET_RAISED_AT: i64 = sep(8, 9, 0);
@@ -47,65 +46,59 @@ const FAILURE_PERIODS: [FailurePeriod; 13] = [
 /// The last 75 minutes, sustained only by retries. The final failure is exactly at the end.
 const TAIL: FailurePeriod = failing(sep(10, 15, 33), sep(10, 16, 48), 22_500, 100);
 
-pub fn lines() -> Vec<LogLine> {
-    let mut lines: Vec<LogLine> =
+pub fn lines() -> Vec<Document> {
+    let mut lines: Vec<Document> =
         FAILURE_PERIODS.iter().chain([&TAIL]).flat_map(failures).collect();
     lines.extend(published());
-    lines.extend(days().take(9).map(reconciliation));
+    lines.extend(DAYS.take(9).map(|day| reconciliation(day * DAY)));
     lines.extend(events());
-    sort_by_time(&mut lines);
     lines
 }
 
-fn failures(span: &FailurePeriod) -> impl Iterator<Item = LogLine> {
+fn failures(span: &FailurePeriod) -> impl Iterator<Item = Document> {
     let count = span.executions.unsigned_abs().div_ceil(span.scale.unsigned_abs()).cast_signed();
     let (from_ms, step_ms) = (span.from * 1_000, (span.to - span.from) * 1_000 / count);
     let (to_ms, executions, scale) = (span.to * 1_000, span.executions, span.scale);
     (1..=count).map(move |number| {
         // Jitter every line except the last backwards by up to one step.
-        let earlier = if number == count { 0 } else { mix((from_ms + number).cast_unsigned()).cast_signed().rem_euclid(step_ms) };
-        let at_ms = if number == count && from_ms == TAIL.from * 1_000 { to_ms } else { from_ms + number * step_ms - earlier - 1 };
+        let earlier = if number == count {
+            0
+        } else {
+            mix((from_ms + number).cast_unsigned()).cast_signed().rem_euclid(step_ms)
+        };
+        let at_ms = if number == count && from_ms == TAIL.from * 1_000 {
+            to_ms
+        } else {
+            from_ms + number * step_ms - earlier - 1
+        };
         let represented = scale.min(executions - (number - 1) * scale);
         let budget_ms = if at_ms < BUDGET_RAISED_AT * 1_000 { BUDGETS_MS.0 } else { BUDGETS_MS.1 };
-        let pod = pod(at_ms / 1_000, number);
-        line(
-            FAMILY,
-            at_ms,
-            json!({
-                "level": "ERROR", "service": "publisher", "event": "batch_failed", "pod": pod, "datacenter": "dc-1",
-                "message": format!("batch of {} messages failed after {budget_ms} ms: the operation was canceled", BATCH_SIZES.0),
-                "duration_ms": budget_ms, "budget_ms": budget_ms, "batch_size": BATCH_SIZES.0, "count": represented,
-            }),
-        )
+        let publisher = number % publisher_instances(at_ms / 1_000);
+        Batches { publisher, size: BATCH_SIZES.0, budget_ms, count: represented }.log_timeout(at_ms)
     })
 }
 
 /// Summarizes successful batches every 15 minutes, which gives control queries something to find.
-fn published() -> impl Iterator<Item = LogLine> {
+fn published() -> impl Iterator<Item = Document> {
     (sep(2, 0, 0)..sep(11, 12, 0)).step_by(900).zip(0..).map(|(at, number)| {
         let rewritten = at >= REWRITTEN_AT;
-        let (batch_size, duration_ms) = if rewritten { (BATCH_SIZES.1, 1_200) } else { (BATCH_SIZES.0, 2_400) };
-        let failing = FAILURE_PERIODS.iter().chain([&TAIL]).any(|span| (span.from..span.to).contains(&at));
+        let (batch_size, duration_ms) =
+            if rewritten { (BATCH_SIZES.1, 1_200) } else { (BATCH_SIZES.0, 2_400) };
+        let failing =
+            FAILURE_PERIODS.iter().chain([&TAIL]).any(|span| (span.from..span.to).contains(&at));
         let count = match () {
             () if rewritten => 21_000,
             () if failing => 9_000,
             () => 86_000,
         };
         let budget_ms = if at < BUDGET_RAISED_AT { BUDGETS_MS.0 } else { BUDGETS_MS.1 };
-        line(
-            FAMILY,
-            at * 1_000,
-            json!({
-                "level": "INFO", "service": "publisher", "event": "batch_published", "pod": pod(at, number), "datacenter": "dc-1",
-                "message": format!("published batches of {batch_size} messages, typically in {duration_ms} ms"),
-                "duration_ms": duration_ms, "budget_ms": budget_ms, "batch_size": batch_size, "count": count,
-            }),
-        )
+        let publisher = number % publisher_instances(at);
+        Batches { publisher, size: batch_size, budget_ms, count }
+            .log_success(at * 1_000, duration_ms)
     })
 }
 
-/// Compares delivered and unique messages; resent batches cause duplicates.
-fn reconciliation(day_start: i64) -> LogLine {
+fn reconciliation(day_start: i64) -> Document {
     let unique = 400_000_000_i64;
     let per_cent = match day_start {
         _ if day_start == sep(5, 0, 0) => 174,
@@ -113,28 +106,31 @@ fn reconciliation(day_start: i64) -> LogLine {
         _ if day_start == sep(2, 0, 0) || day_start == sep(10, 0, 0) => 112,
         _ => 103,
     };
-    let delivered = unique / 100 * per_cent;
-    line(
-        FAMILY,
-        (day_start + DAY - 30) * 1_000,
-        json!({
-            "level": "INFO", "service": "reconciler", "event": "reconciliation", "datacenter": "dc-1",
-            "message": format!("delivered {delivered} messages, {unique} of them unique"), "unique": unique, "delivered": delivered,
-        }),
-    )
+    log_reconciliation((day_start + DAY - 30) * 1_000, unique, unique / 100 * per_cent)
 }
 
-fn events() -> [LogLine; 3] {
+fn events() -> [Document; 3] {
     [
-        (sep(5, 8, 0), "WARN", "queue_cleared", "upstream queue cleared by an operator, its messages are dropped"),
-        (BUDGET_RAISED_AT, "INFO", "configuration", "budget of a batch raised from 120000 ms to 240000 ms"),
-        (REWRITTEN_AT, "INFO", "deployed", "publisher started with the rewritten producer, batches of 240 messages"),
+        (
+            sep(5, 8, 0),
+            "WARN",
+            "queue_cleared",
+            "upstream queue cleared by an operator, its messages are dropped",
+        ),
+        (
+            BUDGET_RAISED_AT,
+            "INFO",
+            "configuration",
+            "budget of a batch raised from 120000 ms to 240000 ms",
+        ),
+        (
+            REWRITTEN_AT,
+            "INFO",
+            "deployed",
+            "publisher started with the rewritten producer, batches of 240 messages",
+        ),
     ]
     .map(|(at, level, event, message)| {
-        line(FAMILY, at * 1_000, json!({"level": level, "service": "publisher", "event": event, "datacenter": "dc-1", "message": message}))
+        log_publisher_event(at * 1_000, level, event, message.into())
     })
-}
-
-fn pod(at: i64, number: i64) -> String {
-    format!("publisher-{}", number % publisher_instances(at))
 }

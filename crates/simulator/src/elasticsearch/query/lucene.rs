@@ -1,0 +1,265 @@
+//! The syntax of `query_string`.
+//!
+//! Its operators have no precedence. As in Lucene, each only marks the clauses beside it as required,
+//! optional or excluded, so `a OR b AND c` requires `b` and `c`.
+
+mod tokens;
+
+use std::ops::Bound;
+
+use serde_json::Value;
+
+use super::fields::{match_existing, match_pattern, match_range};
+use super::text::{TextSearch, normalize, parse_boost};
+use super::{Bool, Clause, Interval, Occur, Query, Regexp, TermFilter};
+use crate::elasticsearch::error::{Error, Result};
+use crate::elasticsearch::glob::Glob;
+use tokens::Token;
+
+/// Keeps the recursion far from the end of the stack.
+pub const MAX_DEPTH: usize = 50;
+
+/// `None` if the text has no word. `default_fields` are the patterns that `search` was made from.
+pub fn parse(
+    text: &str,
+    search: &TextSearch<'_>,
+    default_fields: &[String],
+) -> Result<Option<Query>> {
+    let tokens = tokens::split(text).map_err(|why| refuse(text, &why))?;
+    if tokens.is_empty() {
+        return Ok(None);
+    }
+    let field = match default_fields {
+        [] => Some("*"),
+        [only] if !only.contains('^') => Some(only.as_str()),
+        _ => None,
+    };
+    let mut parser = Parser { text, rest: &tokens };
+    let query = parser.read_clauses(Scope { search, field, depth: 0 })?;
+    if parser.rest.is_empty() { Ok(query) } else { Err(refuse(text, "A \")\" has no \"(\".")) }
+}
+
+fn refuse(text: &str, why: &str) -> Error {
+    Error::query(format!("Failed to parse query [{text}]"))
+        .caused_by(Error::new("parse_exception", format!("Cannot parse '{text}': {why}")))
+}
+
+/// Where the values of a clause are searched.
+#[derive(Clone, Copy)]
+struct Scope<'a> {
+    search: &'a TextSearch<'a>,
+    /// The name or pattern of the fields, unless the request lists several.
+    field: Option<&'a str>,
+    depth: usize,
+}
+
+struct Parser<'a> {
+    text: &'a str,
+    rest: &'a [Token],
+}
+
+impl<'a> Parser<'a> {
+    /// Reads up to a closing parenthesis or the end.
+    fn read_clauses(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
+        if scope.depth > MAX_DEPTH {
+            return Err(Error::unsupported(format!("more than [{MAX_DEPTH}] nested parentheses")));
+        }
+        let mut clauses = Vec::new();
+        let mut is_first = true;
+        while is_first || !matches!(self.rest, [] | [Token::Close, ..]) {
+            if let Some(words) = self.take_adjacent_words() {
+                match scope.match_words(&words)? {
+                    Some(Query::Bool(Bool { clauses: each, .. })) => clauses.extend(each),
+                    other => {
+                        clauses.extend(
+                            other.map(|query| Clause { occur: scope.search.operator, query }),
+                        );
+                    }
+                }
+            } else {
+                let conjunction =
+                    if is_first { None } else { self.take_any(&[Token::And, Token::Or]) };
+                let modifier = self.take_any(&[Token::Plus, Token::Not]);
+                let occur =
+                    mark_clauses(clauses.last_mut(), conjunction, modifier, scope.search.operator);
+                clauses.extend(self.read_clause(scope)?.map(|query| Clause { occur, query }));
+            }
+            is_first = false;
+        }
+        Ok(match clauses.as_slice() {
+            [] => None,
+            [only] if only.occur != Occur::MustNot => clauses.pop().map(|only| only.query),
+            _ => Some(Query::of_clauses(clauses)),
+        })
+    }
+
+    /// Words without an operator between them are analyzed as one text, so a keyword must equal them all.
+    fn take_adjacent_words(&mut self) -> Option<String> {
+        let mut words = Vec::new();
+        let mut rest = self.rest;
+        while let [Token::Word(word), after @ ..] = rest {
+            let binds_word = matches!(
+                after.first(),
+                Some(
+                    Token::Colon
+                        | Token::Star
+                        | Token::Tilde
+                        | Token::Boost(_)
+                        | Token::And
+                        | Token::Or
+                )
+            );
+            if binds_word {
+                break;
+            }
+            words.push(word.as_str());
+            rest = after;
+        }
+        (words.len() > 1).then(|| {
+            self.rest = rest;
+            words.join(" ")
+        })
+    }
+
+    fn take_any(&mut self, wanted: &[Token]) -> Option<&'a Token> {
+        let (next, rest) = self.rest.split_first().filter(|(next, _)| wanted.contains(next))?;
+        self.rest = rest;
+        Some(next)
+    }
+
+    fn read_clause(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
+        let (field, rest) = match self.rest {
+            [Token::Word(field), Token::Colon, rest @ ..] => (field.as_str(), rest),
+            [Token::Star, Token::Colon, rest @ ..] => ("*", rest),
+            _ => return self.read_value(scope),
+        };
+        self.rest = rest;
+        // `_exists_` is no field, and its values are the names of fields.
+        let search = if field == EXISTS { scope.search } else { &scope.search.aim_at(field)? };
+        self.read_value(Scope { search, field: Some(field), ..scope })
+    }
+
+    fn read_value(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
+        let expect_value =
+            || refuse(self.text, "Was expecting a word, a phrase, a range or \"(\".");
+        let (token, rest) = self.rest.split_first().ok_or_else(expect_value)?;
+        self.rest = rest;
+        let query = match token {
+            Token::Open => {
+                let group = self.read_clauses(Scope { depth: scope.depth + 1, ..scope })?;
+                self.take_any(&[Token::Close])
+                    .ok_or_else(|| refuse(self.text, "A \"(\" is not closed."))?;
+                group
+            }
+            Token::Word(text) | Token::BareOperator(text) => scope.match_words(text)?,
+            Token::Quoted(text) if scope.field == Some(EXISTS) => scope.match_words(text)?,
+            _ if scope.field == Some(EXISTS) => {
+                return Err(Error::unsupported("a pattern after [_exists_]"));
+            }
+            Token::Quoted(text) => scope.search.match_phrase(text)?,
+            Token::Star => scope.match_anything()?,
+            Token::Prefix(prefix) => scope.search.match_prefix(prefix)?,
+            Token::Wildcard(pattern) => scope.match_pattern("wildcard", pattern, |pattern| {
+                Ok(TermFilter::Glob(Glob::of_terms(pattern)))
+            })?,
+            Token::Regexp(pattern) => scope.match_pattern("regexp", pattern, |pattern| {
+                Regexp::parse(pattern, false).map(TermFilter::Regexp)
+            })?,
+            Token::Range((lower, upper)) => scope.match_range((
+                lower.as_ref().map(String::as_str),
+                upper.as_ref().map(String::as_str),
+            ))?,
+            _ => return Err(expect_value()),
+        };
+        match self.rest {
+            [Token::Tilde, ..] | [Token::Boost(_), Token::Tilde, ..] => {
+                Err(Error::unsupported("fuzzy and proximity searches with [~]"))
+            }
+            [Token::Boost(factor), rest @ ..] => {
+                self.rest = rest;
+                let factor = parse_boost(factor)
+                    .map_err(|_| refuse(self.text, "A number must follow \"^\"."))?;
+                Ok(query.map(|query| query.boost(Some(factor))))
+            }
+            _ => Ok(query),
+        }
+    }
+}
+
+const EXISTS: &str = "_exists_";
+
+/// Applies a conjunction to the clause before it, and returns how the clause after it occurs.
+fn mark_clauses(
+    previous: Option<&mut Clause>,
+    conjunction: Option<&Token>,
+    modifier: Option<&Token>,
+    default: Occur,
+) -> Occur {
+    if let Some(previous) = previous.filter(|previous| previous.occur != Occur::MustNot) {
+        match conjunction {
+            Some(Token::And) => previous.occur = Occur::Must,
+            Some(Token::Or) if default == Occur::Must => previous.occur = Occur::Should,
+            _ => {}
+        }
+    }
+    match (modifier, conjunction) {
+        (Some(Token::Not), _) => Occur::MustNot,
+        (Some(Token::Plus), _) if default == Occur::Should => Occur::Must,
+        (_, Some(Token::And)) => Occur::Must,
+        (_, Some(Token::Or)) => Occur::Should,
+        _ => default,
+    }
+}
+
+impl Scope<'_> {
+    fn match_words(self, text: &str) -> Result<Option<Query>> {
+        if self.field == Some(EXISTS) {
+            return match_existing(text, self.search.context).map(Some);
+        }
+        match parse_comparison(text).filter(|_| self.field.is_some()) {
+            Some(bounds) => self.match_range(bounds),
+            None => self.search.match_words(text),
+        }
+    }
+
+    fn match_anything(self) -> Result<Option<Query>> {
+        match self.field {
+            Some("*") => Ok(Some(Query::All)),
+            Some(field) => match_existing(field, self.search.context).map(Some),
+            None => self.search.in_each_field(|field| Ok(Some(Query::Exists(field.clone())))),
+        }
+    }
+
+    fn match_pattern(
+        self,
+        kind: &str,
+        pattern: &str,
+        compile: impl Fn(&str) -> Result<TermFilter>,
+    ) -> Result<Option<Query>> {
+        self.search.in_each_field(|field| {
+            match_pattern(field, kind, compile(&normalize(field, pattern))?).map(Some)
+        })
+    }
+
+    fn match_range(self, (lower, upper): Interval<&str>) -> Result<Option<Query>> {
+        self.search.in_each_field(|field| {
+            let [lower, upper] =
+                [lower, upper].map(|bound| bound.map(|text| Value::from(normalize(field, text))));
+            match_range(field, (lower.as_ref(), upper.as_ref()), &self.search.dates).map(Some)
+        })
+    }
+}
+
+/// Reads a word such as `>=10`.
+fn parse_comparison(word: &str) -> Option<Interval<&str>> {
+    let (operator, rest) = word.split_at_checked(1).filter(|(_, rest)| !rest.is_empty())?;
+    let bound = match rest.strip_prefix('=').filter(|value| !value.is_empty()) {
+        Some(value) => Bound::Included(value),
+        None => Bound::Excluded(rest),
+    };
+    match operator {
+        ">" => Some((bound, Bound::Unbounded)),
+        "<" => Some((Bound::Unbounded, bound)),
+        _ => None,
+    }
+}
