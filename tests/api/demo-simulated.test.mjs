@@ -39,20 +39,20 @@ test("a query that was never recorded is answered, past a proxy in the environme
 test("a new result is labelled as simulated in REST, MCP and its page, and a recorded one as recorded", async (context) => {
   const { id, warnings } = await rest.call("/queries", LEADERS_OF_BROKER_B);
   assert.deepEqual(warnings, [WARNING]);
-  const agent = await connectHttp(demo.address, token);
-  context.after(() => agent.close());
-  assert.deepEqual((await agent.call("get_evidence", { incident: slug, id })).warnings, [WARNING]);
-  assert.match(await readPage(`/i/${slug}/e/${id}`), /prometheus-main \(simulated data\)/);
+  const agent = await connectHttp(demo.address, createToken(demo.data, "Agent", { incident: slug, stream: "broker-logs" }));
+  context.after(() => agent.client.close());
+  assert.deepEqual((await agent.call("get_evidence", { id })).warnings, [WARNING]);
+  assert.match(await readPage(`/i/${slug}/${id}`), /prometheus-main \(simulated data\)/);
   const { state } = await (await onCall.get(`/i/${slug}/state`)).json();
   assert.equal(state.evidence[id].what.run.progress.answered.replayed, null);
 
   assert.ok(!(await rest.call("/evidence/E-55")).warnings.includes(WARNING));
-  assert.match(await readPage(`/i/${slug}/e/E-55`), /prometheus-main \(recorded data\)/);
+  assert.match(await readPage(`/i/${slug}/E-55`), /prometheus-main \(recorded data\)/);
 });
 
 test("a calculation and an export keep the label", async () => {
   const { id } = await rest.call("/queries", LEADERS_OF_BROKER_B);
-  const calculated = await rest.call("/calculations", { stream: "metrics", sql: `select count(*) from ${id.replace("E-", "e")}` });
+  const calculated = await rest.call("/calculations", { stream: "metrics", sql: `select count(*) from ${id.replace("-", "_")}` });
   assert.ok(calculated.warnings.includes(WARNING));
   await rest.call("/findings", { stream: "metrics", text: "Broker B leads 771 partitions.", evidence: [id] });
   assert.match(await readPage(`/i/${slug}/post-mortem.md?${ALL_APPENDICES}`), /prometheus-main \(simulated data\)/);
