@@ -16,6 +16,8 @@ mod promql;
 mod queries;
 mod status;
 mod storage;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -60,7 +60,12 @@ impl Simulator {
 
     /// Replaces the drill, or the actions that have been taken in it.
     pub fn play(&self, drill: &Drill) {
-        *self.drill.write().unwrap_or_else(PoisonError::into_inner) = Stores::of_drill(drill);
+        self.show(Stores::of_drill(drill));
+    }
+
+    /// Serves other data in the drill's place, such as the part of it that a real server holds.
+    pub fn show(&self, stores: Stores) {
+        *self.drill.write().unwrap_or_else(PoisonError::into_inner) = stores;
     }
 
     pub fn prometheus_url(&self, scene: Scene) -> String {

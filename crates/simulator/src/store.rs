@@ -11,10 +11,11 @@ pub use logs::{DAY_MS, Document, IndexFamily, LogStore, Scalar, TIME_FIELD, name
 
 /// The name and value of each label of a series, sorted by name. It includes `__name__`, and no
 /// value is empty.
-pub type Labels = Vec<(Arc<str>, Arc<str>)>;
+pub type Labels = Vec<Label>;
+pub type Label = (Arc<str>, Arc<str>);
 
 /// The value of a label, which is empty if the series lacks it.
-pub fn read_label<'a>(labels: &'a Labels, name: &str) -> &'a str {
+pub fn read_label<'a>(labels: &'a [Label], name: &str) -> &'a str {
     labels.iter().find(|(label, _)| **label == *name).map_or("", |(_, value)| value)
 }
 

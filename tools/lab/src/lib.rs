@@ -9,6 +9,7 @@
 //! | `error`, `http`, `process` | Errors, requests and child processes |
 //! | `data`, `recording` | Generated and recorded content |
 //! | `prometheus`, `search`, `jaeger` | The servers |
+//! | `twins` | A real Prometheus and the simulator with the same samples |
 
 mod error;
 mod http;
@@ -18,6 +19,7 @@ mod process;
 pub mod prometheus;
 mod recording;
 pub mod search;
+pub mod twins;
 
 use std::path::Path;
 use std::thread;

@@ -1,6 +1,8 @@
 //! `lab FOLDER [RECORDING [--no-traces]]`: runs the lab's servers until interrupted, with their data
 //! and a matching Inquest configuration in `FOLDER`. `cargo xtask test lab` reads their addresses
 //! from the output.
+//!
+//! `lab FOLDER twins` serves the drill's metrics from a real Prometheus and from the simulator.
 
 use std::error::Error;
 use std::ffi::OsString;
@@ -9,6 +11,7 @@ use std::process::ExitCode;
 use std::{convert::Infallible, fs, thread};
 
 use lab::jaeger::Jaeger;
+use lab::twins::Twins;
 use lab::{Lab, Recording};
 
 struct Options<'a> {
@@ -20,10 +23,17 @@ struct Options<'a> {
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    if let [folder, name] = arguments.as_slice()
+        && name == "twins"
+    {
+        let Err(error) = serve_twins(Path::new(folder));
+        eprintln!("could not start the twins: {error}");
+        return ExitCode::FAILURE;
+    }
     let Some(options) = parse_options(&arguments) else {
         eprintln!(
             "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic | kafka-live | \
-             kafka-strimzi | missed-completion] [--no-traces]"
+             kafka-strimzi | missed-completion | twins] [--no-traces]"
         );
         return ExitCode::from(2);
     };
@@ -65,6 +75,16 @@ fn serve(options: &Options<'_>) -> Result<Infallible, Box<dyn Error>> {
         config.display(),
         folder.join("inquest").display()
     );
+    wait_for_interrupt()
+}
+
+fn serve_twins(folder: &Path) -> Result<Infallible, Box<dyn Error>> {
+    let twins = Twins::start(folder)?;
+    println!("Prometheus:     {}\nSimulator:      {}", twins.real.url, twins.simulated_url);
+    wait_for_interrupt()
+}
+
+fn wait_for_interrupt() -> ! {
     println!("\nCtrl-C stops the servers.");
     loop {
         // The servers end with this process.

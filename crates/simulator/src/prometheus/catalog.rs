@@ -13,9 +13,10 @@ use super::budget::Budget;
 use super::error::{Error, Result};
 use super::format::to_json;
 use super::params::Params;
-use super::promql::labels::{Label, is_label_name};
+use super::promql::labels::is_label_name;
 use super::promql::parse;
 use super::storage::{Series, Storage};
+use crate::store::Label;
 
 pub fn list_series(params: &Params, storage: Storage<'_>, budget: &Budget) -> Result<String> {
     if params.list("match[]").next().is_none() {

@@ -1,9 +1,8 @@
 //! Numbers, times and labels as Prometheus writes them.
 
+use crate::store::Label;
 use chrono::{DateTime, SecondsFormat};
 use serde_json::Value;
-
-use super::promql::labels::Label;
 
 /// Writes the fewest digits that identify the number, without an exponent.
 pub fn format_decimal(value: f64) -> String {

@@ -14,7 +14,7 @@ use super::promql::time::{MAX_DURATION_MS, MAX_TIME_MS, parse_duration_ms, trunc
 type Pairs = Vec<(String, String)>;
 
 /// The pairs of the form, followed by those of the URL.
-pub struct Params(Pairs);
+pub struct Params(pub Pairs);
 
 impl<State: Send + Sync> FromRequest<State> for Params {
     type Rejection = Error;

@@ -9,13 +9,14 @@ use super::budget::Budget;
 use super::error::{Error, Result};
 use super::format::{format_rfc3339, format_scientific, to_json};
 use super::params::Params;
-use super::promql::labels::{Label, get};
 use super::promql::time::{EVALUATION_INTERVAL_MS, LOOKBACK_MS};
 use super::promql::{self, Answer};
 use super::storage::Storage;
-use crate::store::AlertRule;
+use crate::store::{AlertRule, Label, read_label};
 
 const STATE_LABEL: &str = "alertstate";
+/// How often the cluster writes `ALERTS`.
+const RULE_INTERVAL_SECS: i64 = 15;
 
 pub fn describe_build(_: &Params, _: Storage<'_>, _: &Budget) -> Result<String> {
     let build = json!({
@@ -41,7 +42,8 @@ pub fn list_targets(params: &Params, storage: Storage<'_>, budget: &Budget) -> R
         storage.read(series.position, recently, &mut scrapes, budget)?;
         let Some(last) = scrapes.pop() else { continue };
         let interval_ms = scrapes.pop().map_or(LOOKBACK_MS, |former| last.at_ms - former.at_ms);
-        let (job, instance) = (get(series.labels, "job"), get(series.labels, "instance"));
+        let (job, instance) =
+            (read_label(series.labels, "job"), read_label(series.labels, "instance"));
         let url = format!("http://{instance}/metrics");
         let is_up = last.value == 1.0;
         targets.push(json!({
@@ -94,9 +96,6 @@ pub fn list_rules(params: &Params, storage: Storage<'_>, budget: &Budget) -> Res
     });
     Ok(json!({"groups": [group]}).to_string())
 }
-
-/// How often the cluster writes `ALERTS`.
-const RULE_INTERVAL_SECS: i64 = 15;
 
 fn describe_rule(rule: &AlertRule, storage: Storage<'_>, budget: &Budget) -> Result<Value> {
     let alerts = find_alerts(rule, storage, budget)?;
@@ -198,13 +197,15 @@ fn read_history<'store>(
     let is_replaced =
         |name: &str| name == METRIC_NAME || rule.labels.iter().any(|(own, _)| *own == name);
     let is_of_result = |labels: &[Label]| {
-        get(labels, "alertname") == rule.name
-            && result.iter().all(|(name, value)| is_replaced(name) || *get(labels, name) == **value)
+        read_label(labels, "alertname") == rule.name
+            && result
+                .iter()
+                .all(|(name, value)| is_replaced(name) || *read_label(labels, name) == **value)
     };
     let mut history = Vec::new();
     for series in storage.list_metric("ALERTS").filter(|series| is_of_result(series.labels)) {
         let labels = series.labels;
-        let is_firing = get(labels, STATE_LABEL) == State::Firing.name();
+        let is_firing = read_label(labels, STATE_LABEL) == State::Firing.name();
         let state = if is_firing { State::Firing } else { State::Pending };
         let mut samples = Vec::new();
         storage.read(series.position, 0..=storage.now_ms, &mut samples, budget)?;

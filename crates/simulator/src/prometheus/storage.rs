@@ -7,8 +7,7 @@ use promql_parser::parser::VectorSelector;
 
 use super::budget::Budget;
 use super::error::Result;
-use super::promql::labels::{Label, get};
-use crate::store::{AlertRule, Metadata, MetricStore, Sample, Snapshot};
+use crate::store::{AlertRule, Label, Metadata, MetricStore, Sample, Snapshot, read_label};
 
 /// A longer window is read in parts, so that the budget stops it before it fills the memory.
 const MAX_READ_MS: i64 = 30 * 86_400_000;
@@ -47,8 +46,8 @@ impl<'store> Storage<'store> {
     /// The series of one metric, which are found by bisection.
     pub fn list_metric(self, name: &str) -> impl Iterator<Item = Series<'store>> + use<'store> {
         let all = self.store.series();
-        let start = all.partition_point(|labels| get(labels, METRIC_NAME) < name);
-        let end = all.partition_point(|labels| get(labels, METRIC_NAME) <= name);
+        let start = all.partition_point(|labels| read_label(labels, METRIC_NAME) < name);
+        let end = all.partition_point(|labels| read_label(labels, METRIC_NAME) <= name);
         let of_metric = all.iter().enumerate().take(end).skip(start);
         of_metric.map(|(position, labels)| Series { position, labels })
     }
@@ -57,8 +56,9 @@ impl<'store> Storage<'store> {
     fn list_names(self) -> impl Iterator<Item = &'store str> {
         let mut rest = self.store.series();
         std::iter::from_fn(move || {
-            let name = get(rest.first()?, METRIC_NAME);
-            rest = rest.get(rest.partition_point(|labels| get(labels, METRIC_NAME) == name)..)?;
+            let name = read_label(rest.first()?, METRIC_NAME);
+            rest =
+                rest.get(rest.partition_point(|labels| read_label(labels, METRIC_NAME) == name)..)?;
             Some(name)
         })
     }
@@ -75,7 +75,10 @@ impl<'store> Storage<'store> {
         let mut selected = Vec::new();
         for series in names.into_iter().filter(is_named).flat_map(|name| self.list_metric(name)) {
             budget.check_deadline()?;
-            if on_labels.iter().all(|matcher| matcher.is_match(get(series.labels, &matcher.name))) {
+            if on_labels
+                .iter()
+                .all(|matcher| matcher.is_match(read_label(series.labels, &matcher.name)))
+            {
                 selected.push(series);
             }
         }

@@ -14,20 +14,22 @@ struct Dataset {
     arguments: &'static [&'static str],
 }
 
-const DATASETS: [Dataset; 4] = [
+const DATASETS: [Dataset; 5] = [
     Dataset { tests: "tests/lab", arguments: &[] },
     Dataset { tests: "tests/lab/shop", arguments: &["shop"] },
     Dataset { tests: "tests/lab/tickets", arguments: &["tickets", "--no-traces"] },
     Dataset { tests: "tests/lab/parcels", arguments: &["parcels", "--no-traces"] },
+    Dataset { tests: "tests/lab/twins", arguments: &["twins"] },
 ];
 
-/// A running Prometheus and search engine. Dropping it stops them.
+/// A running Prometheus, with a search engine or the simulator. Dropping it stops them.
 pub struct Lab {
     /// The folder of the tests that use it.
     pub tests: &'static str,
     folder: PathBuf,
     prometheus_url: String,
     search_url: String,
+    simulator_url: String,
     process: Child,
 }
 
@@ -36,7 +38,8 @@ impl Lab {
     pub fn configure(&self, test: &mut Command) {
         test.env("INQUEST_CONFIG", self.folder.join("inquest.toml"))
             .env("LAB_PROMETHEUS", &self.prometheus_url)
-            .env("LAB_SEARCH", &self.search_url);
+            .env("LAB_SEARCH", &self.search_url)
+            .env("LAB_SIMULATOR", &self.simulator_url);
     }
 }
 
@@ -67,6 +70,7 @@ fn start(workspace: &Workspace, dataset: &Dataset, folder: PathBuf) -> io::Resul
         folder,
         prometheus_url: String::new(),
         search_url: String::new(),
+        simulator_url: String::new(),
         process: command.spawn()?,
     };
     // The pipe stays open, because the program prints more.
@@ -78,9 +82,12 @@ fn start(workspace: &Workspace, dataset: &Dataset, folder: PathBuf) -> io::Resul
         } else if let Some(url) = line.strip_prefix("Search engine:") {
             url.trim().clone_into(&mut lab.search_url);
             break;
+        } else if let Some(url) = line.strip_prefix("Simulator:") {
+            url.trim().clone_into(&mut lab.simulator_url);
+            break;
         }
     }
-    if lab.search_url.is_empty() {
+    if lab.search_url.is_empty() && lab.simulator_url.is_empty() {
         return Err(io::Error::other("the lab ended before it was ready"));
     }
     Ok(lab)

@@ -7,7 +7,7 @@ use promql_parser::parser::token::{
 use promql_parser::parser::{AggregateExpr, Expr, LabelModifier};
 
 use super::labels::{Derived, LabelSets, LabelsId, is_label_name, keep_grouping, set};
-use super::node::{Element, Group, Node, Vector, group};
+use super::node::{Element, Groups, Node, Vector};
 use super::plan::{Planner, is_constant, is_pinned, read_string};
 use super::rank::{self, Order};
 use super::statistics;
@@ -68,24 +68,11 @@ impl Grouping {
         vector: Vector,
         sets: &mut LabelSets<'_>,
         pick: impl Fn(Element) -> Member,
-    ) -> Result<Vec<Group<Member>>> {
-        group(vector.into_iter().map(|element| {
+    ) -> Result<Groups<Member>> {
+        Groups::new(vector.into_iter().map(|element| {
             let derive = |labels: &_| keep_grouping(labels, &self.by);
             Ok((self.derived.find(element.labels, sets, derive)?, pick(element)))
         }))
-    }
-
-    /// Computes one value for each group.
-    fn reduce(
-        &mut self,
-        vector: Vector,
-        sets: &mut LabelSets<'_>,
-        compute: impl Fn(Vec<f64>) -> f64,
-    ) -> Result<Vector> {
-        let groups = self.split(vector, sets, |element| element.value)?.into_iter();
-        Ok(groups
-            .map(|Group { labels, members }| Element { labels, value: compute(members) })
-            .collect())
     }
 }
 
@@ -96,14 +83,15 @@ fn reduce(
 ) -> Node<Vector> {
     Node::new(move |context, at_ms| {
         let vector = input.evaluate(context, at_ms)?;
-        grouping.reduce(vector, &mut context.labels, |values| compute(&values))
+        Ok(grouping.split(vector, &mut context.labels, |element| element.value)?.reduce(compute))
     })
 }
 
 fn quantile(mut input: Node<Vector>, mut grouping: Grouping, mut share: Node<f64>) -> Node<Vector> {
     Node::new(move |context, at_ms| {
         let (share, vector) = (share.evaluate(context, at_ms)?, input.evaluate(context, at_ms)?);
-        grouping.reduce(vector, &mut context.labels, |values| statistics::quantile(share, values))
+        let groups = grouping.split(vector, &mut context.labels, |element| element.value)?;
+        Ok(groups.reduce(|values| statistics::quantile(share, values.to_vec())))
     })
 }
 
@@ -120,8 +108,8 @@ fn keep_first(
             Error::Execution(format!("Scalar value {} overflows int64", format_decimal(count)))
         })?;
         let count = usize::try_from(count).unwrap_or(0);
-        let groups = grouping.split(vector, &mut context.labels, |element| element)?.into_iter();
-        Ok(groups.flat_map(|group| rank::keep_first(group.members, count, order)).collect())
+        let groups = grouping.split(vector, &mut context.labels, |element| element)?;
+        Ok(groups.iter().flat_map(|(_, members)| rank::keep_first(members, count, order)).collect())
     })
 }
 
@@ -149,8 +137,6 @@ fn count_values(
             })?;
             Ok((group, ()))
         });
-        let count =
-            |group: Group<()>| Element { labels: group.labels, value: group.members.len() as f64 };
-        Ok(group(members)?.into_iter().map(count).collect())
+        Ok(Groups::new(members)?.reduce(|members| members.len() as f64))
     }))
 }

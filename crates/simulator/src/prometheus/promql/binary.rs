@@ -9,13 +9,13 @@ use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, LabelModifier, VectorMatchCardinality};
 
 use super::labels::{
-    Derived, IdMap, IdSet, Label, LabelSets, LabelsId, drop_name, get, keep, keep_grouping, set,
+    Derived, IdMap, IdSet, LabelSets, LabelsId, drop_name, keep, keep_grouping, set,
 };
 use super::node::{Element, Node, Vector, require_distinct};
 use super::plan::Planner;
 use crate::prometheus::error::{Error, Result};
 use crate::prometheus::format::format_labels;
-use crate::store::Labels;
+use crate::store::{Label, Labels, read_label};
 
 #[derive(Clone, Copy)]
 enum Operator {
@@ -258,7 +258,7 @@ fn copy_included(
     cardinality: &VectorMatchCardinality,
 ) -> Labels {
     for name in cardinality.labels().into_iter().flat_map(|included| &included.labels) {
-        set(&mut labels, name, get(one, name));
+        set(&mut labels, name, read_label(one, name));
     }
     if matches!(operator, Operator::Test(_)) { drop_name(&labels) } else { labels }
 }

@@ -36,14 +36,24 @@ pub fn parse(query: &str) -> Result<Expr> {
         let limit = MAX_QUERY_BYTES >> 10;
         return Err(Error::Unsupported(format!("a query of more than {limit} KiB")));
     }
-    let tokens = split(query);
+    let mut tokens = split(query);
     if tokens.is_empty() {
         return Err(Error::in_syntax("no expression found in input"));
     }
     if estimate_depth(&tokens) > MAX_DEPTH {
         return Err(Error::Unsupported(format!("a query nested more than {MAX_DEPTH} deep")));
     }
-    promql_parser::parser::parse(&rewrite(&tokens)?).map_err(Error::in_syntax)
+    let tree = parse_tokens(&tokens)?;
+    if tokens.iter().any(|token| token.text == "+") {
+        // The parser checks the operand of a unary minus, but drops a unary plus unchecked.
+        tokens.iter_mut().filter(|token| token.text == "+").for_each(|plus| plus.text = "-");
+        parse_tokens(&tokens)?;
+    }
+    Ok(tree)
+}
+
+fn parse_tokens(tokens: &[Token<'_>]) -> Result<Expr> {
+    promql_parser::parser::parse(&rewrite(tokens)?).map_err(Error::in_syntax)
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,9 +2,10 @@
 
 use promql_parser::label::BUCKET_LABEL;
 
-use super::labels::{Derived, drop_name, get, keep};
-use super::node::{Element, Node, Vector, group, require_distinct};
+use super::labels::{Derived, drop_name, keep};
+use super::node::{Element, Groups, Node, Vector, require_distinct};
 use super::statistics::answer_invalid_share;
+use crate::store::read_label;
 
 #[derive(Clone, Copy)]
 struct Bucket {
@@ -19,18 +20,18 @@ pub fn plan_quantile(mut share: Node<f64>, mut input: Node<Vector>) -> Node<Vect
         let (share, vector) = (share.evaluate(context, at_ms)?, input.evaluate(context, at_ms)?);
         let sets = &mut context.labels;
         let buckets = vector.into_iter().filter_map(|Element { labels, value: count }| {
-            let upper_bound = get(sets.get(labels), BUCKET_LABEL).parse().ok()?;
+            let upper_bound = read_label(sets.get(labels), BUCKET_LABEL).parse().ok()?;
             let histogram =
                 histograms.find(labels, sets, |labels| keep(labels, |name| name != BUCKET_LABEL));
             Some(histogram.map(|histogram| (histogram, Bucket { upper_bound, count })))
         });
-        let mut results = Vec::new();
-        for histogram in group(buckets)? {
-            let value = answer_invalid_share(share)
-                .or_else(|| interpolate(share, &tidy(histogram.members)))
-                .unwrap_or(f64::NAN);
-            results
-                .push(Element { labels: unnamed.find(histogram.labels, sets, drop_name)?, value });
+        let mut results = Groups::new(buckets)?.reduce(|buckets| {
+            answer_invalid_share(share)
+                .or_else(|| interpolate(share, &tidy(buckets.to_vec())))
+                .unwrap_or(f64::NAN)
+        });
+        for Element { labels, .. } in &mut results {
+            *labels = unnamed.find(*labels, sets, drop_name)?;
         }
         require_distinct(results)
     })

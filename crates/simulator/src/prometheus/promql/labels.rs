@@ -11,20 +11,13 @@ use promql_parser::parser::LabelModifier;
 
 use crate::prometheus::budget::Budget;
 use crate::prometheus::error::Result;
-use crate::store::Labels;
+use crate::store::{Label, Labels};
 
 /// About what an entry costs in a hash table that has just doubled.
 pub const ENTRY_BYTES: usize = 48;
 
-/// A name and its value.
-pub type Label = (Arc<str>, Arc<str>);
 /// The labels of a stored series are borrowed, and those that a query derives are owned.
 pub type LabelSet<'store> = Rc<Cow<'store, [Label]>>;
-
-/// The value of a label. A missing label is the same as an empty one.
-pub fn get<'labels>(labels: &'labels [Label], name: &str) -> &'labels str {
-    labels.iter().find(|(own, _)| **own == *name).map_or("", |(_, value)| value)
-}
 
 /// Adds or replaces a label, or removes it if the value is empty.
 pub fn set(labels: &mut Labels, name: &str, value: &str) {
@@ -36,7 +29,9 @@ pub fn set(labels: &mut Labels, name: &str, value: &str) {
 }
 
 pub fn keep(labels: &[Label], is_kept: impl Fn(&str) -> bool) -> Labels {
-    labels.iter().filter(|(name, _)| is_kept(name)).cloned().collect()
+    let mut kept: Labels = labels.iter().filter(|(name, _)| is_kept(name)).cloned().collect();
+    kept.shrink_to_fit();
+    kept
 }
 
 pub fn drop_name(labels: &[Label]) -> Labels {
@@ -147,8 +142,8 @@ impl Derived {
 pub type IdMap<Key, Value> = HashMap<Key, Value, BuildHasherDefault<IdHasher>>;
 pub type IdSet<Key> = HashSet<Key, BuildHasherDefault<IdHasher>>;
 
-/// Hashes IDs with one multiplication. Every sample is looked up, and the default hash would take
-/// longer than computing it.
+/// Every sample is looked up by its ID, and the default hash would take longer than computing the
+/// sample. This one is a single multiplication, and keeps consecutive IDs close in memory.
 #[derive(Default)]
 pub struct IdHasher(u64);
 
@@ -164,8 +159,12 @@ impl Hasher for IdHasher {
     fn write_u64(&mut self, number: u64) {
         /// 2^64 divided by the golden ratio, which spreads consecutive numbers evenly.
         const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
-        let product = (self.0 ^ number).wrapping_mul(MULTIPLIER);
-        self.0 = product ^ (product >> 32);
+        /// So many IDs get adjacent places in a table.
+        const RUN: u64 = 8;
+        let product = (self.0 ^ (number / RUN)).wrapping_mul(MULTIPLIER);
+        let place_in_run = number % RUN;
+        // A table finds the place by the lowest bits, and tells neighbours apart by the highest.
+        self.0 = product ^ (product >> 32) ^ place_in_run ^ place_in_run.reverse_bits();
     }
 
     fn finish(&self) -> u64 {

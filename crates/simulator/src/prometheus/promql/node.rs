@@ -99,26 +99,50 @@ impl Matrix {
     }
 }
 
-pub struct Group<Member> {
-    pub labels: LabelsId,
-    pub members: Vec<Member>,
+/// Members that are sorted into groups. They share one list, since there can be as many groups as series.
+pub struct Groups<Member> {
+    /// In the order in which the groups first appeared.
+    heads: Vec<Head>,
+    members: Vec<Member>,
 }
 
-/// Sorts members into groups, which keep the order in which they first appeared.
-pub fn group<Member>(
-    members: impl IntoIterator<Item = Result<(LabelsId, Member)>>,
-) -> Result<Vec<Group<Member>>> {
-    let mut groups: Vec<Group<Member>> = Vec::new();
-    let mut positions = IdMap::default();
-    for member in members {
-        let (labels, member) = member?;
-        let position = *positions.entry(labels).or_insert(groups.len());
-        match groups.get_mut(position) {
-            Some(group) => group.members.push(member),
-            None => groups.push(Group { labels, members: vec![member] }),
+struct Head {
+    labels: LabelsId,
+    len: usize,
+}
+
+impl<Member> Groups<Member> {
+    /// Takes each member with the labels of its group.
+    pub fn new(labelled: impl Iterator<Item = Result<(LabelsId, Member)>>) -> Result<Self> {
+        let mut heads: Vec<Head> = Vec::new();
+        let mut positions = IdMap::default();
+        let mut placed = Vec::with_capacity(labelled.size_hint().0);
+        for member in labelled {
+            let (labels, member) = member?;
+            let position = *positions.entry(labels).or_insert(heads.len());
+            match heads.get_mut(position) {
+                Some(head) => head.len += 1,
+                None => heads.push(Head { labels, len: 1 }),
+            }
+            placed.push((position, member));
         }
+        placed.sort_by_key(|(position, _)| *position);
+        Ok(Self { heads, members: placed.into_iter().map(|(_, member)| member).collect() })
     }
-    Ok(groups)
+
+    pub fn iter(&self) -> impl Iterator<Item = (LabelsId, &[Member])> {
+        let mut rest = self.members.as_slice();
+        self.heads.iter().map(move |head| {
+            let members;
+            (members, rest) = rest.split_at(head.len);
+            (head.labels, members)
+        })
+    }
+
+    /// Computes one value for each group.
+    pub fn reduce(&self, compute: impl Fn(&[Member]) -> f64) -> Vector {
+        self.iter().map(|(labels, members)| Element { labels, value: compute(members) }).collect()
+    }
 }
 
 /// Fails if changing their labels has made two series alike.

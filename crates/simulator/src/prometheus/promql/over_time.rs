@@ -5,7 +5,6 @@ use super::node::Window;
 use super::statistics;
 use super::time::to_secs;
 use crate::prometheus::error::{Error, Result};
-use crate::prometheus::format::format_decimal;
 use crate::store::Sample;
 
 /// A range is taken to continue to its edge if the gap there is under this many usual intervals.
@@ -87,9 +86,8 @@ pub fn check_parameters(name: &str, parameters: &[f64]) -> Result<()> {
     }
     for (factor, (kind, symbol)) in parameters.iter().zip([("smoothing", "sf"), ("trend", "tf")]) {
         if *factor <= 0.0 || *factor >= 1.0 {
-            let factor = format_decimal(*factor);
             return Err(Error::Execution(format!(
-                "invalid {kind} factor. Expected: 0 < {symbol} < 1, got: {factor}"
+                "invalid {kind} factor. Expected: 0 < {symbol} < 1, got: {factor:.6}"
             )));
         }
     }

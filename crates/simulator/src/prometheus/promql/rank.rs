@@ -34,9 +34,9 @@ pub fn sort(mut vector: Vector, order: Order) -> Vector {
 ///
 /// Sorting would be simpler. But many series have equal values, and only a heap that works like
 /// Go's keeps the same ones among them as Prometheus.
-pub fn keep_first(elements: Vector, count: usize, order: Order) -> Vector {
+pub fn keep_first(elements: &[Element], count: usize, order: Order) -> Vector {
     let mut heap = Heap { elements: Vec::new(), order };
-    for element in elements {
+    for &element in elements {
         if heap.elements.len() < count {
             heap.push(element);
         } else if heap.elements.first().is_some_and(|last| order.loses(last, &element)) {

@@ -1,10 +1,11 @@
 //! `label_replace` and `label_join`.
 
-use super::labels::{Derived, Label, get, is_label_name, set};
+use super::labels::{Derived, is_label_name, set};
 use super::node::{Node, Vector, require_distinct};
 use super::pattern;
 use crate::prometheus::budget::Budget;
 use crate::prometheus::error::{Error, Result};
+use crate::store::{Label, read_label};
 
 /// Nested calls could otherwise multiply the length of a value until it filled the memory.
 const MAX_VALUE_BYTES: usize = 16 << 10;
@@ -30,7 +31,7 @@ pub fn plan_replace(
     let (template, source) = (template.to_owned(), source.to_owned());
     let references = template.matches('$').count();
     Ok(set_label(input, target, move |labels| {
-        let original = get(labels, &source);
+        let original = read_label(labels, &source);
         let Some(captures) = regex.captures(original) else { return Ok(None) };
         check_len(template.len() + references * original.len())?;
         let mut value = String::new();
@@ -46,7 +47,7 @@ pub fn plan_join(input: Node<Vector>, strings: &[&str]) -> Result<Node<Vector>> 
     let separator = (*separator).to_owned();
     let sources: Vec<String> = sources.iter().copied().map(str::to_owned).collect();
     Ok(set_label(input, target, move |labels| {
-        let parts: Vec<&str> = sources.iter().map(|source| get(labels, source)).collect();
+        let parts: Vec<&str> = sources.iter().map(|source| read_label(labels, source)).collect();
         check_len(parts.iter().map(|part| part.len() + separator.len()).sum())?;
         Ok(Some(parts.join(&separator)))
     }))

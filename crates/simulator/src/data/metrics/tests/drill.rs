@@ -235,7 +235,7 @@ fn series_are_distinct_and_every_target_is_up() {
     assert!(store.series().is_sorted_by(|left, right| left < right));
     let find_target = |labels| (read_label(labels, "job"), read_label(labels, "instance"));
     let up = store.series().iter().filter(|labels| read_label(labels, "__name__") == "up");
-    let targets: Vec<_> = up.map(find_target).collect();
+    let targets: Vec<_> = up.map(Vec::as_slice).map(find_target).collect();
     for labels in store.series() {
         let name = read_label(labels, "__name__");
         let is_from_rule = name.contains(':') || name.starts_with("ALERTS");
