@@ -28,6 +28,8 @@ mod query;
 mod search;
 mod shard;
 mod sort;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 

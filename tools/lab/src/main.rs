@@ -13,6 +13,9 @@ use std::{convert::Infallible, fs, thread};
 use lab::jaeger::Jaeger;
 use lab::twins::Twins;
 use lab::{Lab, Recording};
+use simulator::data::time::sep;
+use simulator::{Scene, Simulator};
+use tokio::runtime::Runtime;
 
 struct Options<'a> {
     folder: &'a Path,
@@ -68,6 +71,12 @@ fn serve(options: &Options<'_>) -> Result<Infallible, Box<dyn Error>> {
     };
     let traces = jaeger.as_ref().map(Jaeger::config_toml).unwrap_or_default();
     fs::write(&config, format!("{}\n{traces}", lab.config_toml()))?;
+    // The search engine has the convoy's lines, so the simulator's answers can be compared with its own.
+    let runtime = Runtime::new()?;
+    let simulator = runtime.block_on(Simulator::start(|| sep(12, 0, 0) * 1_000))?;
+    if recording.is_none() {
+        println!("\nSimulated search: {}", simulator.elasticsearch_url(Scene::Convoy));
+    }
     println!("\nPrometheus:     {}\nSearch engine:  {}", lab.prometheus_url, lab.search_url);
     println!("\nTo run Inquest on these sources, in another terminal:");
     println!(

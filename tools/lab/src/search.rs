@@ -174,9 +174,12 @@ fn load(
     bulks: &[String],
 ) -> Result<(), LabError> {
     for (family, mappings) in mappings {
+        // Without refreshes during the load, an index has one segment, and `_doc` is the order of its lines.
+        let settings =
+            json!({"number_of_shards": 1, "number_of_replicas": 0, "refresh_interval": -1});
         let template = json!({
             "index_patterns": [format!("{family}-*")],
-            "template": {"settings": {"number_of_shards": 1, "number_of_replicas": 0}, "mappings": mappings},
+            "template": {"settings": settings, "mappings": mappings},
         });
         http::send(
             client,

@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 use serde_json::{Value, json};
 
 use crate::drill::Drill;
-use crate::store::{DAY_MS, IndexFamily, LogStore, name_index};
+use crate::store::{Document, IndexFamily, LogStore, name_index};
 
 const APP_LOGS: &str = "app-logs";
 const BROKER_LOGS: &str = "broker-logs";
@@ -55,23 +55,18 @@ pub fn mappings() -> [(&'static str, Value); 2] {
         .map(|(family, fields)| (family, json!({"dynamic": "strict", "properties": fields})))
 }
 
-/// Returns all lines from 2 to 11 September 2026, sorted by time within each family.
+/// Returns the convoy's lines, from 2 to 11 September 2026, sorted by time within each family.
 pub fn lines() -> Vec<LogLine> {
-    export(of_convoy().as_ref(), i64::MAX)
-}
-
-/// Returns a store's lines up to `until_ms`, sorted by time within each family.
-pub fn export(store: &dyn LogStore, until_ms: i64) -> Vec<LogLine> {
+    let store = of_convoy();
     let mut lines = Vec::new();
     for family in store.families() {
-        for day in store.days().take_while(|day| day * DAY_MS <= until_ms) {
-            let (index, of_day) =
-                (name_index(family.name, day), store.read(family.name, day, until_ms));
-            let visible = of_day.iter().take_while(|line| line.at_ms <= until_ms);
-            lines.extend(
-                visible
-                    .map(|line| LogLine { index: index.clone(), document: line.to_json(|_| true) }),
-            );
+        for day in store.days() {
+            let index = name_index(family.name, day);
+            let export = |line: &Document| LogLine {
+                index: index.clone(),
+                document: line.to_json(|_| true),
+            };
+            lines.extend(store.read(family.name, day, i64::MAX).iter().map(export));
         }
     }
     lines

@@ -67,7 +67,10 @@ impl Named {
         })?;
         let options =
             Options::read(name, definition, &[&CHILD_KEYS[..], &[kind, "meta"]].concat())?;
-        let children = Aggregations::read(options, context)?;
+        // Only the shards with hits have a bucket whose key comes from the hits.
+        let is_keyed_by_hits = matches!(kind.as_str(), "terms" | "histogram" | "date_histogram");
+        let has_many_shards = context.has_many_shards && !is_keyed_by_hits;
+        let children = Aggregations::read(options, Context { has_many_shards, ..context })?;
         Ok(Self {
             name: name.to_owned(),
             kind: kind.clone(),

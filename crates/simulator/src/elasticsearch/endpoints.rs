@@ -146,8 +146,12 @@ impl Request<'_> {
         filter: &Value,
     ) -> Result<Vec<Index<'a>>> {
         let mapping = merge_mappings(&indices);
-        let context =
-            Context { mapping: &mapping, now_ms: self.snapshot.now_ms, budget: &self.budget };
+        let context = Context {
+            mapping: &mapping,
+            now_ms: self.snapshot.now_ms,
+            has_many_shards: false,
+            budget: &self.budget,
+        };
         let window_ms = Query::parse(filter, context)?.find_window_ms();
         let mut kept = Vec::new();
         for index in indices.into_iter().filter(|index| index.overlaps(&window_ms)) {

@@ -1,14 +1,21 @@
 //! A page of hits, for a search or for `top_hits`.
 
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
 use serde_json::{Map, Value, json};
 
 use super::budget::Budget;
 use super::error::{Error, Result};
 use super::glob::Glob;
+use super::mapping::{Field, Kind};
 use super::options::{Options, list_items, read_text};
 use super::query::Context;
 use super::shard::{Hit, Key, format_id};
 use super::sort::{self, Criterion, write_score};
+
+/// The keys of a sort. Every hit keeps a value for each, and no line has more fields.
+const MAX_CRITERIA: usize = 16;
 
 /// What a search and `top_hits` differ in.
 pub struct Paging {
@@ -30,6 +37,8 @@ pub struct Page {
     size: usize,
     criteria: Vec<Criterion>,
     search_after: Vec<Value>,
+    /// Only the first hit with each value of this field is listed.
+    collapse: Option<Rc<Field>>,
     tracks_scores: bool,
     /// `None` if the hits have no `_source`.
     source: Option<SourceFilter>,
@@ -72,9 +81,14 @@ impl Page {
         if criteria.is_empty() {
             criteria.push(Criterion::by_score(context)?);
         }
+        let collapse =
+            options.get("collapse").map(|collapse| read_collapse(collapse, context)).transpose()?;
+        if collapse.is_some() && !search_after.is_empty() {
+            return Err(Error::unsupported("[collapse] together with [search_after]"));
+        }
         let tracks_scores = options.flag("track_scores")?.unwrap_or(false);
         let source = SourceFilter::read(options.get("_source"))?;
-        Ok(Self { from, size, criteria, search_after, tracks_scores, source })
+        Ok(Self { from, size, criteria, search_after, collapse, tracks_scores, source })
     }
 
     /// Writes `max_score` and `hits`.
@@ -107,6 +121,10 @@ impl Page {
             })
             .collect();
         ranked.sort_by(|left, right| sort::compare(criteria, &left.keys, &right.keys));
+        if let Some(field) = &self.collapse {
+            let mut seen = BTreeSet::new();
+            ranked.retain(|ranked| seen.insert(ranked.hit.read(field)));
+        }
         Ok(ranked)
     }
 
@@ -115,6 +133,8 @@ impl Page {
         let ignored: Vec<_> = hit.shard.mapping.list_ignored(hit.line).collect();
         let write_keys =
             || self.criteria.iter().zip(keys).map(|(by, key)| by.write_key(*key)).collect();
+        let write_collapsed =
+            |field: &Rc<Field>| Some(json!({ &field.name: [hit.read(field)?.to_json()] }));
         let entries = [
             ("_index", Some(hit.shard.index.into())),
             ("_id", Some(format_id(hit.position).into())),
@@ -124,6 +144,7 @@ impl Page {
                 "_source",
                 self.source.as_ref().map(|filter| hit.line.to_json(|path| filter.keeps(path))),
             ),
+            ("fields", self.collapse.as_ref().and_then(write_collapsed)),
             ("sort", (!self.is_by_relevance()).then(write_keys)),
         ];
         entries
@@ -133,8 +154,22 @@ impl Page {
     }
 }
 
-/// Every hit keeps a value for each, and no line has as many fields.
-const MAX_CRITERIA: usize = 16;
+fn read_collapse(collapse: &Value, context: Context<'_>) -> Result<Rc<Field>> {
+    let name = Options::read("collapse", collapse, &["field"])?.require_text("field")?;
+    let reason = match context.mapping.find(&name)? {
+        Some(field) if matches!(field.kind, Kind::Keyword | Kind::Long | Kind::Double) => {
+            return Ok(field);
+        }
+        Some(field) => {
+            format!(
+                "collapse is not supported for the field [{name}] of the type [{}]",
+                field.kind.name()
+            )
+        }
+        None => format!("no mapping found for `{name}` in order to collapse on"),
+    };
+    Err(Error::illegal_argument(reason).on_shard())
+}
 
 #[derive(Default)]
 struct SourceFilter {

@@ -26,6 +26,8 @@ pub use regexp::Regexp;
 pub struct Context<'a> {
     pub mapping: &'a Mapping,
     pub now_ms: i64,
+    /// Whether several shards take part in an aggregation even if only one has hits.
+    pub has_many_shards: bool,
     pub budget: &'a Budget,
 }
 

@@ -15,8 +15,16 @@ use super::query::{Context, Filter, Query};
 use super::shard::Shard;
 use crate::store::{LogStore, Snapshot};
 
-const OPTIONS: [&str; 7] =
-    ["query", "post_filter", "aggs", "aggregations", "search_after", "track_total_hits", "timeout"];
+const OPTIONS: [&str; 8] = [
+    "query",
+    "post_filter",
+    "aggs",
+    "aggregations",
+    "search_after",
+    "collapse",
+    "track_total_hits",
+    "timeout",
+];
 /// The default of `track_total_hits`.
 const COUNTED_HITS: usize = 10_000;
 
@@ -38,8 +46,11 @@ pub fn search(
     let options = Options::read("search", body, &[OPTIONS.as_slice(), &Page::OPTIONS].concat())?;
     budget.begin_search(read_timeout(options)?);
     let mapping = merge_mappings(indices);
-    let search =
-        Search::read(options, Context { mapping: &mapping, now_ms: snapshot.now_ms, budget });
+    let has_many_shards = indices.len() > 1;
+    let search = Search::read(
+        options,
+        Context { mapping: &mapping, now_ms: snapshot.now_ms, has_many_shards, budget },
+    );
     let found = if indices.is_empty() && search.as_ref().err().is_none_or(|why| why.is_from_shard())
     {
         json!({ "hits": { "total": { "value": 0, "relation": "eq" }, "max_score": 0.0, "hits": [] } })

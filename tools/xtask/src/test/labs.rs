@@ -27,6 +27,7 @@ pub struct Lab {
     /// The folder of the tests that use it.
     pub tests: &'static str,
     folder: PathBuf,
+    simulated_search_url: String,
     prometheus_url: String,
     search_url: String,
     simulator_url: String,
@@ -37,6 +38,7 @@ impl Lab {
     /// Tells a test about the sources. Their addresses let it put something in between.
     pub fn configure(&self, test: &mut Command) {
         test.env("INQUEST_CONFIG", self.folder.join("inquest.toml"))
+            .env("LAB_SIMULATED_SEARCH", &self.simulated_search_url)
             .env("LAB_PROMETHEUS", &self.prometheus_url)
             .env("LAB_SEARCH", &self.search_url)
             .env("LAB_SIMULATOR", &self.simulator_url);
@@ -68,6 +70,7 @@ fn start(workspace: &Workspace, dataset: &Dataset, folder: PathBuf) -> io::Resul
     let mut lab = Lab {
         tests: dataset.tests,
         folder,
+        simulated_search_url: String::new(),
         prometheus_url: String::new(),
         search_url: String::new(),
         simulator_url: String::new(),
@@ -79,6 +82,8 @@ fn start(workspace: &Workspace, dataset: &Dataset, folder: PathBuf) -> io::Resul
         let line = line?;
         if let Some(url) = line.strip_prefix("Prometheus:") {
             url.trim().clone_into(&mut lab.prometheus_url);
+        } else if let Some(url) = line.strip_prefix("Simulated search:") {
+            url.trim().clone_into(&mut lab.simulated_search_url);
         } else if let Some(url) = line.strip_prefix("Search engine:") {
             url.trim().clone_into(&mut lab.search_url);
             break;

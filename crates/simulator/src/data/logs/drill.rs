@@ -5,6 +5,8 @@
 
 mod broker;
 mod publisher;
+#[cfg(test)]
+mod tests;
 
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};

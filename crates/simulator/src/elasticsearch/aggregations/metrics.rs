@@ -103,6 +103,9 @@ impl Aggregation for Summary {
         for (name, statistic) in statistics {
             self.values.write_number(&mut result, name, statistic.compute(&numbers));
         }
+        if numbers.is_empty() {
+            result.shift_remove("sum_as_string");
+        }
         Ok(result.into())
     }
 }

@@ -24,6 +24,8 @@ enum Measure {
     Child {
         name: String,
         pointer: String,
+        /// What a bucket without values counts as.
+        if_empty: Option<f64>,
     },
 }
 
@@ -105,7 +107,8 @@ fn read_measure(path: &str, children: &Aggregations) -> Option<Measure> {
         "_count" => return Some(Measure::Count),
         _ => path.split_once(['.', '[']).unwrap_or((path, "")),
     };
-    let pointer = match (children.find(name)?.kind.as_str(), property.trim_end_matches(']')) {
+    let (kind, property) = (children.find(name)?.kind.as_str(), property.trim_end_matches(']'));
+    let pointer = match (kind, property) {
         ("min" | "max" | "avg" | "sum" | "value_count" | "cardinality", "" | "value") => {
             "/value".to_owned()
         }
@@ -114,7 +117,12 @@ fn read_measure(path: &str, children: &Aggregations) -> Option<Measure> {
         ("percentiles", percent) => format!("/values/{:?}", percent.parse::<f64>().ok()?),
         _ => return None,
     };
-    Some(Measure::Child { name: name.to_owned(), pointer })
+    let if_empty = match (kind, property) {
+        ("min", _) | (_, "min") => Some(f64::INFINITY),
+        ("max", _) | (_, "max") => Some(f64::NEG_INFINITY),
+        _ => None,
+    };
+    Some(Measure::Child { name: name.to_owned(), pointer, if_empty })
 }
 
 impl Measure {
@@ -127,7 +135,7 @@ impl Measure {
         match self {
             Self::Key => Ok(Some(bucket.key)),
             Self::Count => Ok(Some(Key::Double(bucket.hits.len() as f64))),
-            Self::Child { name, pointer } => {
+            Self::Child { name, pointer, if_empty } => {
                 let child = children
                     .find(name)
                     .map(|child| child.aggregation.compute(&bucket.hits, budget));
@@ -137,7 +145,7 @@ impl Measure {
                         "ordering buckets by a value that [{name}] does not list"
                     ))
                 })?;
-                Ok(number.as_f64().map(Key::Double))
+                Ok(number.as_f64().or(*if_empty).map(Key::Double))
             }
         }
     }

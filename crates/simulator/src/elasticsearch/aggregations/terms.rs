@@ -33,6 +33,7 @@ struct Terms {
     values: Values,
     size: usize,
     shard_size: usize,
+    has_many_shards: bool,
     min_doc_count: usize,
     order: Order,
     include: Option<TermFilter>,
@@ -58,6 +59,7 @@ pub fn read(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     Ok(Box::new(Terms {
         size,
         shard_size: options.count("shard_size")?.unwrap_or(default_shard_size).max(size),
+        has_many_shards: definition.context.has_many_shards,
         min_doc_count,
         order,
         include: read_filter(options, "include", &values)?,
@@ -137,7 +139,7 @@ impl Aggregation for Terms {
         other_lines += self.cut(&mut buckets, self.size, budget)?;
         let error = match errors.iter().copied().sum::<Option<usize>>() {
             None => json!(-1),
-            Some(_) if errors.len() == 1 => json!(0),
+            Some(_) if errors.len() == 1 && !self.has_many_shards => json!(0),
             Some(error) => json!(error),
         };
         let written = (buckets.iter()).map(|bucket| {

@@ -251,14 +251,16 @@ impl Reader<'_> {
             if default_field.is_some() && !fields.is_empty() {
                 return Err(Error::parsing("cannot use [fields] together with [default_field]"));
             }
-            let fields = default_field.map_or(fields, |field| vec![field]);
+            let has_all = fields.is_empty() || fields.iter().any(|field| field == "*");
+            let field = default_field.as_deref().or(has_all.then_some("*"));
+            let fields = default_field.clone().map_or(fields, |field| vec![field]);
             let mut search = TextSearch::read(options, &fields, self.context)?;
             // Here it counts the clauses of the whole query, and not the words in each field.
             let minimum = search.minimum_should_match.take();
             let query = if is_simple {
                 simple::parse(&text, search)?
             } else {
-                lucene::parse(&text, &search, &fields)?
+                lucene::parse(&text, &search, field)?
             };
             Ok(Minimum::apply(minimum, query.unwrap_or(Query::Nothing)))
         })

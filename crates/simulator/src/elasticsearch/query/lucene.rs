@@ -18,22 +18,16 @@ use tokens::Token;
 
 /// Keeps the recursion far from the end of the stack.
 pub const MAX_DEPTH: usize = 50;
+/// It stands where a field does, and its values are the names of fields.
+const EXISTS: &str = "_exists_";
 
-/// `None` if the text has no word. `default_fields` are the patterns that `search` was made from.
-pub fn parse(
-    text: &str,
-    search: &TextSearch<'_>,
-    default_fields: &[String],
-) -> Result<Option<Query>> {
+/// `None` if the text has no word. `field` is the name or pattern of the fields that `search` has,
+/// unless the request lists them in `fields`.
+pub fn parse(text: &str, search: &TextSearch<'_>, field: Option<&str>) -> Result<Option<Query>> {
     let tokens = tokens::split(text).map_err(|why| refuse(text, &why))?;
     if tokens.is_empty() {
         return Ok(None);
     }
-    let field = match default_fields {
-        [] => Some("*"),
-        [only] if !only.contains('^') => Some(only.as_str()),
-        _ => None,
-    };
     let mut parser = Parser { text, rest: &tokens };
     let query = parser.read_clauses(Scope { search, field, depth: 0 })?;
     if parser.rest.is_empty() { Ok(query) } else { Err(refuse(text, "A \")\" has no \"(\".")) }
@@ -48,7 +42,7 @@ fn refuse(text: &str, why: &str) -> Error {
 #[derive(Clone, Copy)]
 struct Scope<'a> {
     search: &'a TextSearch<'a>,
-    /// The name or pattern of the fields, unless the request lists several.
+    /// The name or pattern of the fields, unless the request lists them in `fields`.
     field: Option<&'a str>,
     depth: usize,
 }
@@ -134,7 +128,6 @@ impl<'a> Parser<'a> {
             _ => return self.read_value(scope),
         };
         self.rest = rest;
-        // `_exists_` is no field, and its values are the names of fields.
         let search = if field == EXISTS { scope.search } else { &scope.search.aim_at(field)? };
         self.read_value(Scope { search, field: Some(field), ..scope })
     }
@@ -159,12 +152,8 @@ impl<'a> Parser<'a> {
             Token::Quoted(text) => scope.search.match_phrase(text)?,
             Token::Star => scope.match_anything()?,
             Token::Prefix(prefix) => scope.search.match_prefix(prefix)?,
-            Token::Wildcard(pattern) => scope.match_pattern("wildcard", pattern, |pattern| {
-                Ok(TermFilter::Glob(Glob::of_terms(pattern)))
-            })?,
-            Token::Regexp(pattern) => scope.match_pattern("regexp", pattern, |pattern| {
-                Regexp::parse(pattern, false).map(TermFilter::Regexp)
-            })?,
+            Token::Wildcard(pattern) => scope.match_wildcard(pattern)?,
+            Token::Regexp(pattern) => scope.match_regexp(pattern)?,
             Token::Range((lower, upper)) => scope.match_range((
                 lower.as_ref().map(String::as_str),
                 upper.as_ref().map(String::as_str),
@@ -185,8 +174,6 @@ impl<'a> Parser<'a> {
         }
     }
 }
-
-const EXISTS: &str = "_exists_";
 
 /// Applies a conjunction to the clause before it, and returns how the clause after it occurs.
 fn mark_clauses(
@@ -230,14 +217,18 @@ impl Scope<'_> {
         }
     }
 
-    fn match_pattern(
-        self,
-        kind: &str,
-        pattern: &str,
-        compile: impl Fn(&str) -> Result<TermFilter>,
-    ) -> Result<Option<Query>> {
+    fn match_wildcard(self, pattern: &str) -> Result<Option<Query>> {
         self.search.in_each_field(|field| {
-            match_pattern(field, kind, compile(&normalize(field, pattern))?).map(Some)
+            let glob = Glob::of_terms(&normalize(field, pattern));
+            match_pattern(field, "wildcard", TermFilter::Glob(glob)).map(Some)
+        })
+    }
+
+    /// Unlike a wildcard, a regexp keeps its case in a text field.
+    fn match_regexp(self, pattern: &str) -> Result<Option<Query>> {
+        let regexp = Regexp::parse(pattern, false)?;
+        self.search.in_each_field(|field| {
+            match_pattern(field, "regexp", TermFilter::Regexp(regexp.clone())).map(Some)
         })
     }
 
