@@ -43,6 +43,7 @@ export const QUERIES = [
   during({ gte: "2026-09-10T16:47:00.123456Z", lte: "2026-09-10T16:48:00.000999Z" }),
   during({ gt: "2026-09-10T13:30:07,5+01", lt: "2026-09-11T" }),
   during({ gte: "1789047000000.5", time_zone: "+03:00" }),
+  during({ gte: "1789047000", time_zone: "+03:00", format: "epoch_second" }),
   during({ gte: 1789058000000, lte: "1789058880000" }),
   during({ gt: 1789058000, lte: 1789058880, format: "epoch_second" }),
   during({ gte: "10/09/2026 13:00", lte: "10/09/2026", format: "dd/MM/yyyy HH:mm||dd/MM/yyyy" }),

@@ -59,6 +59,9 @@ impl Dates {
     /// Without a format, a JSON number counts milliseconds even if it looks like a year.
     pub fn parse_json(&self, value: &Value, rounding: Rounding) -> Result<i64> {
         match value.as_i64().filter(|_| self.names.is_none()) {
+            Some(_) if self.zone_ms != 0 => {
+                Err(Error::unsupported("a number as a date in a time zone"))
+            }
             Some(at_ms) => Ok(at_ms),
             None => self.parse(&read_text("date", value)?, rounding),
         }
@@ -68,10 +71,6 @@ impl Dates {
     pub fn parse(&self, text: &str, rounding: Rounding) -> Result<i64> {
         let (anchor_ms, math) = match (text.strip_prefix("now"), text.split_once("||")) {
             (Some(math), _) => (self.now_ms, math),
-            // Elasticsearch then takes the number for a local time, which nobody can mean.
-            (None, Some((date, _))) if self.zone_ms != 0 && date.parse::<i64>().is_ok() => {
-                return Err(Error::unsupported("date math on a number in a time zone"));
-            }
             (None, Some((date, math))) => (self.parse_plain(date, Rounding::Down)?, math),
             (None, None) => return self.parse_plain(text, rounding),
         };

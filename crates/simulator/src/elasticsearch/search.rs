@@ -103,6 +103,7 @@ impl Search {
         let mut hits = Vec::new();
         for shard in shards {
             hits.extend(self.query.find_hits(shard, budget)?);
+            shard.forget_terms();
         }
         let aggregations = self.aggregations.compute(&hits, budget)?;
         if let Some(filter) = &self.post_filter {

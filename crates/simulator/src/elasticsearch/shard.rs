@@ -46,6 +46,11 @@ impl<'a> Shard<'a> {
         known.entry(field.name.clone()).or_insert_with(|| Rc::new(self.index_terms(field))).clone()
     }
 
+    /// Frees the inverted indices, which are larger than the lines.
+    pub fn forget_terms(&self) {
+        self.postings.borrow_mut().clear();
+    }
+
     fn index_terms(&self, field: &Field) -> Postings {
         let mut postings = Postings::default();
         for (position, line) in self.lines().iter().enumerate() {

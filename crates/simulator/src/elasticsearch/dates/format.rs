@@ -58,15 +58,16 @@ impl Format {
         }
     }
 
+    /// As in Elasticsearch, a count since 1970 is local time too.
     pub fn parse(&self, text: &str, zone_ms: i64, rounding: Rounding) -> Option<i64> {
         match self {
             Self::EpochMillis => {
                 let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
-                fraction.parse::<u32>().and(whole.parse()).ok()
+                fraction.parse::<u32>().and(whole.parse::<i64>()).ok()?.checked_sub(zone_ms)
             }
             Self::EpochSecond => {
                 let fraction_ms = if rounding == Rounding::Up { 999 } else { 0 };
-                text.parse::<i64>().ok()?.checked_mul(1_000)?.checked_add(fraction_ms)
+                text.parse::<i64>().ok()?.checked_mul(1_000)?.checked_add(fraction_ms - zone_ms)
             }
             Self::Pattern(pattern) => Some(parse_local(text, pattern, rounding)? - zone_ms),
             Self::Iso => {
@@ -75,7 +76,8 @@ impl Format {
                     .and_then(|time| Some(time + text.get(time..)?.find(['Z', '+', '-'])?));
                 let (local, zone) = text.split_at(zone_start.unwrap_or(text.len()));
                 let zone_ms = if zone.is_empty() { zone_ms } else { parse_zone_ms(zone)? };
-                let local = &local.strip_suffix('T').unwrap_or(local).replace(',', ".");
+                let without_time = local.strip_suffix('T').filter(|_| zone.is_empty());
+                let local = &without_time.unwrap_or(local).replace(',', ".");
                 let pattern = match ISO_FORMS.iter().find(|(length, _)| *length == local.len()) {
                     Some((_, pattern)) => pattern,
                     None if local.contains('.') => ISO_WITH_FRACTION,

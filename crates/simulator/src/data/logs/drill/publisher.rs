@@ -13,6 +13,8 @@ const BATCH_SIZE: i64 = 240;
 const BUDGET_SECS: i64 = 240;
 /// How often the successful batches are summarized.
 const SUMMARY_SECS: u32 = 60;
+/// A summary reads the publisher's rate as often as Prometheus does.
+const RATE_STEP_SECS: u8 = 15;
 /// How often a batch times out while a broker is blocked.
 const TIMEOUT_SECS: u32 = 15;
 
@@ -35,8 +37,9 @@ fn describe_batches(publisher: i64, count: i64) -> Batches {
 
 #[expect(clippy::cast_possible_truncation, reason = "a minute has a few thousand batches")]
 fn log_summary(drill: &Drill, at: i64) -> Document {
-    let seconds = at - i64::from(SUMMARY_SECS)..at;
-    let messages: f64 = seconds.map(|second| publisher_per_sec(drill, second)).sum();
+    let steps = (at - i64::from(SUMMARY_SECS)..at).step_by(RATE_STEP_SECS.into());
+    let messages =
+        steps.map(|step| publisher_per_sec(drill, step)).sum::<f64>() * f64::from(RATE_STEP_SECS);
     let duration_ms = match drill.find_blocked(at) {
         Some(_) => 96_000 + pick(40_000, 323, at),
         None => 1_100 + pick(200, 323, at),
