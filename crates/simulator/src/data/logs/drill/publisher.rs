@@ -40,10 +40,11 @@ fn log_summary(drill: &Drill, at: i64) -> Document {
     let steps = (at - i64::from(SUMMARY_SECS)..at).step_by(RATE_STEP_SECS.into());
     let messages =
         steps.map(|step| publisher_per_sec(drill, step)).sum::<f64>() * f64::from(RATE_STEP_SECS);
-    let duration_ms = match drill.find_blocked(at) {
-        Some(_) => 96_000 + pick(40_000, 323, at),
-        None => 1_100 + pick(200, 323, at),
-    };
+    // No batch has waited for longer than the stall has lasted.
+    let waited_ms = drill
+        .find_blocked(at)
+        .map_or(0, |_| (96_000 + pick(40_000, 326, at)).min((at - drill.blocked_at()) * 1_000));
+    let duration_ms = 1_100 + pick(200, 323, at) + waited_ms;
     describe_batches(pick(drill.count_publishers(at), 324, at), messages as i64 / BATCH_SIZE)
         .log_success(at * 1_000 + pick(1_000, 325, at), duration_ms)
 }

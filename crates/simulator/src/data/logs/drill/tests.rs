@@ -1,3 +1,5 @@
+//! The drill's lines tell its story, and agree with its metrics.
+
 use std::collections::BTreeSet;
 
 use serde_json::Value;
