@@ -11,6 +11,9 @@ use crate::store::AlertRule;
 
 const MINUTE: i64 = 60;
 
+/// How many of the replication job's eight groups are restarted. One wide fetch is enough for a convoy,
+/// and each group adds 9,500 series, which slow every query about consumers.
+pub(crate) const REPLICATION_GROUPS: i64 = 2;
 /// The Kubernetes namespace of the brokers and the publisher.
 pub const NAMESPACE: &str = "kafka";
 /// The node of brokers I and J.
@@ -59,7 +62,7 @@ impl Drill {
         self.paged_at - 14 * 24 * 60 * MINUTE
     }
 
-    /// When the eight groups of the replication job start, with one member each.
+    /// When the groups of the replication job start, with one member each.
     pub fn job_restarted_at(&self) -> i64 {
         self.paged_at - 40 * MINUTE
     }

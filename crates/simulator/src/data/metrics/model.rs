@@ -83,7 +83,7 @@ pub const LEAST_PEAK_DELAY_SECS: f64 = 2.0 * 3_600.0;
 /// How far the slowest consumer is behind at the worst time.
 pub const GREATEST_PEAK_DELAY_SECS: f64 = 40.0 * 3_600.0;
 
-pub const GROUPS: [Group; 10] = [
+const GROUPS: [Group; 10] = [
     Group { name: "replicator-1", role: Role::Replicator(0) },
     Group { name: "replicator-2", role: Role::Replicator(1) },
     Group { name: "replicator-3", role: Role::Replicator(2) },
@@ -215,6 +215,16 @@ pub trait Model: Send + Sync + Sized + 'static {
     fn count_displaced(&self, at: i64) -> u32;
 
     // The consumers.
+
+    /// How many groups the replication job has.
+    const REPLICATION_GROUPS: i64;
+
+    fn list_groups() -> impl Iterator<Item = &'static Group> {
+        GROUPS.iter().filter(|group| match group.role {
+            Role::Replicator(index) => index < Self::REPLICATION_GROUPS,
+            Role::Downstream { .. } => true,
+        })
+    }
 
     /// From when the groups of the replication job exist.
     fn job_started_at(&self) -> i64;

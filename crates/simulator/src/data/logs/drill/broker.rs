@@ -6,14 +6,13 @@ use super::{list_ticks, pick};
 use crate::data::cluster::{BROKERS, Broker, HOT_TOPIC};
 use crate::data::logs::wording::{BrokerEvent, SlowRequest};
 use crate::data::metrics::model::{DrillModel, Model, Placed, Placement};
-use crate::drill::{Drill, Remedy};
+use crate::drill::{Drill, REPLICATION_GROUPS, Remedy};
 use crate::store::Document;
 
 /// How often one of the brokers rolls a segment.
 const ROLL_SECS: u32 = 60;
 /// How often a blocked broker logs a request.
 const REQUEST_SECS: u32 = 20;
-const REPLICATION_GROUPS: i64 = 8;
 /// The active controller.
 const CONTROLLER: &Broker = &BROKERS[1];
 

@@ -90,11 +90,11 @@ fn every_field_is_in_the_mapping() {
 }
 
 #[test]
-fn the_eight_groups_have_one_member_until_the_job_is_stopped() {
+fn the_groups_have_one_member_until_the_job_is_stopped() {
     for (words, at) in [("with 1 members", PAGED_AT - 40 * MINUTE), ("is now empty", STOPPED_AT)] {
         let times: Vec<_> =
             find("broker-logs", words).iter().map(|line| line.at_ms / 1_000).collect();
-        assert_eq!(times, [at; 8]);
+        assert_eq!(times, [at; 2]);
     }
 }
 

@@ -49,7 +49,6 @@ pub const FENCED: Metadata = gauge(
 /// The share of a leader's partitions with a replica on a given other broker. Each partition has two
 /// followers among the eight brokers of the other nodes.
 const SHARE_ON_ONE_BROKER: f64 = 0.25;
-const REPLICATION_GROUPS: f64 = 8.0;
 
 pub fn add<M: Model>(catalog: &mut Catalog<M>) {
     for broker in &BROKERS {
@@ -101,9 +100,10 @@ fn add_controllers<M: Model>(catalog: &mut Catalog<M>) {
 }
 
 /// Each group of the replication job parks one fetch, which counts for every partition that it covers.
-fn count_parked_fetches(model: &impl Model, broker: &Broker, at: i64) -> f64 {
+fn count_parked_fetches<M: Model>(model: &M, broker: &Broker, at: i64) -> f64 {
     let wide = if model.is_replicating(at) { model.count_replicated_led(broker, at) } else { 0 };
-    REPLICATION_GROUPS * f64::from(wide) + wobble(260.0, 0.2, broker.key(11), at / 60).round()
+    M::REPLICATION_GROUPS as f64 * f64::from(wide)
+        + wobble(260.0, 0.2, broker.key(11), at / 60).round()
 }
 
 fn count_parked_writes(model: &impl Model, broker: &Broker, at: i64) -> f64 {

@@ -4,9 +4,7 @@ use std::ops::Range;
 
 use crate::data::cluster::BROKERS;
 use crate::data::metrics::catalog::{Catalog, gauge};
-use crate::data::metrics::model::{
-    Assignment, DrillModel, GROUPS, Group, Model, Placed, Role, Target,
-};
+use crate::data::metrics::model::{Assignment, DrillModel, Group, Model, Placed, Role, Target};
 use crate::data::noise::mix;
 use crate::store::Metadata;
 
@@ -30,7 +28,7 @@ pub fn add<M: Model>(catalog: &mut Catalog<M>) {
         let labels = [("address", address.as_str()), ("id", &id)];
         catalog.add(&BROKER_INFO, Target::KafkaExporter(Some(broker)), &labels, |_, _| 1.0);
     }
-    for group in &GROUPS {
+    for group in M::list_groups() {
         let (life, labels) = (find_life(&catalog.model, group), [("consumergroup", group.name)]);
         catalog.add_during(life, &MEMBERS, EXPORTER, &labels, |model, at| match group.role {
             Role::Replicator(index) => model.count_replicator_members(index, at),
@@ -79,7 +77,7 @@ fn add_per_assignment<M: Model>(
     metric: &Metadata,
     curve: impl Fn(&M, Assignment<M::Placement>, i64) -> f64 + Copy + Send + Sync + 'static,
 ) {
-    for group in &GROUPS {
+    for group in M::list_groups() {
         let Range { start, end } = find_life(&catalog.model, group);
         for placed in partitions.iter().filter(|placed| placed.is_read_by(group)) {
             let partition = &placed.partition;

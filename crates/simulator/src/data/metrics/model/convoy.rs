@@ -233,6 +233,8 @@ impl Model for ConvoyModel {
         }
     }
 
+    const REPLICATION_GROUPS: i64 = 8;
+
     fn job_started_at(&self) -> i64 {
         FIRST
     }

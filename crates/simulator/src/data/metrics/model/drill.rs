@@ -295,6 +295,8 @@ impl Model for DrillModel {
         if self.drill.is_skewed(at) { self.tallies.iter().map(lost).sum() } else { 0 }
     }
 
+    const REPLICATION_GROUPS: i64 = crate::drill::REPLICATION_GROUPS;
+
     fn job_started_at(&self) -> i64 {
         self.drill.job_restarted_at()
     }

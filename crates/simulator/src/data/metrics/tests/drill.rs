@@ -48,7 +48,7 @@ fn the_detection_queries_find_broker_a_at_the_page_and_nothing_before_the_job() 
     assert_eq!(prometheus.list_pods(IMBALANCE, PAGE).len(), 3);
     assert!(prometheus.find_value(CONCENTRATION, PAGE).is_some());
     let widths = prometheus.query_by("consumergroup", WIDE_MEMBERS, PAGE);
-    assert_eq!(widths.into_values().collect::<Vec<_>>(), [4_742.0; 8]);
+    assert_eq!(widths.into_values().collect::<Vec<_>>(), [4_742.0; 2]);
 
     for at in [PAGE - 13 * DAY, PAGE - 3_600] {
         assert_eq!(prometheus.read_value(r#"sum(up{job="kafka"})"#, at), 10.0);
@@ -167,7 +167,7 @@ fn offsets_agree_with_the_lag_and_with_the_brokers_messages() {
     let written = "sum(rate(kafka_topic_partition_current_offset[4m]) and on (topic, partition) kafka_topic_partition_leader == 1)";
     let appended = r#"rate(kafka_server_brokertopicmetrics_messagesin_total{pod="broker-a"}[4m])"#;
     for at in SETTLED_TIMES {
-        assert_eq!(prometheus.read_value(&agreeing, at), 8.0 * 4_742.0 + 2.0 * 105.0);
+        assert_eq!(prometheus.read_value(&agreeing, at), 2.0 * 4_742.0 + 2.0 * 105.0);
         prometheus.assert_agree(written, appended, 0.001, at);
     }
 }
