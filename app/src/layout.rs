@@ -7,6 +7,7 @@ pub(crate) mod clock;
 mod commands;
 pub(crate) mod connection;
 pub(crate) mod dialogs;
+mod drill;
 mod folded;
 pub(crate) mod frame;
 pub(crate) mod header;

@@ -6,6 +6,7 @@
 //! incidents in their data folder.
 
 pub(crate) mod cluster;
+pub(crate) mod drill;
 mod replay;
 mod story;
 mod tickets;

@@ -7,6 +7,7 @@ mod tasks;
 
 pub(crate) use startup::{load_custom_entries, load_declared_scopes};
 
+use crate::demo::drill::Drills;
 use crate::http::build_router;
 use crate::oidc::Provider;
 use axum::serve::ListenerExt;
@@ -91,14 +92,22 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let unusable = |source| ServeError::Listen { address: options.listen, source };
     let listener = TcpListener::bind(options.listen).await.map_err(unusable)?;
     let address = listener.local_addr().map_err(unusable)?;
-    // The demo's cluster runs until shutdown.
-    let Started { engine, cluster: _cluster } = settings.start_engine(&storage, address).await?;
+    let Started { engine, cluster } = settings.start_engine(&storage, address).await?;
+    // The demo's cluster runs until shutdown, and has the drill's data before any task reads it.
+    let drills = match cluster {
+        Some(cluster) => {
+            let drills = Drills::start(engine.clone(), cluster).await;
+            Some(drills.map_err(|error| ServeError::Demo(error.to_string()))?)
+        }
+        None => None,
+    };
     let provider = Provider::from_engine(&engine)?;
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let tasks = Tasks::start(&engine, &settings.automation, stopped.clone()).await?;
     announce(&engine, address, &settings.location).await;
 
-    let router = build_router(engine.clone(), &settings.automation, provider, stopped);
+    let router =
+        build_router(engine.clone(), &settings.automation, provider, drills.clone(), stopped);
     // Live events are small writes, which Nagle's algorithm would hold back.
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
     // Given the router itself, axum would copy every route for each connection.

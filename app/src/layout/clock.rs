@@ -1,5 +1,6 @@
 //! The current time, in UTC and in the user's zone.
 
+use super::navigation::use_navigation;
 use crate::api::account::ChooseZone;
 use crate::format::hour_and_minute;
 use crate::glue;
@@ -28,7 +29,12 @@ pub fn PageClock() -> impl IntoView {
 /// The label of a running clock. The demo's clock continues from its recordings, so it is not live.
 pub(crate) fn render_clock_label(page: PageContext) -> AnyView {
     let is_demo = page.frame.try_with_value(|frame| !frame.demo.is_empty()).unwrap_or_default();
-    status(Tone::Success, Icon::Dot, if is_demo { "Demo" } else { "Live" })
+    let label = match (use_navigation().read_untracked().drill, is_demo) {
+        (Some(_), _) => "Simulated",
+        (None, true) => "Demo",
+        (None, false) => "Live",
+    };
+    status(Tone::Success, Icon::Dot, label)
 }
 
 /// Chooses the zone shown beside UTC, suggesting the browser's.

@@ -1,6 +1,7 @@
 //! Loads an incident page and surrounds it with the sidebar, header and overlays.
 
 use super::connection::ConnectionNotice;
+use super::drill::render_drill_notice;
 use super::header::IncidentHeader;
 use super::history::AsOfBanner;
 use super::navigation::{Navigation, load_navigation};
@@ -162,7 +163,9 @@ fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> 
             <IncidentSidebar page/>
             <div class="workspace">
                 <IncidentHeader page tab/>
-                <div class="banners"><AsOfBanner page/> <ConnectionNotice/></div>
+                <div class="banners">
+                    {render_drill_notice()} <AsOfBanner page/> <ConnectionNotice/>
+                </div>
                 {body(page)}
             </div>
             <OverlayHost page/>

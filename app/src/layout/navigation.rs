@@ -1,5 +1,6 @@
 //! The data that the sidebar, the header and citations need beyond the page's frame.
 
+use super::drill::DrillStatus;
 use crate::api::codec::Text;
 use crate::ui::icon::Icon;
 use api::error::ApiError;
@@ -49,6 +50,8 @@ pub struct Navigation {
     /// The verdicts and disputes, which a question's row has no field for.
     #[serde(default)]
     questions: Vec<QuestionStatus>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) drill: Option<DrillStatus>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,6 +86,7 @@ impl Navigation {
             cautions: Cautions::new(state, names),
             claims: ClaimContext::new(state, names),
             questions: list_statuses(state, names),
+            drill: DrillStatus::find(state),
             ..Self::default()
         }
     }

@@ -5,6 +5,7 @@ pub(crate) mod alert_tokens;
 pub mod auth;
 pub(crate) mod credentials;
 mod disabling;
+pub(crate) mod drills;
 pub(crate) mod links;
 pub(crate) mod roster;
 pub(crate) mod seats;

@@ -60,8 +60,11 @@ impl Alerts for Engine {
     async fn list_firing(&self, session: &Session) -> Result<Vec<(String, String)>, ApiError> {
         let me = &self.require_account(session, "could not list the alerts")?.actor.id;
         let mut listed = Vec::new();
+        let offered = self.list_default_sources();
         for source in self.sources.known() {
-            if self.authorize_source(me, &source.name).await.is_ok() {
+            if offered.contains(&source.name)
+                && self.authorize_source(me, &source.name).await.is_ok()
+            {
                 let rules = self.sources.list_alert_rules(&source.name).await;
                 for rule in rules.iter() {
                     let alerts = Vec::from_iter(rule.list_firing().take(MAX_LISTED_ALERTS));

@@ -3,6 +3,7 @@
 mod absence;
 mod cited_time;
 pub(crate) mod deletion;
+mod drills;
 pub(crate) mod entries;
 pub(crate) mod execute;
 mod loans;

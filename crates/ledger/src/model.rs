@@ -5,6 +5,7 @@ pub mod actor;
 pub mod authoring;
 pub mod calculations;
 pub mod command;
+pub mod drill;
 pub mod entry;
 pub mod event;
 pub mod linked_runs;

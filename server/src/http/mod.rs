@@ -2,6 +2,7 @@
 
 mod assets;
 mod dialog;
+mod drill;
 mod evidence;
 pub mod export;
 mod guard;
@@ -21,6 +22,7 @@ mod upload;
 pub use crate::compat::http::*;
 pub use assets::build_id;
 
+use crate::demo::drill::Drills;
 use app::App;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
@@ -36,7 +38,7 @@ use leptos_axum::{
     AxumRouteListing, LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context,
 };
 use sources::config::AutomationConfig;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use tokio::sync::watch;
 use tower_http::CompressionLevel;
 use tower_http::compression::{CompressionLayer, DefaultPredicate, Predicate};
@@ -72,7 +74,7 @@ impl FromRef<AppState> for Engine {
 
 /// Builds the router without binding a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
-    build_router(engine, &AutomationConfig::default(), None, stopped)
+    build_router(engine, &AutomationConfig::default(), None, None, stopped)
 }
 
 /// Lists the pages only once in a process. While Leptos lists them, a resource that starts in any
@@ -87,6 +89,7 @@ pub(crate) fn build_router(
     engine: Engine,
     config: &AutomationConfig,
     provider: sso::SharedProvider,
+    drills: Option<Arc<Drills>>,
     stopped: watch::Receiver<bool>,
 ) -> Router {
     let automation = automation::router(&engine, config, stopped.clone());
@@ -127,6 +130,7 @@ pub(crate) fn build_router(
         .fallback(move |request: Request| not_found(request, context, document))
         .route("/sign-in/sso", get(sso::start).layer(Extension(provider.clone())))
         .route("/sign-in/sso/callback", get(sso::callback).layer(Extension(provider)))
+        .route("/sign-in/drill", post(drill::enter).layer(Extension(drills)))
         // The browser's code, beside the pages
         .route("/i/{slug}/state", get(live::state))
         .route("/i/{slug}/live", get(live::follow))

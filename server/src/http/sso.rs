@@ -172,7 +172,7 @@ async fn refuse(engine: &Engine, refusal: SsoRefusal, next: &str) -> Response {
     (cookie, Redirect::to(&page)).into_response()
 }
 
-fn set_cookie(
+pub(super) fn set_cookie(
     engine: &Engine,
     cookie: &str,
     path: &str,

@@ -11,7 +11,7 @@ use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::records::{DEMO_SLUG, DemoPerson, UNSOLVED_DEMO_SLUG};
+use api::records::{DEMO_SLUG, DemoPerson};
 use api::sign_in::{SSO_PATH, SignInMethods, SsoFailure};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
@@ -33,7 +33,7 @@ pub fn SignInPage() -> impl IntoView {
         let failure = find_param(&search, "error").and_then(|code| SsoFailure::from_code(&code));
         Suspend::new(async move {
             let (people, methods) = choices.await;
-            let demo = demo_card(&people, &next);
+            let demo = demo_cards(&people, &next);
             let sign_in = sign_in_card(&next, methods, failure, demo.is_none());
             (demo, sign_in)
         })
@@ -95,14 +95,23 @@ fn password_form(next: &str, is_primary: bool) -> AnyView {
     .into_any()
 }
 
-/// The buttons sign in as the first demo user.
-fn demo_card(people: &[DemoPerson], next: &str) -> Option<AnyView> {
+/// The buttons sign in as the first demo user, who coordinates. The second is an engineer.
+fn demo_cards(people: &[DemoPerson], next: &str) -> Option<AnyView> {
     let first = people.first()?.actor.0.clone();
-    let unsolved = view! {
-        <form class="card card-body stack welcome" method="post" action=BecomePerson::url()>
-            {hidden("next", format!("/i/{UNSOLVED_DEMO_SLUG}"))}
-            <p>"You have just been paged: a ticket shop's seat maps fail, and nobody knows why."</p>
-            <button class="button" name="person" value=first.clone()>"Solve an incident"</button>
+    let join = people.get(1).map(|engineer| {
+        let person = engineer.actor.0.clone();
+        view! { <button class="link" name="person" value=person>"Join as an engineer"</button> }
+    });
+    let drill = view! {
+        <form class="card card-body stack welcome" method="post" action="/sign-in/drill">
+            <p>
+                "You have just been paged: writes to a simulated Kafka cluster time out. "
+                "Query it, find the cause and fix it."
+            </p>
+            <button class="button primary" name="person" value=first.clone() autofocus>
+                "Start the drill"
+            </button>
+            {join}
         </form>
     };
     let next = if next == "/" { format!("/i/{DEMO_SLUG}") } else { next.to_owned() };
@@ -114,20 +123,18 @@ fn demo_card(people: &[DemoPerson], next: &str) -> Option<AnyView> {
             </li>
         }
     });
-    let card = view! {
+    let finished = view! {
         <form class="card card-body stack welcome" method="post" action=BecomePerson::url()>
             {hidden("next", next)}
             <p>"See how a team traced eight days of Kafka timeouts to their cause."</p>
-            <button class="button primary" name="person" value=first autofocus>
-                "Explore the demo"
-            </button>
+            <button class="button" name="person" value=first>"Explore the demo"</button>
             <details class="disclosure">
                 <summary>"Choose a role"</summary>
                 <ul class="stack tight">{roles.collect_view()}</ul>
             </details>
         </form>
     };
-    Some((card, unsolved).into_any())
+    Some((drill, finished).into_any())
 }
 
 /// A form that starts a session, and so ends with a redirect.

@@ -100,12 +100,12 @@ pub(super) async fn open_incident(
     Ok((StatusCode::CREATED, Json(Incident::from_state(engine, &slug, &state)?)))
 }
 
-/// One stream for each of `sources`, or for every configured source.
+/// One stream for each of `sources`, or for each of the default sources.
 pub(super) fn plan_streams(
     engine: &Engine,
     sources: Option<Vec<String>>,
 ) -> Result<Vec<NewStream>, Problem> {
-    let all = || engine.list_sources(None).into_iter().map(|source| source.name).collect();
+    let all = || engine.list_default_sources();
     let plan = |source: String| {
         check_source(engine, &source)?;
         Ok(NewStream { name: source.clone(), source: Some(source), owner: None })

@@ -3,6 +3,7 @@
 
 use super::tokens::Caller;
 use crate::access::auth::CREDENTIAL_PREFIX;
+use crate::access::drills::{is_in_reach, suits_incident};
 use crate::{Binding, Engine, failed};
 use api::backend::Session;
 use api::credentials::CredentialInfo;
@@ -122,7 +123,8 @@ impl CredentialCaller {
     }
 
     fn identify_wanted<'a>(&self, state: &State, key: &'a StreamKey) -> Wanted<'a> {
-        if state.stream(key).is_none() && self.engine.sources.find(&key.0).is_some() {
+        let source = self.engine.sources.find(&key.0).filter(|source| is_in_reach(source, state));
+        if state.stream(key).is_none() && source.is_some() {
             Wanted::Source(&key.0)
         } else {
             Wanted::Stream(key)
@@ -190,7 +192,8 @@ impl CredentialCaller {
         }
         for source in self.engine.sources.list() {
             let name = &source.config().name;
-            if Wanted::Source(name).find_stream(state).is_none()
+            if suits_incident(source, state)
+                && Wanted::Source(name).find_stream(state).is_none()
                 && self.engine.has_source_access(agent, name).await?
             {
                 unopened.push(name.clone());

@@ -12,7 +12,7 @@ use ledger::access::authorization::{Act, may};
 use ledger::access::solo::plan_taking;
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, NewTimelineEntry, WatchCommand};
+use ledger::model::command::{Command, NewStream, NewTimelineEntry, WatchCommand};
 use ledger::model::event::{Event, Occurred, Precision};
 use ledger::model::state::{EvidenceKind, State};
 
@@ -127,7 +127,10 @@ impl Engine {
     ) -> Result<(), ApiError> {
         self.authorize_stream(state, actor, stream)?;
         match state.stream(stream).and_then(|stream| stream.source.as_deref()) {
-            Some(source) => self.authorize_source(&actor.id, source).await,
+            Some(source) => {
+                self.check_reach(state, source)?;
+                self.authorize_source(&actor.id, source).await
+            }
             None => Ok(()),
         }
     }
@@ -140,6 +143,9 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         let source = match command {
+            Command::OpenStream(NewStream { source: Some(source), .. }) => {
+                return self.check_reach(state, source);
+            }
             Command::AskQuery { source, .. } | Command::KeepTry { source, .. } => source,
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 match state.evidence.get(evidence).map(|found| &found.what) {
@@ -149,6 +155,7 @@ impl Engine {
             }
             _ => return Ok(()),
         };
+        self.check_reach(state, source)?;
         self.authorize_source(&actor.id, source).await
     }
 }

@@ -34,8 +34,7 @@ impl Engine {
     ) -> Result<PastAlerts, ApiError> {
         let me = &self.require_account(session, "could not list the alerts")?.actor.id;
         let mut histories = Vec::new();
-        for source in self.sources.list() {
-            let name = &source.config().name;
+        for name in &self.list_default_sources() {
             if self.may_query(me, name).await?
                 && let Some(history) = self.sources.read_alert_history(name, REUSE_TIME)
             {

@@ -109,7 +109,9 @@ impl Engine {
         if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
             return Ok(relatives);
         }
-        let summaries = self.list_summaries(session).await?;
+        let mut summaries = self.list_summaries(session).await?;
+        // A drill is related to nothing. An earlier drill would give its answer away.
+        summaries.retain(|summary| !summary.is_drill);
         relatives.links = list_links(&transfers, &summaries);
         let own = summaries.iter().find(|summary| summary.ledger == ledger);
         let Some(own) = own else { return Ok(relatives) };

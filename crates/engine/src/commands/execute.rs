@@ -362,6 +362,17 @@ impl Engine {
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Slug, ApiError> {
+        self.open_amended(actor, command_id, command, &|_| ()).await
+    }
+
+    /// `amend` adds the server's own events to the first write.
+    pub(super) async fn open_amended(
+        &self,
+        actor: &Actor,
+        command_id: &CommandId,
+        command: &Command,
+        amend: &(dyn Fn(&mut Vec<Event>) + Sync),
+    ) -> Result<Slug, ApiError> {
         check_command_id(command_id)?;
         let Some(base) = suggest_slug(command) else {
             return Err(refuse(
@@ -377,7 +388,9 @@ impl Engine {
         for number in 1..1000 {
             // The previous round or a repeat of this command, even a concurrent one, has created it.
             if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
-                self.execute(actor, &ledger, command_id, command).await?;
+                let (incident, commands) =
+                    (self.load_incident(&ledger).await?, std::slice::from_ref(command));
+                self.execute_all(actor, &incident, command_id, commands, amend).await?;
                 return Ok(slug);
             }
             let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });

@@ -11,6 +11,7 @@ pub(crate) use resolution::{find_final_leadership, find_resolution};
 
 use super::AlertFollower;
 use super::is_ongoing;
+use crate::access::drills::suits_incident;
 use crate::queries::targets::SourceFacts;
 use analysis::kafka::{consumer_groups, leadership, list_undecided_labels};
 use evidence::time::Micros;
@@ -76,8 +77,11 @@ impl AlertFollower {
             .or_else(|| Some(state.find_main_metric()?.source));
         let streams = state.streams.iter().filter_map(|stream| {
             let source = stream.source.clone()?;
-            let has_metrics = self.sources.find(&source)?.descriptor().has_metrics();
-            has_metrics.then(|| MetricStream { key: stream.key.clone(), source })
+            let found = self.sources.find(&source).filter(|found| suits_incident(found, state))?;
+            found
+                .descriptor()
+                .has_metrics()
+                .then(|| MetricStream { key: stream.key.clone(), source })
         });
         let best = streams.min_by_key(|stream| Some(&stream.source) != preferred.as_ref());
         best.filter(|stream| self.sources.is_live_source(&stream.source))

@@ -54,7 +54,7 @@ impl AlertFollower {
             && self.clock.now() < due.plus_secs(MAX_DELAY_SECS)
             && state
                 .choose_metric(action)
-                .is_some_and(|effect| self.sources.is_live_source(&effect.source))
+                .is_some_and(|effect| self.sources.is_live_for(state, &effect.source))
             && measurement_stage(state, action) != Some(MeasurementStage::Final)
     }
 

@@ -77,8 +77,9 @@ impl AlertFollower {
         state: Arc<State>,
         viewer: ActorId,
     ) -> Result<Option<Present>, ApiError> {
-        let effect =
-            state.find_main_metric().filter(|effect| self.sources.is_live_source(&effect.source));
+        let effect = state
+            .find_main_metric()
+            .filter(|effect| self.sources.is_live_for(&state, &effect.source));
         let Some(effect) = effect.filter(|_| is_ongoing(&state)) else {
             return Ok(None);
         };

@@ -1,4 +1,4 @@
-//! Feeds the new events of all incidents to `automation::notifications`.
+//! Feeds the new events of all incidents except the demo's drills to `automation::notifications`.
 //!
 //! A running server receives each event once, by the positions in its memory. A server that starts
 //! or takes over skips only what was acknowledged, so it may receive an event again. Before the
@@ -142,7 +142,9 @@ impl ChangeFeed {
         let ledger = &row.ledger;
         // An entry's `wall` is what the clock showed, and its `at` is the highest `wall` so far. So
         // if the last `at` is before the cutoff, every entry is.
-        if engine.store.head(ledger).await.map_err(failed)?.at < self.find_cutoff() {
+        if engine.store.head(ledger).await.map_err(failed)?.at < self.find_cutoff()
+            || engine.demo && engine.state(ledger).await?.is_drill()
+        {
             return Ok(row.last_seq);
         }
         let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;

@@ -73,6 +73,8 @@ pub(crate) struct Summary {
     /// Few incidents have one, so it is boxed.
     #[serde(default)]
     pub rule_choice: Option<Box<RuleChoice>>,
+    #[serde(default)]
+    pub is_drill: bool,
 }
 
 impl Summary {
@@ -97,7 +99,8 @@ impl Summary {
             alerts: AlertFacts::of(state),
             status_at: state.stand.last().map(|status| status.stamp.at),
             status_warning: check_live_summary(state).status,
-            rule_choice: state.find_rule_choice().map(Box::new),
+            rule_choice: state.find_rule_choice().filter(|_| !state.is_drill()).map(Box::new),
+            is_drill: state.is_drill(),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }

@@ -42,6 +42,7 @@ impl Engine {
             // Only a hash means the same in every repository.
             let may_have_it = descriptor.has_code() && (is_hash(commit) || repository == name);
             if !may_have_it
+                || self.check_reach(state, name).is_err()
                 || !self.permit_code_lookup(state, &me.actor, &record.recorded.by, name).await?
             {
                 continue;

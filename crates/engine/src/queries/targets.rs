@@ -1,5 +1,6 @@
 //! Tells which sources Inquest can query by itself, and which only replay a recording.
 
+use crate::access::drills::suits_incident;
 use ledger::id::StreamKey;
 use ledger::model::event::Effect;
 use ledger::model::state::State;
@@ -20,6 +21,8 @@ pub(crate) struct Target {
 pub(crate) trait SourceFacts {
     fn list_scan_targets(&self, state: &State) -> Vec<Target>;
     fn is_live_source(&self, source: &str) -> bool;
+    /// Whether what the source shows now is the present of this incident.
+    fn is_live_for(&self, state: &State, source: &str) -> bool;
     fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix>;
 }
 
@@ -28,7 +31,9 @@ impl SourceFacts for Sources {
         let mut targets: Vec<Target> = Vec::new();
         for stream in &state.streams {
             let source = stream.source.as_deref().and_then(|name| self.find(name));
-            let Some(source) = source else { continue };
+            let Some(source) = source.filter(|source| suits_incident(source, state)) else {
+                continue;
+            };
             let config = source.config();
             let is_recording = source.recorded_until().is_some();
             let kind = source.descriptor();
@@ -50,6 +55,11 @@ impl SourceFacts for Sources {
     fn is_live_source(&self, source: &str) -> bool {
         let source = self.find(source);
         source.is_some_and(|source| matches!(source.config().reach, Connection::Live(_)))
+    }
+
+    fn is_live_for(&self, state: &State, source: &str) -> bool {
+        self.is_live_source(source)
+            && self.find(source).is_some_and(|source| suits_incident(source, state))
     }
 
     fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {

@@ -173,6 +173,7 @@ impl Engine {
         if let (Some(found), Some(watch)) = (state.evidence.get(&evidence), &state.watch)
             && let EvidenceKind::Run(run) = &found.what
             && self.find_watch_obstacle(run).is_none()
+            && self.check_reach(&state, &run.source).is_ok()
         {
             let request = QueryRequest {
                 source: run.source.clone(),

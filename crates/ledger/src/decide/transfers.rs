@@ -29,6 +29,9 @@ pub fn check_merge(source: &State, target: &State, actor: &Actor) -> Result<(), 
         return Err(Refusal::new(RefusalKind::Forbidden, MERGE, why, "Ask the coordinator."));
     }
     check_in_charge(source, actor, MERGE)?;
+    if source.is_drill() || target.is_drill() {
+        return Err(conflict("one of them is a drill", "Resolve or close the drill instead."));
+    }
     if !is_writable(target) || target.transfers().find_merge().is_some() {
         return Err(conflict("this incident is closed or merged", "Merge into an open one."));
     }
@@ -65,6 +68,10 @@ pub fn plan_merge(state: &State, to: &LedgerId, by: &ActorId, command: &CommandI
 /// With the reason why it cannot.
 pub fn find_movable_alert(state: &State, id: TimelineEntryId) -> Result<&str, Refusal> {
     let invalid = |why: String, hint: &str| Refusal::new(RefusalKind::Invalid, MOVE, why, hint);
+    if state.is_drill() {
+        let why = "the incident is a drill, and the new one would be real";
+        return Err(invalid(why.to_owned(), "Leave the alert here."));
+    }
     let entry = state.moments.get(&id).filter(|entry| {
         find_last_report(state, entry).is_some_and(|report| !report.fingerprint.is_empty())
     });

@@ -290,7 +290,9 @@ impl Engine {
         let Some(start) = alerts.first().map(|first| first.window.start) else { return Ok(None) };
         let mut candidates = self.list_summaries(session).await?;
         // The clocks of the source and of this server may differ.
-        candidates.retain(|summary| summary.row.opened >= start.plus_secs(-CURRENT_SECS));
+        candidates.retain(|summary| {
+            !summary.is_drill && summary.row.opened >= start.plus_secs(-CURRENT_SECS)
+        });
         candidates.sort_by_key(|summary| {
             summary.row.onset.unwrap_or(summary.row.opened).0.abs_diff(start.0)
         });

@@ -61,6 +61,7 @@ impl Engine {
         let mut earlier = self.0.summaries.select(|other| {
             other.ended().is_some_and(|ended| ended >= began.plus_secs(-LOOKBACK_SECS))
                 && other.row.onset.or(other.alerts.first_fired).is_some_and(|start| start < began)
+                && !(state.is_drill() || other.is_drill)
                 && !other.alerts.is_closed_by_inquest
                 && other.alerts.transfers.find_merge().is_none()
                 && !is_elsewhere(&incident.labels, &other.labels)

@@ -226,7 +226,7 @@ impl Engine {
         let incident = source.incident.as_ref().ok_or(ApiError::Missing)?;
         let to_stream =
             |name: String| NewStream { name: name.clone(), source: Some(name), owner: None };
-        let sources = self.list_sources(None).into_iter().map(|found| to_stream(found.name));
+        let sources = self.list_default_sources().into_iter().map(to_stream);
         let mut labels = incident.labels.clone();
         let (scope, roles) = (source.scope(), self.sources.merge_roles());
         labels.retain(|name, _| is_environment_label(name, &scope) || roles.names_place(name));

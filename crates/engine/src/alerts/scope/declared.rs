@@ -29,7 +29,7 @@ impl Engine {
         alert: &Alert,
     ) -> Result<Option<Scope>, ApiError> {
         let state = self.state(ledger).await?;
-        if !self.has_live_scan_target(&state) {
+        if state.is_drill() || !self.has_live_scan_target(&state) {
             return Ok(None);
         }
         let mut labels = state.list_firing_labels(alert);

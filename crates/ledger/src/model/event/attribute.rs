@@ -180,6 +180,8 @@ pub enum Attribute {
     LoanEnds,
     /// `true` on a query of a [simulated](crate::model::simulated) source.
     Simulated,
+    /// The [`DrillRecord`](crate::model::drill::DrillRecord) of an incident that is an exercise.
+    Drill,
 }
 
 impl Attribute {
@@ -241,6 +243,7 @@ impl Attribute {
             Self::SoloStart => "start of solo mode",
             Self::StandIn => "stand-in",
             Self::LoanEnds => "end of lent access",
+            Self::Drill => "record of a drill",
             Self::CoordinatorActive => "activity of the coordinator",
             Self::Invitations => "list of invitations",
             Self::Appendices => "list of appendices",
@@ -293,6 +296,7 @@ impl Attribute {
             | Self::StandIn
             | Self::CoordinatorActive
             | Self::LoanEnds
+            | Self::Drill
             | Self::Invitations
             | Self::AgentOwner
             | Self::CallLink
@@ -394,7 +398,8 @@ impl Attribute {
             || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::MetricDescription)
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
-            || matches!(self, Self::ReportEdit | Self::ReportOutline | Self::Simulated)
+            || matches!(self, Self::ReportEdit | Self::ReportOutline)
+            || matches!(self, Self::Simulated | Self::Drill)
             || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
             || self.is_keyed()
     }

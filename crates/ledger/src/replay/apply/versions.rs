@@ -106,6 +106,7 @@ fn is_unprinted(event: &Event, profile: Profile) -> bool {
             | Attribute::SoloStart
             | Attribute::StandIn
             | Attribute::LoanEnds
+            | Attribute::Drill
             | Attribute::CoordinatorActive => true,
             Attribute::CustomerTitle | Attribute::CustomerText => profile != Profile::Customer,
             Attribute::ReportOutline | Attribute::ReportSection => profile == Profile::Customer,

@@ -1,0 +1,40 @@
+//! Says on every page of a drill that its cluster is simulated.
+
+use super::navigation::use_navigation;
+use crate::ui::status::{Tone, notice};
+use ledger::model::state::State;
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum DrillStatus {
+    Current,
+    Replaced,
+}
+
+impl DrillStatus {
+    /// `None` unless the incident is a drill.
+    pub(super) fn find(state: &State) -> Option<Self> {
+        let is_current = state.find_current_drill().is_some();
+        state.is_drill().then_some(if is_current { Self::Current } else { Self::Replaced })
+    }
+}
+
+pub(super) fn render_drill_notice() -> AnyView {
+    let navigation = use_navigation();
+    let status = Memo::new(move |_| navigation.read().drill);
+    let render = move || {
+        let text = match status.get()? {
+            DrillStatus::Current => {
+                "The cluster is simulated, and reacts when you mark a proposed action as done. \
+                 Inquest never acts on a real cluster."
+            }
+            DrillStatus::Replaced => {
+                "Its simulated cluster now plays a later drill, so this one takes no more queries."
+            }
+        };
+        Some(notice(Tone::Info, view! { <b>"This is a drill. "</b> {text} }))
+    };
+    render.into_any()
+}

@@ -1,0 +1,66 @@
+//! Opens drills, and records which of them the simulated sources show. For the server's own use.
+
+use crate::Engine;
+use crate::access::command_line_session;
+use crate::requests::ids;
+use api::error::ApiError;
+use ledger::id::{ActionId, LedgerId, Slug};
+use ledger::model::actor::Actor;
+use ledger::model::command::{Command, NewIncident};
+use ledger::model::drill::DrillRecord;
+use ledger::model::event::Event;
+use ledger::model::state::State;
+use std::collections::BTreeMap;
+
+impl Engine {
+    /// The mark is part of the first write, so that nothing ever takes the drill for a real incident.
+    pub async fn open_drill(
+        &self,
+        actor: &Actor,
+        incident: NewIncident,
+        record: &DrillRecord,
+    ) -> Result<Slug, ApiError> {
+        let mark = |events: &mut Vec<Event>| events.push(record.to_event());
+        self.open_amended(actor, &ids::command(), &Command::OpenIncident(incident), &mark).await
+    }
+
+    /// The newest drill, unless it has been replaced.
+    pub async fn find_current_drill(&self) -> Result<Option<LedgerId>, ApiError> {
+        let summaries = self.list_summaries(&command_line_session()).await?;
+        let Some(newest) = summaries.iter().find(|summary| summary.is_drill) else {
+            return Ok(None);
+        };
+        Ok(self.state(&newest.ledger).await?.find_current_drill().map(|_| newest.ledger.clone()))
+    }
+
+    /// Records the actions that the simulation reacts to.
+    pub async fn record_remedies(
+        &self,
+        ledger: &LedgerId,
+        remedies: &BTreeMap<ActionId, String>,
+    ) -> Result<(), ApiError> {
+        self.change_drill(ledger, &|record| record.remedies.clone_from(remedies)).await
+    }
+
+    /// Cuts all drills off from their sources, before those get the data of a new one.
+    pub async fn retire_drills(&self) -> Result<(), ApiError> {
+        let summaries = self.list_summaries(&command_line_session()).await?;
+        for drill in summaries.iter().filter(|summary| summary.is_drill) {
+            self.change_drill(&drill.ledger, &|record| record.is_replaced = true).await?;
+        }
+        Ok(())
+    }
+
+    async fn change_drill(
+        &self,
+        ledger: &LedgerId,
+        change: &(dyn Fn(&mut DrillRecord) + Sync),
+    ) -> Result<(), ApiError> {
+        let derive = |state: &State| {
+            let Some(mut record) = state.find_current_drill() else { return Vec::new() };
+            change(&mut record);
+            vec![record.to_event()]
+        };
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+    }
+}
