@@ -122,13 +122,22 @@ fn source_fields(sources: Vec<SourceCard>) -> AnyView {
         let text = "No sources are configured. You can still attach files and links as evidence.";
         return view! { <p class="meta">{text}</p> }.into_any();
     }
-    let has_live_source = sources.iter().any(|source| !source.recording);
+    let has_real_source = sources.iter().any(|source| find_demo_kind(source).is_none());
     let choices = sources.into_iter().map(|source| {
-        let checked = !(source.recording && has_live_source);
-        let label = format!("{}{}", source.name, if source.recording { " (recorded)" } else { "" });
+        let kind = find_demo_kind(&source);
+        let checked = kind.is_none() || !has_real_source;
+        let label = match kind {
+            Some(kind) => format!("{} ({kind})", source.name),
+            None => source.name.clone(),
+        };
         view! { <Checkbox name="sources[]" label value=source.name checked/> }
     });
     choice_group("Sources", choices.collect_view().into_any())
+}
+
+/// `None` for a real source.
+fn find_demo_kind(source: &SourceCard) -> Option<&'static str> {
+    source.recording.then_some("recorded").or(source.is_simulated().then_some("simulated"))
 }
 
 /// Solo mode is on until an investigator is selected.

@@ -1,0 +1,72 @@
+// The demo's drill, on a server whose clock a test can move forward.
+
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { desk, until } from "../browser/desk.mjs";
+import { startServer } from "../browser/support.mjs";
+import { createClock } from "./clock.mjs";
+
+/** Long enough for a first look on a busy machine. */
+export const PATIENCE_MS = 120_000;
+/** An action is measured for two minutes, and its last sample may take another scrape. */
+const MEASURING_SECS = 140;
+
+const findAttribute = (attributes, name) => attributes.find(([key]) => key === name)?.[1].text;
+
+/** Starts `inquest demo`, with `config` (TOML) if there is one. */
+export async function startDrillServer(context, config) {
+  const data = await mkdtemp(join(tmpdir(), "inquest-drill-"));
+  const command = ["demo"];
+  if (config) {
+    await writeFile(join(data, "inquest.toml"), config);
+    command.push("--config", join(data, "inquest.toml"));
+  }
+  let server;
+  // Hooks run in order, and the server needs its clock until it has stopped.
+  context.after(async () => {
+    await server?.stop();
+    await rm(data, { recursive: true });
+  });
+  const clock = await createClock(context);
+  const start = async () => (server = await startServer(command, { data, env: clock.env }));
+  await start();
+  let skippedSecs = 0;
+
+  /** Presses the sign-in page's first button. */
+  async function enter(person = "demo-coordinator") {
+    const response = await fetch(`${server.address}/sign-in/drill`, { method: "POST", redirect: "manual", body: new URLSearchParams({ person }) });
+    assert.equal(response.status, 303, await response.text());
+    const user = desk(server.address, response.headers.getSetCookie()[0].split(";")[0]);
+    const slug = response.headers.get("location").replace("/i/", "");
+    const loadState = async () => (await (await user.get(`/i/${slug}/state`)).json()).state;
+    return {
+      ...user,
+      slug,
+      loadState,
+      write: (endpoint, fields) => user.send(endpoint, { slug, ...fields }),
+      waitForFirstLook: () => until("the end of the first look", async () => findAttribute((await loadState()).attributes, "first_pass") === "finished", PATIENCE_MS),
+      /** The values of an instant query, by their label `pod`. */
+      async readByPod(text, at = "now") {
+        const { id } = await user.run(slug, { stream: "metrics", language: "promql", text, from: at, to: at, step: "instant" });
+        const { data } = await (await user.get(`/i/${slug}/${id}/raw`)).json();
+        return Object.fromEntries(data.result.map(({ metric, value }) => [metric.pod ?? "", Number(value[1])]));
+      },
+    };
+  }
+
+  return {
+    data,
+    get address() {
+      return server.address;
+    },
+    enter,
+    /** Moves the clock to the end of the window in which the latest action is measured. */
+    skipMeasuring: () => clock.shift(`+${(skippedSecs += MEASURING_SECS)}`),
+    async restart() {
+      await server.stop();
+      await start();
+    },
+  };
+}
