@@ -216,7 +216,8 @@ fn find_arrival(inbox: &Inbox<'_>) -> Option<Message> {
     // After a handover, the streams may have stayed with the earlier coordinator.
     let holds_stream =
         inbox.state.streams.iter().any(|stream| stream.owner.as_ref() == Some(inbox.me));
-    if !(incident.solo && inbox.coordinates() && holds_stream) {
+    // A drill has colleagues from its start, and a team would leave its visitor unable to query.
+    if !(incident.solo && inbox.coordinates() && holds_stream) || inbox.state.is_drill() {
         return None;
     }
     let mut colleagues = Vec::new();
