@@ -53,7 +53,7 @@ test("the cluster follows the actions on record, whatever their wording or state
   await server.restart();
   await server.skipMeasuring();
   drill = await server.enter();
-  assert.deepEqual(await listStalled(drill), []);
+  await waitForStalled([]);
   assert.deepEqual(await listStalled(drill, "-3m"), ["broker-d"]);
   await until("the end of the alert", async () => listAlerts(await drill.loadState())[0].occurred.until);
 });
@@ -65,8 +65,8 @@ test("a new drill leaves the ended one as it was, even if that is taken up again
   await earlier.write("record-action", { action: "A-3" });
   await server.skipMeasuring();
   await until("the verdict", async () => /Recovered/.test(await (await earlier.get(`/i/${earlier.slug}/A-3`)).text()), PATIENCE_MS);
-  await earlier.write("change-state", { state: "resolved", why: "" });
   await server.skipMeasuring();
+  await earlier.write("change-state", { state: "resolved", why: "" });
 
   const later = await server.enter();
   assert.notEqual(later.slug, earlier.slug);
@@ -89,7 +89,7 @@ test("with a configuration, the drill and real incidents share no source, chat o
   const server = await startDrillServer(context, chat.config + describeSource("real", "prometheus", source));
   const drill = await server.enter();
   await drill.waitForFirstLook();
-  await drill.write("change-state", { state: "identified", why: "" });
+  await drill.write("change-state", { state: "mitigated", why: "" });
   await assert.rejects(drill.write("open-stream", { name: "Real", source: "real" }), /only simulated sources/);
   await waitForIdle(server);
   // The check of a source's health belongs to no incident.

@@ -9,7 +9,7 @@ import { startServer } from "../browser/support.mjs";
 import { createClock } from "./clock.mjs";
 
 /** Long enough for a first look on a busy machine. */
-export const PATIENCE_MS = 120_000;
+export const PATIENCE_MS = 150_000;
 /** An action is measured for two minutes, and its last sample may take another scrape. */
 const MEASURING_SECS = 140;
 
@@ -30,7 +30,9 @@ export async function startDrillServer(context, config) {
     await rm(data, { recursive: true });
   });
   const clock = await createClock(context);
-  const start = async () => (server = await startServer(command, { data, env: clock.env }));
+  // Reading the clock's file at every look at the clock would slow the server down severalfold.
+  const env = { ...clock.env, FAKETIME_NO_CACHE: undefined, FAKETIME_CACHE_DURATION: "1" };
+  const start = async () => (server = await startServer(command, { data, env }));
   await start();
   let skippedSecs = 0;
 
@@ -63,7 +65,14 @@ export async function startDrillServer(context, config) {
     },
     enter,
     /** Moves the clock to the end of the window in which the latest action is measured. */
-    skipMeasuring: () => clock.shift(`+${(skippedSecs += MEASURING_SECS)}`),
+    async skipMeasuring() {
+      // Entering brings the cluster up to date, which the skipped seconds would have done.
+      const { get } = await enter();
+      const readClock = async () => (await (await get("/rpc/incidents")).json()).now / 1e6;
+      const before = await readClock();
+      await clock.shift(`+${(skippedSecs += MEASURING_SECS)}`);
+      await until("the later time", async () => (await readClock()) >= before + MEASURING_SECS);
+    },
     async restart() {
       await server.stop();
       await start();

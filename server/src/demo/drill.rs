@@ -60,6 +60,8 @@ impl Drills {
     }
 
     async fn find_or_open(&self) -> Result<Slug, ApiError> {
+        // A drill that is about to be replaced must first hear that its alert has ended.
+        self.follow().await;
         let mut playing = self.playing.lock().await;
         if let Some(Playing { ledger, .. }) = &*playing
             && let Some(slug) = self.engine.store.find_slug(ledger).await.map_err(failed)?

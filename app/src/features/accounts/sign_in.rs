@@ -100,7 +100,13 @@ fn demo_cards(people: &[DemoPerson], next: &str) -> Option<AnyView> {
     let first = people.first()?.actor.0.clone();
     let join = people.get(1).map(|engineer| {
         let person = engineer.actor.0.clone();
-        view! { <button class="link" name="person" value=person>"Join as an engineer"</button> }
+        view! {
+            <details class="disclosure">
+                <summary>"Bring a second person"</summary>
+                <button class="link" name="person" value=person>"Join as an engineer"</button>
+                <p class="meta">"enters the same drill, as " {engineer.name.clone()}</p>
+            </details>
+        }
     });
     let drill = view! {
         <form class="card card-body stack welcome" method="post" action="/sign-in/drill">

@@ -33,7 +33,7 @@ const MAX_QUERY_WAIT: Duration = Duration::from_secs(60);
 
 pub(super) async fn investigate(incident: &Incident<'_>, course: &Drill) -> Result<(), ApiError> {
     report_drain(&Colleague::join(incident, OPS_ON_CALL).await?, course).await?;
-    blame_release(&Colleague::join(incident, DEVELOPER).await?, course).await?;
+    blame_release(&Colleague::join(incident, DEVELOPER).await?).await?;
     find_slow_broker(&Colleague::join(incident, KAFKA_ON_CALL).await?).await
 }
 
@@ -46,14 +46,14 @@ async fn report_drain(ops: &Colleague<'_>, course: &Drill) -> Result<(), ApiErro
 }
 
 /// The finding is wrong: it has only the order of events on its side.
-async fn blame_release(developer: &Colleague<'_>, course: &Drill) -> Result<(), ApiError> {
+async fn blame_release(developer: &Colleague<'_>) -> Result<(), ApiError> {
     let release = developer.query(PUBLISHER_LOGS, "lucene", "event:deployed").await?;
     let failures = developer.query(PUBLISHER_LOGS, "lucene", "event:batch_failed").await?;
-    let text = format!("Released publisher {RELEASED_VERSION}");
-    developer.note_change(course.released_at(), text, release).await?;
-    let claim = "The publisher's release broke publishing: batches began to time out minutes after \
-                 it went out.";
-    developer.record_finding(PUBLISHER_LOGS, claim, vec![release, failures]).await?;
+    let claim = format!(
+        "The publisher's release {RELEASED_VERSION} broke publishing: batches began to time out \
+         minutes after it went out."
+    );
+    developer.record_finding(PUBLISHER_LOGS, &claim, vec![release, failures]).await?;
     developer.hand_over(PUBLISHER_LOGS, Some(COORDINATOR)).await
 }
 
@@ -65,9 +65,9 @@ async fn find_slow_broker(on_call: &Colleague<'_>) -> Result<(), ApiError> {
     on_call.hand_over(METRICS, Some(COORDINATOR)).await?;
     let question = Command::AskQuestion {
         stream: METRICS.into(),
-        text: "Does any consumer group fetch thousands of partitions with one member? Try \
+        text: "Does any consumer group fetch thousands of partitions with one member? Try this: \
                `count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) \
-               (kafka_consumergroup_members)`."
+               (kafka_consumergroup_members)`"
             .to_owned(),
         window: None,
         component: None,

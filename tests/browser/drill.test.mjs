@@ -1,0 +1,116 @@
+// Takes the demo's drill from the sign-in page to its report. The server's clock skips the minutes in which an action is measured.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { Visitor } from "../../tools/pictures/visitor.mjs";
+import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
+import { hydrated } from "./demo.mjs";
+import { findBarriers, launchBrowser, openPage } from "./support.mjs";
+import { chooseFromMenu, failWithPage, replaceQuery } from "./ui.mjs";
+
+const PARTITIONS_PER_MEMBER = "count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) (kafka_consumergroup_members)";
+const RETRACTION = "The writes wait inside broker-a, where follower fetches are slow too.";
+const CAUSE = "The replication job runs with one member in each group, and its wide fetches block broker-a.";
+
+async function arrive(browser, server) {
+  const { page, complaints } = await openPage(browser);
+  page.setDefaultTimeout(PATIENCE_MS);
+  await page.goto(server.address);
+  await hydrated(page);
+  return Object.assign(new Visitor(page, async () => {}), { complaints });
+}
+
+async function waitForDrill(you) {
+  await you.page.waitForURL("**/i/drill-*");
+  await hydrated(you.page);
+  await you.see("Inquest never acts on a real cluster", you.page.locator(".banners"));
+}
+
+async function openStream(you, name, search = "") {
+  const path = await you.sidebar.getByRole("link", { name, exact: true }).getAttribute("href");
+  await you.page.goto(new URL(path + search, you.page.url()).href);
+  await hydrated(you.page);
+}
+
+/** Types a query, and waits for a text in its result. */
+async function runQuery({ page }, text, expected) {
+  await replaceQuery(page, text);
+  const [response] = await Promise.all([page.waitForResponse(/rpc\/(run-query|explore)$/), page.keyboard.press("Control+Enter")]);
+  const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
+  await card.getByText(expected).filter({ visible: true }).first().waitFor();
+}
+
+/** Approves an action, marks it as done and waits for its verdict. */
+async function carryOut(you, server, id, verdict) {
+  await you.click("Overview", you.sidebar);
+  await you.main.getByRole("region", { name: "Decisions" }).getByRole("listitem").filter({ hasText: id }).getByRole("link", { name: "Approve" }).click();
+  await you.submit("Approve");
+  await you.click("Actions", you.main.getByRole("tablist"));
+  const actions = you.main.getByRole("tabpanel", { name: "Actions" });
+  await Promise.all([you.page.waitForResponse(/rpc\/record-action$/), you.click("Mark done", actions)]);
+  await server.skipMeasuring();
+  await you.see(verdict, actions);
+}
+
+async function investigate(you, engineer, server) {
+  await you.page.getByRole("button", { name: "Start the drill" }).and(you.page.locator(":focus")).press("Enter");
+  await waitForDrill(you);
+  await you.see("Kafka on-call asks you", you.page.getByRole("region", { name: "For you" }));
+  await you.see("broker-a became blocked", you.main.getByRole("region", { name: "Leads" }));
+  await you.main.getByText("First look running").waitFor({ state: "detached" });
+  assert.deepEqual(await findBarriers(you.page), []);
+
+  await openStream(you, "Metrics");
+  await replaceQuery(you.page, "kafka_consumergroup_mem");
+  await you.page.getByRole("option", { name: "kafka_consumergroup_members" }).waitFor();
+  await runQuery(you, PARTITIONS_PER_MEMBER, "replicator-1");
+  await you.fill("What does this result show?", "One member of each replication group fetches 4,742 partitions.");
+  await you.see("Found in the cited evidence");
+  await you.click("Record finding");
+  await you.see("F-3 saved", you.page.locator("body"));
+  await openStream(you, "Publisher logs", "?language=lucene");
+  await runQuery(you, "level:ERROR", "the operation was canceled");
+  await openStream(you, "Publisher logs", "?language=dsl");
+  await runQuery(you, '{"query": {"term": {"event": "deployed"}}}', "2.14.1 deployed");
+
+  await engineer.click("Bring a second person");
+  await engineer.click("Join as an engineer");
+  await waitForDrill(engineer);
+  await openStream(engineer, "Broker logs", "?explore=1");
+  await runQuery(engineer, "message: shutdown", "controlled shutdown");
+  await engineer.click("Overview", engineer.sidebar);
+
+  await you.click("Overview", you.sidebar);
+  await chooseFromMenu(you.page, "Actions for F-1", "Retract");
+  await you.fill("Reason", RETRACTION, you.dialog);
+  await you.submit("Retract");
+  await engineer.see(RETRACTION);
+
+  await carryOut(you, server, "A-1", "No effect");
+  await carryOut(you, server, "A-3", "Recovered");
+  await engineer.see(/Cleared|Recovered/, engineer.main.getByRole("region", { name: "Alert" }));
+
+  await you.click("Resolve incident");
+  await you.fill("How did it cause the impact?", CAUSE, you.dialog);
+  await you.click("Resolve and open the report", you.dialog);
+  await you.page.waitForURL("**/post-mortem");
+  await hydrated(you.page);
+  await you.click("Export");
+  const [download] = await Promise.all([you.page.waitForEvent("download"), you.click("HTML")]);
+  return readFile(await download.path(), "utf8");
+}
+
+test("a visitor queries the cluster, retracts a finding, tries a useless action, fixes it and exports the report", async (context) => {
+  const browser = await launchBrowser();
+  context.after(() => browser.close());
+  const server = await startDrillServer(context);
+  const [engineer, you] = [await arrive(browser, server), await arrive(browser, server)];
+
+  const report = await investigate(you, engineer, server).catch((error) => failWithPage(error, you.page, you.complaints));
+
+  for (const text of [CAUSE, RETRACTION, "(simulated", "<svg"]) assert.ok(report.includes(text), text);
+  assert.match(report, /Scale the publisher out[^]*no effect/i);
+  assert.match(report, /Stop the replication job[^]*recovered/i);
+  assert.deepEqual([...you.complaints, ...engineer.complaints], []);
+});
