@@ -45,7 +45,7 @@ async function runQuery({ page }, text, expected) {
 async function carryOut(you, server, id, verdict) {
   await you.click("Overview", you.sidebar);
   await you.main.getByRole("region", { name: "Decisions" }).getByRole("listitem").filter({ hasText: id }).getByRole("link", { name: "Approve" }).click();
-  await you.submit("Approve");
+  await you.submit("Save decision");
   await you.click("Actions", you.main.getByRole("tablist"));
   const actions = you.main.getByRole("tabpanel", { name: "Actions" });
   await Promise.all([you.page.waitForResponse(/rpc\/record-action$/), you.click("Mark done", actions)]);

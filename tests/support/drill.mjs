@@ -67,8 +67,8 @@ export async function startDrillServer(context, config) {
     /** Moves the clock to the end of the window in which the latest action is measured. */
     async skipMeasuring() {
       // Entering brings the cluster up to date, which the skipped seconds would have done.
-      const { get } = await enter();
-      const readClock = async () => (await (await get("/rpc/incidents")).json()).now / 1e6;
+      await enter();
+      const readClock = async () => Date.parse((await fetch(`${server.address}/healthz`)).headers.get("date")) / 1000;
       const before = await readClock();
       await clock.shift(`+${(skippedSecs += MEASURING_SECS)}`);
       await until("the later time", async () => (await readClock()) >= before + MEASURING_SECS);
