@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
-import { ALL_APPENDICES, desk } from "../browser/desk.mjs";
+import { ALL_APPENDICES, desk, until } from "../browser/desk.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 
 const slug = "lock-convoy";
@@ -70,6 +70,15 @@ test("a stream says that its source is simulated, and the ticket shop's stay rec
   const shop = await readPage("/i/slow-seat-maps/s/metrics");
   assert.match(shop, /Recorded demo data/);
   assert.doesNotMatch(shop, /Simulated data/);
+});
+
+test("the drill's sources are healthy before the first drill", async () => {
+  const checked = await until("the health checks", async () => {
+    const { frame } = await (await onCall.get(`/rpc/workspace?slug=${slug}&stream=metrics`)).json();
+    const states = frame.sources.filter(({ name }) => name.startsWith("drill-")).map(({ health }) => JSON.stringify(health));
+    return states.every((state) => !/unknown/.test(state)) && states;
+  });
+  assert.deepEqual(checked.map((state) => /answers/.test(state)), [true, true, true], checked.join());
 });
 
 test("the publisher's logs keep their limits", async () => {

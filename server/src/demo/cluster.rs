@@ -17,7 +17,11 @@ pub(crate) struct Cluster {
 
 impl Cluster {
     pub async fn start(clock: Clock) -> io::Result<Self> {
+        let paged_at = clock.now().secs();
         let simulator = Simulator::start(move || clock.now().0 / 1_000).await?;
+        // An empty scene has no indices. Its log sources would fail their health check, and still
+        // read "Unavailable" when the first drill opens.
+        simulator.play(&Drill { paged_at, actions: Vec::new() });
         Ok(Self { simulator })
     }
 
