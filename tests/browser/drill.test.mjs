@@ -92,7 +92,7 @@ async function investigate(you, engineer, server) {
   await engineer.see(/Cleared|Recovered/, engineer.main.getByRole("region", { name: "Alert" }));
 
   await you.click("Resolve incident");
-  await you.fill("How did it cause the impact?", CAUSE, you.dialog);
+  await you.fill("The cause in your own words", CAUSE, you.dialog);
   await you.click("Resolve and open the report", you.dialog);
   await you.page.waitForURL("**/post-mortem");
   await hydrated(you.page);

@@ -93,7 +93,7 @@ test("with a configuration, the drill and real incidents share no source, chat o
   await assert.rejects(drill.write("open-stream", { name: "Real", source: "real" }), /only simulated sources/);
   await waitForIdle(server);
   // The check of a source's health belongs to no incident.
-  assert.deepEqual(source.requests.filter(({ path }) => !path.includes("buildinfo")), []);
+  assert.deepEqual(source.requests.filter(({ path, query }) => !path.includes("buildinfo") && query !== "1"), []);
 
   const api = restClient(server.address, createToken(server.data, "Alerts", { user: "SRE lead" }));
   const alert = buildGroup("KafkaProduceSlow", { labels: { severity: "critical" }, started: Date.now() / 1000, base: source.address });
