@@ -74,8 +74,8 @@ test("a stream says that its source is simulated, and the ticket shop's stay rec
 
 test("the drill's sources are healthy before the first drill", async () => {
   const checked = await until("the health checks", async () => {
-    const { frame } = await (await onCall.get(`/rpc/workspace?slug=${slug}&stream=metrics`)).json();
-    const states = frame.sources.filter(({ name }) => name.startsWith("drill-")).map(({ health }) => JSON.stringify(health));
+    const { sources } = await (await onCall.get("/rpc/incidents")).json();
+    const states = sources.filter(({ name }) => name.startsWith("drill-")).map(({ health }) => JSON.stringify(health));
     return states.every((state) => !/unknown/.test(state)) && states;
   });
   assert.deepEqual(checked.map((state) => /answers/.test(state)), [true, true, true], checked.join());
