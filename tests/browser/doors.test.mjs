@@ -474,6 +474,8 @@ const siteRoutes = [
   ["/connect-alertmanager", ACCOUNTS.with(0, 303)],
   // This server has no identity provider; sso.test.mjs has one.
   ...["/sign-in/sso", "/sign-in/sso/callback"].map((path) => [path, everyone(404)]),
+  // Only the demo has a drill, and a form enters it; drill.test.mjs does that.
+  ["/sign-in/drill", everyone(405)],
   ...["/admin/users", "/admin/audit", "/admin/sources", "/admin/storage"].map((path) => [path, ADMINS.with(0, 303)]),
   ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),
   ...["/sign-in", "/join/secret", "/setup/secret", "/healthz", "/readyz", "/metrics", "/pkg/BUILD/inquest.css"].map((path) => [path, everyone(200)]),
