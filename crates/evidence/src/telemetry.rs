@@ -34,7 +34,7 @@ pub use fields::{
     name_level,
 };
 pub use hosts::{parse_ip, shorten_instance, strip_port};
-pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
+pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_instance, find_subject_noun};
 pub use labels::LabelRole;
 pub use metrics::{POD_SUFFIX, is_instance_label};
 pub use places::{

@@ -83,13 +83,13 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
         Some(view! { <div class="log-brush" style=style></div> })
     };
     let episodes = follow_episodes(window);
-    let shades = move || {
+    let strips = move || {
         let render = |episode| view! { <div class="log-episode" style=chart.read_value().place(episode)></div> };
         episodes.get().into_iter().map(render).collect_view()
     };
     let caption = move || {
         let key =
-            if episodes.read().is_empty() { "" } else { "; shaded: episodes of the incident" };
+            if episodes.read().is_empty() { "" } else { "; red strip: episodes of the incident" };
         window.text() + key
     };
     let is_fixed = move || !context.can_query.get();
@@ -117,7 +117,7 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
                 on:pointerleave=move |_| brush.cancel()
                 on:keydown=move |event| brush.handle_key(&event)
             >
-                {shades} {bars} {move || render_markers(&chart.read_value(), markers.get())} {highlight}
+                {strips} {bars} {move || render_markers(&chart.read_value(), markers.get())} {highlight}
             </div>
             <div class="log-ticks" aria-hidden="true">{ticks}</div>
         </div>

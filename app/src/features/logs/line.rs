@@ -14,7 +14,7 @@ use crate::ui::time::format_local;
 use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
 use api::traces;
 use evidence::logs::headline::summarize;
-use evidence::telemetry::is_trace_id;
+use evidence::telemetry::{find_instance, is_trace_id};
 use evidence::time::{Micros, Window, Zone};
 use ledger::model::state::State;
 use leptos::html;
@@ -94,14 +94,24 @@ fn render_cells(context: LogContext, line: &LogLine) -> AnyView {
     let window = context.result.read_untracked().ready().map(|result| result.window);
     let (tone, _) = severity_style(line.severity);
     let level = format!("level {tone}");
+    let origin = name_origin(line);
     let headline = summarize(&line.message, &line.fields).unwrap_or_else(|| line.message.clone());
     view! {
         <td class="log-time">{line.at.map(|at| render_time(at, window))}</td>
         <td class="log-level"><span class=level>{line.level.clone()}</span></td>
-        <td class="log-service"><span class="truncate">{line.service.clone()}</span></td>
+        <td class="log-service"><span class="truncate" title=origin.clone()>{origin.clone()}</span></td>
         <td class="log-message"><code class="truncate">{headline}</code></td>
     }
     .into_any()
+}
+
+/// The service and the host, as far as the line has them. A pod's name often includes its service.
+fn name_origin(line: &LogLine) -> String {
+    match find_instance(&line.fields) {
+        Some(host) if host.starts_with(&line.service) => host.to_owned(),
+        Some(host) => format!("{} · {host}", line.service),
+        None => line.service.clone(),
+    }
 }
 
 fn render_extra_cells(columns: Columns, line: &LogLine) -> AnyView {

@@ -83,7 +83,7 @@ fn render_headers(
         // An empty field sorts by time.
         header("log-time", "Time (UTC)", Some(""), None),
         header("log-level", "Level", sorting.level_field.as_deref(), None),
-        header("log-service", "Service", sorting.service_field.as_deref(), None),
+        header("log-service", "Service or host", sorting.service_field.as_deref(), None),
         header("log-message", "Message", None, Some(wrap.into_any())),
     ];
     for name in columns.names.get() {

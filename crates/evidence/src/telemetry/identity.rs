@@ -9,7 +9,6 @@
 pub(super) struct Name {
     pub text: &'static str,
     pub is_label: bool,
-    #[cfg_attr(not(feature = "readers"), expect(dead_code, reason = "only readers of logs ask"))]
     pub is_field: bool,
     pub is_pod: bool,
 }
@@ -80,6 +79,14 @@ impl Name {
 /// The names that pass `keep`, in their order.
 pub(super) fn select(names: &[Name], keep: fn(&Name) -> bool) -> Vec<&'static str> {
     names.iter().filter(|name| keep(name)).map(|name| name.text).collect()
+}
+
+/// The pod, host or container that wrote a log line with these fields. Only the usual names count.
+pub fn find_instance(fields: &[(String, String)]) -> Option<&str> {
+    INSTANCE_NAMES.iter().filter(|name| name.is_field).find_map(|name| {
+        let found = fields.iter().find(|(field, value)| field == name.text && !value.is_empty());
+        found.map(|(_, value)| value.as_str())
+    })
 }
 
 /// What people call the things that a measurement can be about.
