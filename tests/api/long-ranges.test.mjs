@@ -112,6 +112,6 @@ test("long ranges", async (context) => {
     const { series, caption } = await loadChart(slug, id);
     const shades = series[0].markArea.data.map((ends) => ends.map(({ xAxis }) => xAxis / 1000));
     assert.deepEqual(shades, STALLS.slice(0, 2).map((start) => [start, start + STALL_SECS]));
-    assert.match(caption, /shaded: episodes 1 and 2\b/);
+    assert.match(caption, /red strip: episodes 1 and 2\b/);
   });
 });

@@ -36,7 +36,7 @@ function readDrawing(root, overTime) {
   }
   const across = [...root.querySelectorAll('path[stroke="var(--border)"]')].flatMap((path) => numbers(path.getAttribute("d")).filter((_, n) => n % 2 === 0));
   const [left, right] = [Math.min(...across), Math.max(...across)];
-  const colour = /\(--(series-\d+|danger-fill|warning-fill)\)/;
+  const colour = /\(--(series-\w+|danger-fill|warning-fill)\)/;
   const shapes = [...root.querySelectorAll("path:not([transform], [fill-opacity]), polygon:not([fill-opacity])")].filter((path) => colour.test(path.getAttribute("stroke")) || colour.test(path.getAttribute("fill")));
   return shapes.map((path) => {
     // An area is a polygon in the server's drawing and a path in the browser's.
@@ -341,12 +341,12 @@ test("a chart can be marked, zoomed by dragging, filtered and exported", async (
     assert.deepEqual((await readMark()).slice(1), ["2026-09-10T12:00:00Z", "2026-09-10T18:00:00Z"]);
   });
 
-  await t.test("the legend hides a series", async () => {
+  await t.test("the legend hides a series with Shift", async () => {
     const entry = page.getByRole("button", { name: "broker-a" });
     const line = chart.locator(`path[stroke="${await entry.locator("path").getAttribute("stroke")}"]`);
     await line.first().waitFor({ state: "attached" });
     assert.match(await entry.innerText(), /\smax \d/);
-    await entry.click();
+    await entry.click({ modifiers: ["Shift"] });
     await line.waitFor({ state: "detached" });
   });
 

@@ -26,7 +26,7 @@ test("a finding keeps the range and the series of its chart", async (context) =>
   await page.getByRole("textbox", { name: "Finding", exact: true }).fill("The queue grew.");
   await page.locator(".chart-host").waitFor();
   await chooseFromMenu(page, "Chart options for E-1", "Zoom in");
-  await page.locator(".legend").getByRole("button", { name: "web-2" }).click();
+  await page.locator(".legend").getByRole("button", { name: "web-1" }).click();
   await page.locator(".proof-preview").getByRole("img", { name: ZOOMED }).waitFor();
   await page.getByRole("button", { name: "Record finding" }).click();
   await page.locator(".proof-preview figure").waitFor({ state: "detached" });

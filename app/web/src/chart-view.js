@@ -1,5 +1,8 @@
 // Tells the finding form which part of a chart is on the screen. The fields are those of `ProofView` in crates/ledger/src/proof/view.rs.
 
+/** Sent to a chart's host when the legend hides or shows series. Its `detail` lists the stored names of those that are hidden. */
+export const HIDDEN_EVENT = "inquest:hidden-series";
+
 /** Bubbles from a chart whose range or series changed. */
 export const VIEW_EVENT = "inquest:chart-view";
 
@@ -31,10 +34,7 @@ export function publishView(element, chart, option) {
     const zoom = /** @type {Zoom} */ (event);
     update(toRange(zoom.batch?.[0] ?? zoom));
   });
-  chart.on("legendselectchanged", (event) => {
-    const { selected } = /** @type {{ selected: Record<string, boolean> }} */ (event);
-    update({ hidden_series: Object.keys(selected).filter((name) => !selected[name]) });
-  });
+  chart.getDom().addEventListener(HIDDEN_EVENT, (event) => update({ hidden_series: /** @type {CustomEvent<string[]>} */ (event).detail }));
   update(toRange({ start: 0, end: 100 }));
 }
 

@@ -4,7 +4,7 @@
 // and the printer. Nothing here computes a number; the table beside the chart is the complete form of it.
 
 import { init } from "echarts/core";
-import { publishView } from "./chart-view.js";
+import { HIDDEN_EVENT, publishView } from "./chart-view.js";
 import { findMinHeight, resize, withDefaults } from "./echarts.js";
 import { explore, zoomable } from "./explore.js";
 import { Typesetter, drawLabels } from "./labels.js";
@@ -35,7 +35,8 @@ export function enhance(element) {
     const type = new Typesetter(getComputedStyle(element).fontFamily);
     chart.setOption(withDefaults(zoomable(withoutCaptions(option)), type.fontFamily, chart.getWidth()));
     const updateLabels = drawLabels(chart, option, type);
-    for (const event of ["datazoom", "legendselectchanged"]) chart.on(event, updateLabels);
+    chart.on("datazoom", updateLabels);
+    host.addEventListener(HIDDEN_EVENT, updateLabels);
     publishView(element, chart, option);
     asked = explore(element, host, chart, option);
     observer = new ResizeObserver(() => {

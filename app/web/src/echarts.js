@@ -12,7 +12,7 @@ import {
 } from "echarts/components";
 import { use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
-import { LINE_PX, measureMarkerRows, setFont, withoutLabels } from "./labels.js";
+import { LINE_PX, measureMarkerRows, readDisplayName, setFont, withoutLabels } from "./labels.js";
 import { formatTick, formatValue, isScaled } from "./units.js";
 
 use([
@@ -63,8 +63,21 @@ export function withDefaults(option, fontFamily, width) {
       axisPointer: { lineStyle: { color: "var(--text-secondary)", type: "solid" } },
       ...option.tooltip,
     },
-    series: (yAxis[0]?.scale ? series : withArea(series)).map(withHatches).map(withIsolatedPoints).map(withPlainEmphasis),
+    series: withLastingMarks((yAxis[0]?.scale ? series : withArea(series)).map(withDisplayName).map(withHatches).map(withIsolatedPoints).map(withPlainEmphasis), option),
   };
+}
+
+const withDisplayName = (series) => ({ ...series, name: readDisplayName(series) });
+
+/**
+ * Moves the markers and bands from the first line to an empty series after the last, so that they stay when the legend hides that line.
+ * @param {object[]} series
+ * @param {object} option
+ */
+function withLastingMarks(series, option) {
+  if (series.length < 2 || option.xAxis?.type !== "time" || option.lanes) return series;
+  const [{ markLine, markArea, ...first }, ...others] = series;
+  return [first, ...others, { type: "line", data: [], silent: true, markLine, markArea }];
 }
 
 /**
@@ -132,12 +145,11 @@ export function resize(chart, option) {
 }
 
 /**
- * Shades the area below a single line. That would mislead on an axis that does not start at zero, and would mix with the shade of an episode.
+ * Shades the area below a single line. That would mislead on an axis that does not start at zero.
  * @param {object[]} series
  */
 function withArea(series) {
-  const isPlain = series.length === 1 && !series[0].markArea?.data.some(([start]) => start.episode);
-  return isPlain ? [{ areaStyle: { opacity: 0.09 }, ...series[0] }] : series;
+  return series.length === 1 ? [{ areaStyle: { opacity: 0.09 }, ...series[0] }] : series;
 }
 
 /** The texture of "nothing was there to read", by the name `hatch`. */

@@ -4,8 +4,10 @@
 
 import { DataZoomInsideComponent } from "echarts/components";
 import { use } from "echarts/core";
+import { HIDDEN_EVENT } from "./chart-view.js";
 import * as cursor from "./cursor.js";
 import { withDefaults } from "./echarts.js";
+import { readDisplayName } from "./labels.js";
 import { createLegend, createMarkerKey, readCaption } from "./legend.js";
 import { onDrag, rememberRange } from "./range.js";
 import { formatValue } from "./units.js";
@@ -169,7 +171,7 @@ export function explore(element, host, chart, option) {
     const { at, value } = points[place];
     const about = overTime ? middle() : 50;
     if (about < shown.start || about > shown.end) pan((about - (shown.start + shown.end) / 2) / (shown.end - shown.start));
-    said.textContent = `${[overTime ? clock(at) : at, lines[line].name].filter(Boolean).join(", ")}: ${formatValue(value, option.unit)}`;
+    said.textContent = `${[overTime ? clock(at) : at, lines[line].displayName].filter(Boolean).join(", ")}: ${formatValue(value, option.unit)}`;
     chart.dispatchAction({ type: "showTip", seriesIndex: line, dataIndex: place });
     if (overTime) tell(at);
   }
@@ -185,11 +187,20 @@ export function explore(element, host, chart, option) {
     tell(null);
   };
 
+  let hiddenNames = [];
+  /** The positions of the lines that the legend has not hidden. */
+  const listVisible = () => [...lines.keys()].filter((index) => !hiddenNames.includes(lines[index].name));
+  const moveTo = (onLine) => onLine !== undefined && stand(onLine, nearest(onLine));
+  host.addEventListener(HIDDEN_EVENT, ({ detail }) => {
+    hiddenNames = detail;
+    if (!listVisible().includes(line)) [line, place] = [listVisible()[0], -1];
+  });
+
   const keys = {
     ArrowRight: () => stand(line, place + 1),
     ArrowLeft: () => stand(line, place - 1),
-    ArrowDown: () => line + 1 < lines.length && stand(line + 1, nearest(line + 1)),
-    ArrowUp: () => line > 0 && stand(line - 1, nearest(line - 1)),
+    ArrowDown: () => moveTo(listVisible().find((index) => index > line)),
+    ArrowUp: () => moveTo(listVisible().findLast((index) => index < line)),
     Home: () => stand(line, 0),
     End: () => stand(line, Number.POSITIVE_INFINITY),
     "+": () => overTime && turn(0.5),
@@ -223,7 +234,7 @@ export function explore(element, host, chart, option) {
       if (!overTime || !chart.containPixel("grid", pixel)) return;
       const [at, value] = chart.convertFromPixel({ gridIndex: 0 }, pixel);
       const off = ([onLine, onPlace]) => Math.abs((lines[onLine].points[onPlace]?.value ?? Number.POSITIVE_INFINITY) - value);
-      const points = lines.map((_, onLine) => [onLine, nearest(onLine, at)]);
+      const points = listVisible().map((onLine) => [onLine, nearest(onLine, at)]);
       // In lanes, the value is the position of the lane.
       stand(...((option.lanes && points[value]) || points.reduce((best, point) => (off(point) < off(best) ? point : best))));
       mark();
@@ -242,10 +253,10 @@ export function explore(element, host, chart, option) {
     const { pathname, searchParams } = zoomed();
     const item = searchParams.get("over") ?? pathname.split("/").at(-2);
     if (!overTime || !("markable" in element.dataset) || !item.startsWith("E-")) return;
-    const { name: series, points } = lines[line];
+    const { name: series, displayName, points } = lines[line];
     const times = [...new Set([spanStart ?? points[place].at, points[place].at])];
     const [time, until = ""] = times.map((at) => new Date(at).toISOString().replace(".000Z", "Z")).sort();
-    const fields = { item, time, until, series, text: `${series}: ${formatValue(points[place].value, option.unit)}` };
+    const fields = { item, time, until, series, text: `${displayName}: ${formatValue(points[place].value, option.unit)}` };
     const link = below.appendChild(document.createElement("a"));
     link.href = Object.entries(fields).reduce((url, [key, value]) => `${url}&${key}=${encodeURIComponent(value)}`, "?dialog=mark-time");
     link.click();
@@ -305,8 +316,9 @@ export function explore(element, host, chart, option) {
 /** The lines or bars of an option: name, and points with their time or category and their value. */
 function readLines(option) {
   const categories = [option.yAxis, option.xAxis].flat().find((axis) => axis?.type === "category")?.data ?? [];
-  return [option.series ?? []].flat().map(({ name, data = [] }) => ({
+  return [option.series ?? []].flat().map(({ name, displayName, data = [] }) => ({
     name,
+    displayName: readDisplayName({ name, displayName }),
     points: data.map((point, index) => {
       const value = point !== null && typeof point === "object" && !Array.isArray(point) ? point.value : point;
       return Array.isArray(value) ? { at: value[0], value: value[1] } : { at: categories[index], value };

@@ -35,8 +35,8 @@ export function layOutFooter(option, width, type) {
     x += indent + type.measure(text) + 16;
     return start;
   }
-  for (const { name, colour, dashes } of listLegendEntries(option)) {
-    const start = add(name, "var(--text-secondary)", SWATCH_PX + 5);
+  for (const { displayName, colour, dashes } of listLegendEntries(option)) {
+    const start = add(displayName, "var(--text-secondary)", SWATCH_PX + 5);
     const style = { stroke: colour, lineWidth: 2, lineDash: dashes };
     group.add(new graphic.Line({ x: start, y: y + 6, shape: { x1: 0, y1: 0, x2: SWATCH_PX, y2: 0 }, style }));
   }

@@ -1,5 +1,5 @@
-// Lays out the labels of markers and bands for a chart's actual width. ECharts would centre each on its mark, over its neighbours and the
-// axes. crates/charts/src/inline/axis.rs does the same for the charts that the server draws as HTML.
+// Lays out the labels of markers, bands and outliers, and the strips of episodes, for a chart's actual width. ECharts would centre each label on
+// its mark, over its neighbours and the axes. crates/charts/src/inline/axis.rs does the same for the charts that the server draws as HTML.
 
 import { format, graphic } from "echarts/core";
 import { formatTime } from "./units.js";
@@ -8,6 +8,14 @@ import { formatTime } from "./units.js";
 const MIN_LABEL_PX = 140;
 const MARKER_LINE_PX = 14;
 const GAP_PX = 10;
+/** The height of an episode's strip, and its least width, which keeps ten minutes visible among two weeks. */
+const STRIP_PX = 4;
+const EPISODE_COLOUR = "var(--danger)";
+/** The label of an outlier may cover this share of the plot's width. */
+const OUTLIER_LABEL_SHARE = 0.4;
+/** About the width of a short label. Lines within such a column count as its neighbours. */
+const TRACE_COLUMN_PX = 60;
+const SWATCH_PX = 12;
 /** A shortened label does not end with one of these. */
 const LINKING_WORDS = ["a", "the", "and", "is", "at", "by", "for", "in", "of", "on", "to", "with"];
 export const LINE_PX = 18;
@@ -16,7 +24,7 @@ const FONT_MARGIN = typeof document === "undefined" ? 1.14 : 1;
 
 /**
  * @typedef {{ name?: string, xAxis?: number, yAxis?: number, isChange?: boolean, episode?: number, itemStyle?: { color?: string }, label?: { show?: boolean, formatter?: string } }} Mark
- * @typedef {{ markLine?: { data: Mark[] }, markArea?: { data: Mark[][] } }} Series
+ * @typedef {{ name: string, displayName?: string, isOutlier?: boolean, data?: [number, number | null][], itemStyle?: { color?: string }, markLine?: { data: Mark[] }, markArea?: { data: Mark[][] } }} Series
  * @typedef {{ xAxis?: { type?: string, min?: number, max?: number }, series?: Series[] }} Option
  * @typedef {{ at: number, until: number, text: string, isChange: boolean }} Marker
  * @typedef {{ x: number, y: number, text: string, fill: string, backgroundColor?: string, align?: "right" }} Label
@@ -29,6 +37,12 @@ const FONT_MARGIN = typeof document === "undefined" ? 1.14 : 1;
  * @param {number} fontSize in pixels
  */
 export const setFont = (fontSize) => ({ fontSize, lineHeight: fontSize });
+
+/**
+ * What a series is called on the screen. Stored views and timeline entries use its `name`.
+ * @param {{ name: string, displayName?: string }} series
+ */
+export const readDisplayName = ({ name, displayName }) => displayName ?? name;
 
 /** Measures and draws text in one font. */
 export class Typesetter {
@@ -106,10 +120,10 @@ const countLines = (markers) => Math.min(markers.length, 2);
 const listEpisodes = (option) => (findMarked(option)?.markArea?.data ?? []).filter(([start]) => start.episode);
 
 /**
- * The height in pixels of the row that numbers the episodes.
+ * The height in pixels of the row that has the episodes' strips and numbers.
  * @param {Option} option
  */
-const measureEpisodeRow = (option) => (listEpisodes(option).length > 0 ? MARKER_LINE_PX : 0);
+const measureEpisodeRow = (option) => (listEpisodes(option).length > 0 ? MARKER_LINE_PX + STRIP_PX : 0);
 
 /**
  * The height in pixels that the labels of markers and episodes need above the plot.
@@ -118,7 +132,7 @@ const measureEpisodeRow = (option) => (listEpisodes(option).length > 0 ? MARKER_
 export const measureMarkerRows = (option) => countLines(listMarkers(option)) * MARKER_LINE_PX + measureEpisodeRow(option);
 
 /**
- * Removes the labels that {@link drawLabels} draws.
+ * Removes the labels and the episodes that {@link drawLabels} draws.
  * @param {Option} option
  * @returns {Series[]}
  */
@@ -131,7 +145,7 @@ export function withoutLabels(option) {
   const hidden = {
     ...marked,
     ...(markLine && { markLine: { ...markLine, data: markLine.data.map(hide) } }),
-    ...(markArea && { markArea: { ...markArea, data: markArea.data.map((ends) => ends.map(hide)) } }),
+    ...(markArea && { markArea: { ...markArea, data: markArea.data.filter(([start]) => !start.episode).map((ends) => ends.map(hide)) } }),
   };
   return [hidden, ...series.slice(1)];
 }
@@ -141,7 +155,7 @@ export function withoutLabels(option) {
  * @param {import("echarts/core").ECharts} chart
  * @param {Option} option
  * @param {Typesetter} type
- * @returns {() => void} lays them out again, after zooming or resizing
+ * @returns {() => void} lays them out again, after zooming, resizing or hiding a series
  */
 export function drawLabels(chart, option, type) {
   const group = new graphic.Group();
@@ -149,6 +163,8 @@ export function drawLabels(chart, option, type) {
   function update() {
     group.removeAll();
     if (!findMarked(option)) return;
+    // Removing labels does not repaint the chart.
+    chart.getZr().refresh();
     // @ts-expect-error ECharts has no public way to get the plot area.
     const plot = chart.getModel().getComponent("grid").coordinateSystem.getRect();
     /** @type {(axis: "x" | "y", value: number) => number} */
@@ -157,7 +173,18 @@ export function drawLabels(chart, option, type) {
       .filter(({ at, until }) => toPixel("x", until) >= plot.x - 1 && toPixel("x", at) <= plot.x + plot.width + 1)
       .map((marker) => ({ ...marker, x: Math.max(plot.x, toPixel("x", marker.at)) }));
     const markers = layOutMarkers(visible, { ...plot, y: plot.y - measureEpisodeRow(option) }, type);
-    for (const label of [...markers, ...layOutEpisodes(option, plot, toPixel, type), ...layOutBands(option, plot, toPixel, type)]) group.add(type.draw(label));
+    const bands = layOutBands(option, plot, toPixel, type);
+    // @ts-expect-error The public `getOption` would copy every point.
+    const legend = chart.getModel().getComponent("legend");
+    const shown = (option.series ?? []).filter((series) => legend?.isSelected(readDisplayName(series)) ?? true);
+    const outliers = layOutOutliers(shown, bands, plot, toPixel, type);
+    for (const shape of layOutStrips(option, plot, toPixel)) group.add(new graphic.Rect({ shape, silent: true, style: { fill: EPISODE_COLOUR } }));
+    for (const label of [...markers, ...layOutEpisodes(option, plot, toPixel, type), ...bands]) group.add(type.draw(label));
+    for (const { colour, ...label } of outliers) {
+      const shape = { x1: -SWATCH_PX, y1: 6, x2: -3, y2: 6 };
+      group.add(new graphic.Line({ x: label.x, y: label.y, z: 10, silent: true, shape, style: { stroke: colour, lineWidth: 4 } }));
+      group.add(type.draw(label));
+    }
   }
   update();
   return update;
@@ -191,6 +218,82 @@ function layOutMarkers(markers, plot, type) {
 }
 
 /**
+ * A strip above the plot for each episode that is in view.
+ * @param {Option} option
+ * @param {Box} plot
+ * @param {(axis: "x" | "y", value: number) => number} toPixel
+ * @returns {Box[]}
+ */
+function layOutStrips(option, plot, toPixel) {
+  return listEpisodes(option).flatMap(([start, end]) => {
+    const [left, right] = [Math.max(plot.x, toPixel("x", start.xAxis ?? 0)), Math.min(plot.x + plot.width, toPixel("x", end.xAxis ?? 0))];
+    return right < left ? [] : [{ x: left, y: plot.y - STRIP_PX - 1, width: Math.max(right - left, STRIP_PX), height: STRIP_PX }];
+  });
+}
+
+/**
+ * Names each outlier beside the point in view at which it is clearest of the other lines. If that place is taken, the next best is tried.
+ * @param {Series[]} shown
+ * @param {Label[]} taken
+ * @param {Box} plot
+ * @param {(axis: "x" | "y", value: number) => number} toPixel
+ * @param {Typesetter} type
+ * @returns {(Label & { colour?: string })[]} each with room for its swatch before it
+ */
+function layOutOutliers(shown, taken, plot, toPixel, type) {
+  if (!shown.some(({ isOutlier }) => isOutlier)) return [];
+  const traces = shown.map((series) => traceLine(series, plot, toPixel));
+  /** @type {(Label & { colour?: string })[]} */
+  const labels = [...taken];
+  for (const [index, series] of shown.entries()) {
+    if (!series.isOutlier) continue;
+    const text = type.shorten(readDisplayName(series), OUTLIER_LABEL_SHARE * plot.width);
+    const width = type.measure(text);
+    const places = [...traces[index]].flatMap(([column, points]) => {
+      const others = traces.flatMap((trace, other) => (other === index ? [] : (trace.get(column) ?? [])));
+      return points.flatMap(({ x, y }) => {
+        const left = Math.max(plot.x + SWATCH_PX + 4, Math.min(x - width / 2, plot.x + plot.width - width));
+        // Where no other line is, the label could belong to any that has a gap there.
+        const clearance = (/** @type {number} */ top) => (others.length > 0 ? Math.min(...others.map((other) => Math.abs(other.y - top - MARKER_LINE_PX / 2))) : 0);
+        return [y - MARKER_LINE_PX - 2, y + 4].map((top) => ({ x: left, y: top, clearance: clearance(top) }));
+      });
+    });
+    const margin = GAP_PX + SWATCH_PX;
+    /** @param {{ x: number, y: number }} place */
+    const isFree = ({ x, y }) =>
+      plot.y <= y && y + MARKER_LINE_PX <= plot.y + plot.height &&
+      !labels.some((other) => Math.abs(other.y - y) < MARKER_LINE_PX && other.x < x + width + margin && x < other.x + type.measure(other.text) + margin);
+    const place = places.sort((one, other) => other.clearance - one.clearance).find(isFree);
+    // Not every colour of a line has the contrast that text needs, so a swatch has it.
+    if (place) labels.push({ x: place.x, y: place.y, text, fill: "var(--text)", backgroundColor: "var(--surface)", colour: series.itemStyle?.color });
+  }
+  return labels.slice(taken.length);
+}
+
+/**
+ * The highest and the lowest point of a line in each column of the plot, in pixels.
+ * @param {Series} series
+ * @param {Box} plot
+ * @param {(axis: "x" | "y", value: number) => number} toPixel
+ * @returns {Map<number, { x: number, y: number }[]>}
+ */
+function traceLine({ data = [] }, plot, toPixel) {
+  // Asking ECharts for every point would slow down zooming.
+  const [first, last] = [data[0]?.[0] ?? 0, data.at(-1)?.[0] ?? 0];
+  const [left, right] = [toPixel("x", first), toPixel("x", last)];
+  /** @type {Map<number, { x: number, value: number }[]>} */
+  const columns = new Map();
+  for (const [at, value] of data) {
+    const x = left + ((right - left) * (at - first)) / (last - first || 1);
+    if (value === null || x < plot.x - 1 || x > plot.x + plot.width + 1) continue;
+    const [column, point] = [Math.floor(x / TRACE_COLUMN_PX), { x, value }];
+    const [low, high] = columns.get(column) ?? [point, point];
+    columns.set(column, [value < low.value ? point : low, value > high.value ? point : high]);
+  }
+  return new Map([...columns].map(([column, ends]) => [column, ends.map(({ x, value }) => ({ x, y: toPixel("y", value) }))]));
+}
+
+/**
  * Numbers the episodes above the plot. The first has the word too, and a number without room is left out.
  * @param {Option} option
  * @param {Box} plot
@@ -210,7 +313,7 @@ function layOutEpisodes(option, plot, toPixel, type) {
     const choices = labels.length === 0 ? [start.name ?? number, number] : [number];
     const text = choices.find((choice) => freeFrom + type.measure(choice) <= textEnd);
     if (right < left || !text) continue;
-    labels.push({ x: textEnd, y: plot.y - 2 - MARKER_LINE_PX, text, fill: "var(--danger)", align: "right" });
+    labels.push({ x: textEnd, y: plot.y - 2 - MARKER_LINE_PX - STRIP_PX, text, fill: EPISODE_COLOUR, align: "right" });
     freeFrom = textEnd + GAP_PX / 2;
   }
   return labels;

@@ -1,12 +1,14 @@
 // A chart's legend and caption as HTML, which wraps on narrow screens and works by keyboard.
 
-import { describeMarker, listMarkers } from "./labels.js";
+import { HIDDEN_EVENT } from "./chart-view.js";
+import { describeMarker, listMarkers, readDisplayName } from "./labels.js";
 import { formatValue } from "./units.js";
 
 const COLOURS = 10;
+const PEER_COLOUR = "var(--series-peer)";
 
 /**
- * @typedef {{ name: string, data?: [number, number | null][], itemStyle?: { color?: string }, lineStyle?: { type?: string | number[] }, markArea?: { data: Band[] } }} Series
+ * @typedef {{ name: string, displayName?: string, isOutlier?: boolean, data?: [number, number | null][], itemStyle?: { color?: string }, lineStyle?: { type?: string | number[] }, markArea?: { data: Band[] } }} Series
  * @typedef {{ name?: string, itemStyle?: { color?: string } }[]} Band
  * @typedef {{ xAxis: { name?: string, type?: string }, lanes?: boolean, unit?: string, grid?: object, legend?: object, series: Series[] }} Option
  */
@@ -30,14 +32,16 @@ export function withoutCaptions(option) {
 }
 
 /**
- * One entry per name; none if the option has no legend.
+ * One entry per name, with the outliers first; none if the option has no legend.
  * @param {Option} option
  */
 export function listLegendEntries(option) {
   const named = new Map(option.legend ? option.series.map((series) => [series.name, series]) : []);
-  return [...named].map(([name, { itemStyle, lineStyle }]) => {
+  const ordered = [...named.values()].sort((one, other) => Number(other.isOutlier ?? false) - Number(one.isOutlier ?? false));
+  return ordered.map((series) => {
+    const { name, itemStyle, lineStyle } = series;
     const dashes = lineStyle?.type ?? [];
-    return { name, colour: itemStyle?.color ?? "currentColor", dashes: Array.isArray(dashes) ? dashes : [4, 2] };
+    return { name, displayName: readDisplayName(series), colour: itemStyle?.color ?? "currentColor", dashes: Array.isArray(dashes) ? dashes : [4, 2] };
   });
 }
 
@@ -52,7 +56,8 @@ function describeMaximum(option, name) {
 }
 
 /**
- * Builds a list of buttons. Each highlights a series while it is pointed at, and hides or shows it when pressed.
+ * Builds a list of buttons. Each highlights a series while it is pointed at, and isolates it when pressed. Pressing it again
+ * shows all series. With Shift, Ctrl or Cmd, it hides or shows its own series alone.
  * @param {import("echarts/core").ECharts} chart
  * @param {HTMLElement} host
  * @param {Option} option
@@ -60,25 +65,37 @@ function describeMaximum(option, name) {
 export function createLegend(chart, host, option) {
   const list = Object.assign(document.createElement("ul"), { className: "legend" });
   const entries = listLegendEntries(option);
-  const coloured = entries.filter(({ colour }) => colour.startsWith("var(--series"));
+  const coloured = entries.filter(({ colour }) => colour.startsWith("var(--series") && colour !== PEER_COLOUR);
   for (const element of [host, list]) element.classList.toggle("solid-lines", coloured.length <= COLOURS);
   /** @param {string} [name] */
   function highlight(name) {
     chart.setOption({ series: option.series.map((series) => ({ lineStyle: { opacity: name === undefined || series.name === name ? 1 : 0.15 } })) });
   }
-  for (const { name, colour, dashes } of entries) {
-    const button = Object.assign(document.createElement("button"), { type: "button", title: name, ariaPressed: "true" });
+  const names = entries.map(({ name }) => name);
+  /** @type {string[]} */
+  let hidden = [];
+  /** @param {string[]} chosen */
+  function hide(chosen) {
+    hidden = chosen.length < names.length ? chosen : [];
+    for (const [index, button] of [...list.querySelectorAll("button")].entries()) button.ariaPressed = String(!hidden.includes(names[index]));
+    chart.setOption({ legend: { selected: Object.fromEntries(entries.map(({ name, displayName }) => [displayName, !hidden.includes(name)])) } });
+    highlight();
+    host.dispatchEvent(new CustomEvent(HIDDEN_EVENT, { detail: hidden }));
+  }
+  for (const { name, displayName, colour, dashes } of entries) {
+    const button = Object.assign(document.createElement("button"), { type: "button", title: displayName, ariaPressed: "true" });
     button.innerHTML = '<svg width="24" height="3" aria-hidden="true"><path d="M0 1.5H24" stroke-width="3"/></svg>';
     const swatch = button.querySelector("path");
     swatch?.setAttribute("stroke", colour);
     swatch?.setAttribute("stroke-dasharray", dashes.join(" "));
-    button.append(Object.assign(document.createElement("span"), { className: "truncate", textContent: name }));
+    button.append(Object.assign(document.createElement("span"), { className: "truncate", textContent: displayName }));
     const maximum = describeMaximum(option, name);
     if (maximum) button.append(Object.assign(document.createElement("small"), { textContent: maximum }));
-    button.addEventListener("click", () => {
-      button.ariaPressed = String(button.ariaPressed === "false");
-      chart.dispatchAction({ type: "legendToggleSelect", name });
-      highlight();
+    button.addEventListener("click", ({ shiftKey, ctrlKey, metaKey }) => {
+      const isShown = !hidden.includes(name);
+      const isIsolated = isShown && hidden.length === names.length - 1;
+      if (shiftKey || ctrlKey || metaKey) hide(isShown ? [...hidden, name] : hidden.filter((other) => other !== name));
+      else hide(isIsolated ? [] : names.filter((other) => other !== name));
     });
     for (const type of ["pointerenter", "focus"]) button.addEventListener(type, () => highlight(button.ariaPressed === "true" ? name : undefined));
     for (const type of ["pointerleave", "blur"]) button.addEventListener(type, () => highlight());

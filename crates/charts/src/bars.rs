@@ -4,6 +4,7 @@ use super::gaps::list_points;
 use super::model::{
     BarPlot, Chart, Dots, Line, LineKind, Omissions, Panel, Plot, Row, TimePlot, count_not_finite,
 };
+use super::names::list_display_names;
 use super::{ChartParams, MAX_BARS, describe_window, distinguishing_names};
 use evidence::display::shorten;
 use evidence::query::{DslQuery, Query, QueryKind};
@@ -85,7 +86,13 @@ pub(super) fn instant_chart(series: &[Series], params: &ChartParams<'_>) -> Opti
     let value = |one: &Series| one.points.first().map(|point| point.value.value());
     series.iter().filter_map(value).any(f64::is_finite).then(|| {
         let rows = distinguishing_names(series).into_iter().zip(series.iter().map(value));
-        bar_chart(params.unit, rows.collect(), params)
+        let mut chart = bar_chart(params.unit, rows.collect(), params);
+        if let Plot::Bars(plot) = &mut chart.plot {
+            for (row, name) in plot.rows.iter_mut().zip(list_display_names(series)) {
+                row.display_name = Some(shorten(&name, MAX_NAME));
+            }
+        }
+        chart
     })
 }
 
@@ -95,7 +102,7 @@ fn bar_chart(title: &str, all: Vec<(String, Option<f64>)>, params: &ChartParams<
     let rows = drawn.iter().map(|(name, value)| Row {
         name: shorten(name, MAX_NAME),
         is_missing: value.is_none(),
-        colour: None,
+        ..Row::default()
     });
     let mut caption = vec![title.to_owned(), describe_time(params.query)];
     caption.retain(|part| !part.is_empty());

@@ -117,7 +117,12 @@ pub(crate) fn arrange_lanes(lines: &[Line], limit: usize) -> Lanes {
         } else if let Some(first) = members.first() {
             let noun = if members.len() < lines.len() { "others" } else { "series" };
             let name = format!("{} {noun}, always {value}", members.len());
-            unchanged.push(Line { name, rings: Vec::new(), ..(*first).clone() });
+            unchanged.push(Line {
+                name,
+                display_name: None,
+                rings: Vec::new(),
+                ..(*first).clone()
+            });
         }
     }
     let shown = changed.min(limit.saturating_sub(unchanged.len()));
@@ -131,11 +136,11 @@ pub(crate) fn arrange_lanes(lines: &[Line], limit: usize) -> Lanes {
 /// A lane has little room for its name, so `web-1.prod.example:80` becomes `web-1`, unless two lanes
 /// would then have the same name.
 pub(crate) fn shorten_host_names(lines: &mut [Line]) {
-    let shorten =
-        |line: &Line| line.name.split(", ").map(drop_domain).collect::<Vec<_>>().join(", ");
-    let names: Vec<String> = lines.iter().map(shorten).collect();
+    let shorten = |name: &str| name.split(", ").map(drop_domain).collect::<Vec<_>>().join(", ");
+    let names: Vec<String> = lines.iter().map(|line| shorten(&line.name)).collect();
     if names.iter().collect::<BTreeSet<_>>().len() == names.len() {
         for (line, name) in lines.iter_mut().zip(names) {
+            line.display_name = line.display_name.as_deref().map(shorten);
             line.name = name;
         }
     }

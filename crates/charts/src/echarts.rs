@@ -3,23 +3,25 @@
 //! Components are built with charming. Series and marks are plain JSON, because it lacks their dash
 //! patterns and individual styles.
 //!
-//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes`, `isChange` and
-//! `episode`. The scripts in `app/web/src/` read some of them, and turn the colour `hatch` into a pattern.
+//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes`, `isChange`,
+//! `displayName`, `isOutlier` and `episode`. The scripts in `app/web/src/` read some of them, turn the
+//! colour `hatch` into a pattern, and draw the area of an episode as a strip above the plot.
 
 mod lanes;
 
-use crate::colour;
 use crate::model::{
-    Band, BarPlot, Chart, Dots, Extent, Fill, Line, LineKind, MarkerKind, Panel, Plot, Row, Scale,
-    Size, TimeMarker, TimePlot,
+    Band, BarPlot, Chart, Dots, Emphasis, Extent, Fill, Line, LineKind, MarkerKind, Panel, Plot,
+    Row, Scale, Size, TimeMarker, TimePlot,
 };
 use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades, name_shades};
+use crate::{COLOURS, colour};
 use charming::component::{Axis, Grid, Legend, LegendType};
 use charming::element::{AxisLabel, ItemStyle, LineStyle, SplitLine, TextStyle, Tooltip, Trigger};
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 const INK: &str = "var(--text-secondary)";
+const PEER_COLOUR: &str = "var(--series-peer)";
 pub(crate) const NO_DATA: &str = " (no data)";
 /// The caption of one of two panels, in characters.
 const CAPTION_WIDTH: usize = 18;
@@ -83,7 +85,7 @@ impl Chart {
             ends => format!("{}; no samples {ends}", plot.caption),
         };
         caption.extend(
-            name_shades(&plot.episodes, plot.range).map(|names| format!("; shaded: {names}")),
+            name_shades(&plot.episodes, plot.range).map(|names| format!("; red strip: {names}")),
         );
         json!({
             "grid": [self.write_grid()],
@@ -96,7 +98,10 @@ impl Chart {
     }
 
     fn write_bar_axes(&self, plot: &BarPlot) -> Value {
-        let label = |row: &Row| row.name.clone() + if row.is_missing { NO_DATA } else { "" };
+        let label = |row: &Row| {
+            let name = row.display_name.as_ref().unwrap_or(&row.name);
+            format!("{name}{}", if row.is_missing { NO_DATA } else { "" })
+        };
         let names: Vec<String> = plot.rows.iter().map(label).collect();
         let rows =
             merge([write_axis(""), json!({ "type": "category", "inverse": true, "data": names })]);
@@ -188,7 +193,21 @@ fn write_lines(plot: &TimePlot) -> Vec<Value> {
         episodes.chain(plot.bands.iter().map(write_band)).chain(spans).collect();
     let areas = (!areas.is_empty()).then(|| json!({ "silent": true, "data": areas }));
     let mut marks = json!({ "markLine": rules, "markArea": areas });
-    plot.lines.iter().map(|line| merge([write_line(line), marks.take()])).collect()
+    emphasize(&plot.lines).iter().map(|line| merge([write_line(line), marks.take()])).collect()
+}
+
+/// Makes peers thin and grey. Where colours repeat, each outlier gets one of its own.
+fn emphasize(lines: &[Line]) -> Vec<Line> {
+    let mut colours = COLOURS.iter().filter(|_| lines.len() > COLOURS.len());
+    let restyle = |line: &Line| match line.emphasis {
+        Emphasis::Plain => line.clone(),
+        Emphasis::Peer => Line { colour: PEER_COLOUR.to_owned(), width: 1.0, ..line.clone() },
+        Emphasis::Outlier => {
+            let colour = colours.next().copied().unwrap_or(line.colour.as_str()).to_owned();
+            Line { colour, width: 2.0, ..line.clone() }
+        }
+    };
+    lines.iter().map(restyle).collect()
 }
 
 fn write_line(line: &Line) -> Value {
@@ -228,8 +247,12 @@ fn write_line(line: &Line) -> Value {
     });
     let content = json!({
         "name": line.name, "itemStyle": { "color": line.colour }, "data": line.points, "markPoint": marks,
+        "displayName": line.display_name.as_ref().filter(|shown| **shown != line.name),
     });
-    merge([shape, content])
+    // ECharts draws other lines at a height of 3 or less.
+    let outlier =
+        (line.emphasis == Emphasis::Outlier).then(|| json!({ "isOutlier": true, "z": 4 }));
+    merge([shape, content, outlier.unwrap_or_default()])
 }
 
 /// Whatever draws the option lays out the label, because only it knows the width.

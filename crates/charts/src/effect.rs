@@ -6,6 +6,7 @@ use super::model::{
     Band, Chart, Extent, Fill, Line, MarkerKind, Omissions, Plot, Size, TimeMarker, TimePlot,
     count_not_finite,
 };
+use super::names::list_display_names;
 use super::{WIDTH, describe_window, distinguishing_names};
 use evidence::reading::Series;
 use evidence::reading::reduce::{is_single_series, reduce};
@@ -75,6 +76,11 @@ impl EffectChart<'_> {
     fn list_lines(&self) -> Vec<Line> {
         let (before, after) = (self.before.series, self.after.series);
         let names = distinguishing_names(before.iter().chain(after));
+        let display_names = if is_single_series(before, after) {
+            Vec::new()
+        } else {
+            list_display_names(before.iter().chain(after))
+        };
         let build = |(index, (series, name)): (usize, (&Series, &String))| {
             let (name, style) = match (is_single_series(before, after), index < before.len()) {
                 (false, _) => {
@@ -84,7 +90,11 @@ impl EffectChart<'_> {
                 (true, false) => ("after", 0),
             };
             let segments = reduce(series, WIDTH, self.step_secs);
-            Line { dashes: choose_dashes(style), ..build_line(name, style, series, &segments) }
+            Line {
+                display_name: display_names.get(index).cloned(),
+                dashes: choose_dashes(style),
+                ..build_line(name, style, series, &segments)
+            }
         };
         before.iter().chain(after).zip(&names).enumerate().map(build).collect()
     }

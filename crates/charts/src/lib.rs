@@ -6,7 +6,7 @@
 //! | Modules | Purpose |
 //! |---|---|
 //! | `model` | What a chart shows, whichever renderer draws it |
-//! | `names`, `palette`, `gaps` | The names, colours and missing samples of series |
+//! | `names`, `palette`, `outliers`, `gaps` | The names, colours, outliers and missing samples of series |
 //! | `lines`, `bars`, `binary`, `effect` | Charts of series, tables, on/off states and actions |
 //! | `leadership`, `history`, `ranking` | Charts of Kafka brokers |
 //! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
@@ -28,6 +28,7 @@ mod lines;
 mod markers;
 mod model;
 mod names;
+mod outliers;
 mod palette;
 mod ranking;
 mod shading;

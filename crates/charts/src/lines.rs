@@ -5,7 +5,8 @@ use super::gaps::{find_crosses, find_gaps};
 use super::model::{
     Band, Chart, Dots, Line, Omissions, Plot, Scale, TimePlot, break_before, count_not_finite,
 };
-use super::names::name_only_series;
+use super::names::{list_display_names, name_only_series};
+use super::outliers::choose_emphasis;
 use super::{
     COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, WIDTH, describe_window, distinguishing_names,
 };
@@ -58,6 +59,10 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         [only] => vec![name_only_series(only)],
         _ => distinguishing_names(drawn),
     };
+    let display_names = if drawn.len() > 1 { list_display_names(drawn) } else { Vec::new() };
+    let is_binary = is_binary(drawn, params);
+    // Lanes have their names beside them, and do not cover each other.
+    let emphasis = if is_binary { Vec::new() } else { choose_emphasis(drawn) };
     // Once colours repeat, the pattern changes with each round of them, and the first is solid.
     let lines_per_pattern = if drawn.len() > COLOURS.len() { COLOURS.len() } else { 1 };
     let lines = drawn.iter().zip(names).enumerate().map(|(index, (one, name))| {
@@ -66,6 +71,8 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
             |near| reduce_near(one, width, step_secs, near),
         );
         Line {
+            display_name: display_names.get(index).cloned(),
+            emphasis: emphasis.get(index).copied().unwrap_or_default(),
             width: if has_legend && index < PROMINENT_LINES { 2.0 } else { thickness },
             dashes: choose_dashes(if has_legend { index / lines_per_pattern } else { 0 }),
             ..build_line(&name, index, one, &segments)
@@ -77,7 +84,7 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         bands,
         has_legend,
         is_thinned: downsampling_secs(drawn, None).is_some(),
-        is_binary: is_binary(drawn, params),
+        is_binary,
         ..TimePlot::new(window, caption, lines.collect())
     };
     let (samples, series) = (count_not_finite(list_values(drawn)), series.len() - drawn.len());

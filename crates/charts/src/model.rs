@@ -120,7 +120,11 @@ pub(crate) enum Scale {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Line {
+    /// Stored views and timeline entries refer to the line by this.
     pub name: String,
+    /// What an interactive chart shows in place of the name, such as `partition 3` for `3`.
+    pub display_name: Option<String>,
+    pub emphasis: Emphasis,
     pub colour: String,
     pub kind: LineKind,
     pub points: Vec<Point>,
@@ -170,6 +174,17 @@ pub(crate) enum LineKind {
     Bars,
     /// A dashed guide, such as the even share or a baseline.
     Reference,
+}
+
+/// The part that a line has among the others of an interactive chart.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) enum Emphasis {
+    #[default]
+    Plain,
+    /// It keeps a colour, and is labelled in the plot.
+    Outlier,
+    /// One of the rest, in a chart with outliers. It is grey.
+    Peer,
 }
 
 /// An isolated sample is invisible without a dot.
@@ -251,6 +266,8 @@ pub(crate) struct BarPlot {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Row {
     pub name: String,
+    /// See [`Line::display_name`].
+    pub display_name: Option<String>,
     /// It is labelled, so that it does not look like zero.
     pub is_missing: bool,
     pub colour: Option<&'static str>,

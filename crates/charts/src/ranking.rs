@@ -41,6 +41,7 @@ impl Chart {
             name: row.name.clone(),
             is_missing: row.led.is_none(),
             colour: row.paint,
+            ..Row::default()
         });
         let led = build_led_panel(brokers.iter().map(|row| row.led), even_share);
         // Rounded for legibility. The evidence keeps the exact values.

@@ -37,7 +37,11 @@ impl Chart {
             *left = json!(NAME_MARGIN);
         }
 
-        let names: Vec<&str> = plot.lines.iter().map(|line| line.name.as_str()).collect();
+        let names: Vec<&String> = plot
+            .lines
+            .iter()
+            .map(|line| line.display_name.as_ref().unwrap_or(&line.name))
+            .collect();
         let rows = json!({ "type": "category", "inverse": true, "data": names });
         let mut vertical = vec![merge([write_axis(""), rows])];
         let height = LANE_HEIGHT * names.len() as f64;
