@@ -13,6 +13,7 @@ pub(crate) mod frame;
 pub(crate) mod header;
 pub(crate) mod history;
 pub(crate) mod inbox;
+mod loading;
 pub(crate) mod navigation;
 mod overlays;
 mod palette;

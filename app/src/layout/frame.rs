@@ -4,6 +4,7 @@ use super::connection::ConnectionNotice;
 use super::drill::render_drill_notice;
 use super::header::IncidentHeader;
 use super::history::AsOfBanner;
+use super::loading::render_loading;
 use super::navigation::{Navigation, load_navigation};
 use super::overlays::{InitialDialog, OverlayHost};
 use super::preview::ItemPreview;
@@ -14,7 +15,7 @@ use crate::live::{Live, live_view, live_view_of};
 use crate::ui::as_of::fetched_time;
 use crate::ui::cautions::PageCautions;
 use crate::ui::form::CommandSeed;
-use crate::ui::page::{PageContext, use_slug, use_url};
+use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Loaded, effect, resource};
 use crate::ui::time::{Clock, LocalZone, WallClock, provide_clock};
 use api::error::ApiError;
@@ -116,13 +117,9 @@ fn create_loader<V: Clone + Send + Sync + 'static>(
 }
 
 fn render_when_loaded(load: PageLoader, shell: Shell) -> AnyView {
-    let (slug, query, url) = (use_slug(), use_query_map(), use_url());
+    let (slug, query) = (use_slug(), use_query_map());
     let navigation =
         resource(move || slug.get(), move |slug| load_navigation(slug, fetched_time(query)));
-    // The link helps a browser that has run out of connections or lost the response.
-    let loading = move || {
-        view! { <p class="page meta">"Loading… " <a href=url.clone() rel="external">"Reload"</a></p> }
-    };
     let content = move || {
         let page = load();
         let dialog = InitialDialog::load(slug.get_untracked(), query.get_untracked());
@@ -136,7 +133,7 @@ fn render_when_loaded(load: PageLoader, shell: Shell) -> AnyView {
             }
         })
     };
-    view! { <Transition fallback=loading>{content}</Transition> }.into_any()
+    view! { <Transition fallback=render_loading>{content}</Transition> }.into_any()
 }
 
 /// Renders untracked, because rebuilding the page would discard what the user has typed.

@@ -1,5 +1,6 @@
 //! Loads a page that belongs to no incident.
 
+use super::loading::render_loading;
 use super::site::{SiteFrame, page_error};
 use crate::api::read::load_site_frame;
 use crate::ui::form::CommandSeed;
@@ -56,6 +57,5 @@ fn render_when_loaded(title: &'static str, load: PageLoader) -> AnyView {
             async move { page.await.map_or_else(|error| page_error(error).into_any(), render) },
         )
     };
-    let loading = || view! { <p class="page meta">"Loading…"</p> };
-    view! { <Transition fallback=loading>{content}</Transition> }.into_any()
+    view! { <Transition fallback=render_loading>{content}</Transition> }.into_any()
 }

@@ -1,4 +1,4 @@
-// Placement, focus and keyboard handling for menus, tabs, dialogs and toasts.
+// Placement, focus and keyboard handling for menus, tabs, dialogs and toasts, and copies of the frame.
 
 const MARGIN = 8;
 /** No event reports that a field has moved. This is short enough to look immediate. */
@@ -188,4 +188,37 @@ export function installWidgets() {
     // A menu of options would cover the result.
     if (target instanceof Element && target.closest(".query-form")) findOpenMenus().forEach(closeMenu);
   });
+}
+
+/**
+ * The sidebar's markup, with the link to `path` marked as current. Only its links to pages work.
+ * @param {string} path
+ */
+export function copySidebar(path) {
+  const sidebar = copyElement("#sidebar");
+  if (!sidebar) return undefined;
+  for (const link of findAll(sidebar, "a.nav-item")) link.ariaCurrent = link.getAttribute("href") === path ? "page" : null;
+  findAll(sidebar, 'a[href^="?"], details, button').forEach(disable);
+  return sidebar.outerHTML;
+}
+
+/** The header's markup, in which no control works. */
+export function copyHeader() {
+  const header = copyElement(".masthead, .site-topbar");
+  if (!header) return "";
+  disable(header);
+  return header.outerHTML;
+}
+
+/** @param {string} selector */
+function copyElement(selector) {
+  const copy = /** @type {HTMLElement | undefined} */ (document.querySelector(selector)?.cloneNode(true));
+  if (copy) for (const menu of findAll(copy, "details")) menu.removeAttribute("open");
+  return copy;
+}
+
+/** @param {HTMLElement} element */
+function disable(element) {
+  element.inert = true;
+  element.ariaHidden = "true";
 }

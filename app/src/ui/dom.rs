@@ -21,6 +21,10 @@ extern "C" {
     pub(crate) fn keep_off_fields(region: &Element);
     #[wasm_bindgen(js_name = copyText)]
     pub(crate) fn copy_text(text: &str) -> js_sys::Promise;
+    #[wasm_bindgen(js_name = copySidebar)]
+    pub(crate) fn copy_sidebar(path: &str) -> Option<String>;
+    #[wasm_bindgen(js_name = copyHeader)]
+    pub(crate) fn copy_header() -> String;
     #[wasm_bindgen(js_name = setTheme)]
     pub(crate) fn set_theme(theme: &str);
     #[wasm_bindgen(js_name = setFullscreen)]
