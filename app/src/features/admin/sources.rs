@@ -1,5 +1,6 @@
 //! The health and limits of the configured sources.
 
+use super::connect::render_source_setup;
 use crate::api::admin::{CheckSources, list_source_statuses};
 use crate::api::restrictions::LiftRestrictions;
 use crate::features::streams::restriction::restriction_notice;
@@ -12,7 +13,7 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
-use crate::ui::status::{Tone, badge, empty_state, notice};
+use crate::ui::status::{Tone, badge, notice};
 use crate::ui::submission::Submission;
 use api::records::{Health, Incidents, SourceDescription, SourceStatus};
 use leptos::prelude::*;
@@ -27,10 +28,7 @@ pub(crate) fn SourcesPage() -> impl IntoView {
 }
 
 fn render(_: Incidents, initial: Vec<SourceStatus>) -> AnyView {
-    let empty = initial.is_empty().then(|| {
-        let text = "Add Prometheus or Elasticsearch to the configuration file and restart.";
-        view! { <div class="card">{empty_state(Icon::Bars, "No sources", text, None)}</div> }
-    });
+    let empty = initial.is_empty().then(render_source_setup);
     let check = Submission::to::<CheckSources>();
     let lift = Submission::to::<LiftRestrictions>();
     let sources = reloading(initial, move || {

@@ -4,6 +4,7 @@ use super::alert::{alert_import, find_input};
 use super::past_alerts::{load_alert_list, past_alerts};
 use crate::api::alerts::StartIncident;
 use crate::api::people::list_colleagues;
+use crate::features::admin::connect::render_source_setup;
 use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::markup::fragments::AlertList;
 use crate::ui::error::FormError;
@@ -56,14 +57,21 @@ pub(super) async fn load_choices(filter: String) -> Result<Choices, ApiError> {
 
 /// The form comes first, so that a list that is still growing never moves it.
 pub(super) fn new_incident(heading: &'static str, site: Incidents, choices: Choices) -> AnyView {
+    let has_source = !site.sources.is_empty();
+    let hint = view! { <p>"Pick an alert, even an old one, to see what changed around it."</p> };
+    let beside_form = if has_source {
+        past_alerts(choices.alerts, choices.filter)
+    } else {
+        render_source_setup()
+    };
     view! {
         <header class="page-header">
             <h1>{heading}</h1>
-            <p>"Pick an alert, even an old one, to see what changed around it."</p>
+            {has_source.then_some(hint)}
             <a class="link push" href="/connect-alertmanager">"Connect Alertmanager"</a>
         </header>
         <div class="with-rail new-incident">
-            {incident_form(site, choices.colleagues)} {past_alerts(choices.alerts, choices.filter)}
+            {incident_form(site, choices.colleagues)} {beside_form}
         </div>
     }
     .into_any()
