@@ -47,3 +47,30 @@ test("the first page and Sources show how to connect a source, with an example t
   const configured = await startServer(["serve", "--config", config], { env: { PROMETHEUS_TOKEN: "a token" } });
   await configured.stop();
 });
+
+test("an incident from the page can take a question at once", async (t) => {
+  const { page, complaints } = await openEmptyServer(t);
+  await page.getByLabel("Title").fill("First");
+  await page.getByRole("button", { name: "Create incident" }).click();
+  await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "Ask a question" }).click();
+  await page.getByRole("dialog").getByRole("textbox").first().fill("When did the errors start?");
+  await page.keyboard.press("Control+Enter");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await page.getByRole("navigation").getByRole("link", { name: "Responders" }).click();
+  await page.getByRole("heading", { name: "Responders", level: 1 }).waitFor();
+  await page.getByRole("main").getByText("When did the errors start?").first().waitFor();
+  assert.deepEqual(complaints, []);
+});
+
+test("the default stream is added only on request, and only if there is no other", async (t) => {
+  const { ada } = await openEmptyServer(t);
+  const listStreams = async (fields) => {
+    const slug = await ada.send("start-incident", { title: "Another", severity: "2", onset: "", description: "", labels: "", ...fields });
+    const { state } = await (await ada.get(`/i/${slug}/state`)).json();
+    return state.streams.map(({ name }) => name);
+  };
+  assert.deepEqual(await listStreams({}), []);
+  assert.deepEqual(await listStreams({ default_stream: "Responders", streams: " \n" }), ["Responders"]);
+  assert.deepEqual(await listStreams({ default_stream: "Responders", streams: "Network" }), ["Network"]);
+  assert.deepEqual(await listStreams({ default_stream: "Responders", "usual[0]": "Code review" }), ["Code review"]);
+});

@@ -162,6 +162,7 @@ pub async fn list_firing_alerts() -> Result<Vec<(String, String)>, ApiError> {
 }
 
 /// Like `create-incident`. With Alertmanager's JSON in `alert`, it also starts a first look.
+/// An incident that would have no stream gets the one that `default_stream` names, if any.
 #[server(prefix = "/rpc", endpoint = "start-incident")]
 pub async fn start_incident(
     command_id: CommandId,
@@ -177,7 +178,10 @@ pub async fn start_incident(
     #[server(default)] members: Vec<ActorId>,
     #[server(default)] private: bool,
     #[server(default)] alert: String,
+    #[server(default)] default_stream: String,
 ) -> Result<Slug, ApiError> {
+    let has_stream = !(sources.is_empty() && usual.is_empty() && streams.trim().is_empty());
+    let streams = if has_stream { streams } else { default_stream };
     let (id, about) = (command_id, description);
     let slug = create_incident(
         id, title, severity, onset, about, labels, sources, usual, streams, solo, members, private,

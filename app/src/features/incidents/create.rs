@@ -27,8 +27,10 @@ const SEVERITIES: [(&str, &str); 5] = [
     ("4", "SEV 4"),
     ("5", "SEV 5 (lowest)"),
 ];
+/// The stream of an incident for which none was chosen, because questions and findings need one.
+const DEFAULT_STREAM: &str = "Responders";
 const SUGGESTED_STREAMS: [&str; 5] =
-    ["Responders", "Application logs", "Code review", "Thread dumps", "Broker logs"];
+    [DEFAULT_STREAM, "Application logs", "Code review", "Thread dumps", "Broker logs"];
 
 /// What the page offers to choose from.
 #[derive(Clone, Serialize, Deserialize)]
@@ -95,6 +97,7 @@ fn incident_form(site: Incidents, mut colleagues: Vec<Colleague>) -> AnyView {
             on:input=move |_| *edits.write() += 1
         >
             <input type="hidden" name="command_id" value=command/>
+            <input type="hidden" name="default_stream" value=DEFAULT_STREAM/>
             <header class="card-header"><h2>"Start with a title"</h2></header>
             <div class="card-body stack">
                 {title_fields()}
