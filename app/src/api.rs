@@ -44,6 +44,7 @@ pub(crate) mod request;
 pub(crate) mod resolution;
 pub mod restrictions;
 pub(crate) mod results;
+pub(crate) mod retractions;
 pub(crate) mod root_cause;
 pub(crate) mod scope;
 pub(crate) mod steps;

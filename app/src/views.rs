@@ -14,6 +14,7 @@ use ledger::view::chip::Chip;
 use ledger::view::header::Header;
 use ledger::view::inbox::{Message, list_current};
 use ledger::view::overview::{HypothesisDetails, Overview};
+use ledger::view::reversal::{Reversals, list_reversals};
 use ledger::view::work::{Work, list_work};
 use ledger::view::{chat, chip, header, overview};
 
@@ -23,6 +24,7 @@ pub(crate) struct Views {
     pub(crate) messages: fn(&State, &Names, &ActorId) -> Vec<Message>,
     pub(crate) work: fn(&State, &Names) -> Vec<Work>,
     pub(crate) verdicts: fn(&State, usize) -> Vec<(ledger::id::FindingId, String)>,
+    pub(crate) reversals: fn(&State, &Names, &ActorId, usize) -> Reversals,
     pub(crate) finding_uses: fn(&State, ledger::id::FindingId) -> Vec<String>,
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
     pub(crate) hypothesis_details: fn(&State) -> Vec<(HypothesisId, HypothesisDetails)>,
@@ -40,6 +42,7 @@ pub(crate) static VIEWS: Views = Views {
     messages: list_current,
     work: list_work,
     verdicts: ledger::view::note_feed::list_verdicts,
+    reversals: list_reversals,
     finding_uses: ledger::view::finding_uses::list_uses,
     overview: overview::build_overview,
     hypothesis_details: overview::describe_hypotheses,

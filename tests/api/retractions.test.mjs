@@ -30,6 +30,7 @@ async function investigate(title) {
   await call("/actions", { text: "Restart the broker (based on F-1)." });
   await call("/actions", { text: "Move the partitions", hypothesis: "H-1" });
   return {
+    slug,
     call,
     send: (endpoint, values) => ada.send(endpoint, { slug, ...values }),
     retract: (claim = "F-1") => call("/retractions", { claim, reason: REASON, refuted_by: ["E-2"] }),
@@ -122,4 +123,46 @@ test("an overstatement is retracted without refuting evidence", async () => {
   await send("retract-claim", { claim: "F-1", killed_by: "", why: REASON });
   await call("/retractions", { claim: "F-2", reason: REASON });
   assert.deepEqual((await call("/findings")).items.map(({ status }) => status), ["retracted", "retracted", "active"]);
+});
+
+const listNoteEntries = (html) => [...html.matchAll(/<article[^>]*>/g)].filter(([tag]) => tag.includes("note-entry")).map(([tag]) => tag.match(/id="([^"]+)"/)[1]);
+
+test("a retraction and a ruling are entries of the note at their own time, also at an earlier time", async () => {
+  const { send, retract, readPage } = await investigate("News");
+  const before = ["N-1", "ruled-out-H-2", "F-3", "F-2", "F-1"];
+  assert.deepEqual(listNoteEntries(await readPage("")), before);
+  await retract();
+  await send("write-paragraph", { text: "We look again." });
+  const overview = await readPage("");
+  assert.deepEqual(listNoteEntries(overview), ["N-2", "R-1", ...before]);
+  assert.match(readPart(overview, 'id="R-1"', "</article>"), /Retracted by Ada.*A broker is gone for good\..*F-1.*Why: One scrape does not show that\..*E-2.*the 4 items/s);
+  assert.match(readPart(overview, 'id="ruled-out-H-2"', "</article>"), /Ruled out by Ada.*The network is slow\..*Why: The scrapes were answered\..*F-3/s);
+  assert.match(readPart(overview.slice(overview.indexOf('id="F-1"')), "<s>", "</s>"), /A broker is gone for good/);
+  assert.deepEqual(listNoteEntries(await readPage("?notes=2")), ["N-2", "R-1", "N-1"]);
+
+  const readAt = async (id) => readPage(`?at=${overview.slice(overview.indexOf(`id="${id}"`)).match(/datetime="([^"]+)"/)[1]}`);
+  assert.deepEqual(listNoteEntries(await readAt("R-1")), ["R-1", ...before]);
+  assert.deepEqual(listNoteEntries(await readAt("N-1")), before);
+});
+
+test("the wall's note starts with the retraction, and keeps the finding in its place", async () => {
+  const note = readPart(await retracted.readPage("/wall"), 'aria-label="Running note"', "</section>");
+  assert.match(note, /gone for good\.Retracted One scrape.*The network is slow\.Ruled out The scrapes.*The others took over.*gone for good\. \(retracted\)$/s);
+});
+
+test("the preview of a retraction lists what is flagged afterwards", async () => {
+  const { slug, send, retract, readPage } = await investigate("Previewed");
+  await send("write-stand", { text: "A broker was stopped (H-1)." });
+  await send("set-next-step", { text: "Read the scrapes (F-3)." });
+  await send("edit-report", { edit: JSON.stringify({ add: { heading: "Luck", text: "Only one broker went (F-1)." } }) });
+  const preview = async (claim) => (await ada.get(`/rpc/retraction-preview?slug=${slug}&claim=${claim}`)).json();
+
+  const items = await preview("F-1");
+  assert.deepEqual(items.slice(0, 3).map(({ label }) => label), ["Status", "Root cause", "Post-mortem"]);
+  assert.match(items[2].text, /Luck/);
+  assert.ok(items.every(({ label }) => label !== "Next step"));
+  assert.ok((await preview("F-3")).some(({ label, id }) => label === "Ruling out" && id === "H-2"));
+  assert.match(await readPage("?dialog=retract&item=F-1"), /What rests on F-1/);
+  const { dependents } = await retract();
+  assert.deepEqual(items.flatMap(({ id }) => id ?? []).sort(), dependents.map(({ id }) => id).sort());
 });

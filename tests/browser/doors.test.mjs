@@ -436,6 +436,7 @@ const queries = [
   ["traps", "", MEMBERS],
   ["trap-warnings", "evidence=E-2", MEMBERS],
   ["suggest-trap", "retraction=R-1", MEMBERS],
+  ["retraction-preview", "claim=F-1", MEMBERS],
   ["interpretation", "evidence=E-2", MEMBERS],
   ["since", "version=1", MEMBERS],
   ["navigation", "", MEMBERS],

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
+import { findBarriers } from "./support.mjs";
 import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
 
 const open = (person, id) => demo.open(browser, person, `/i/lock-convoy/${id}`);
@@ -68,4 +69,24 @@ test("a finding is amended, fixed, disputed and then retracted by keyboard", asy
   await page.locator("main .retraction", { hasText: "It was read from the wrong hour." }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
+});
+
+test("the dialog lists what rests on a finding, and its retraction tops the note of a second browser", async () => {
+  const other = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
+  const { context, page, complaints } = await open("demo-metrics", "F-27");
+  await chooseFromMenu(page, "Actions for F-27", "Retract");
+  const resting = dialog(page).getByRole("region", { name: "What rests on F-27" });
+  await resting.getByText("Status", { exact: true }).waitFor();
+  assert.match(await resting.innerText(), /^Root cause.*^Post-mortem/ms);
+  assert.deepEqual(await findBarriers(page), []);
+  await dialog(page).getByLabel("Reason", { exact: true }).fill("The counter includes retries.");
+  await submitDialog(dialog(page), "Retract");
+
+  const newest = other.page.locator(".note-entry").first();
+  await newest.getByText("The counter includes retries.").waitFor();
+  assert.match(await newest.innerText(), /^Retracted.*F-27.*Why:/s);
+  await other.page.locator("#F-27 s").waitFor();
+  assert.deepEqual(await findBarriers(other.page), []);
+  await Promise.all([context.close(), other.context.close()]);
+  assert.deepEqual([...complaints, ...other.complaints], []);
 });

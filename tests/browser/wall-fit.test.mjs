@@ -76,7 +76,7 @@ test("thirty brokers", async (context) => {
     page = await openWall();
     await see(page, "Still down.");
     await assertFits(page);
-    for (const [name, total] of [["Running note", ROWS + 1], ["Hypotheses", ROWS], ["Alerts", 9]]) {
+    for (const [name, total] of [["Running note", ROWS + 2], ["Hypotheses", ROWS], ["Alerts", 9]]) {
       await assertBecomes(() => countRows(page, name).then(({ shown, more }) => shown > 0 && shown + more), total);
     }
     for (const text of [`Note ${ROWS}.`, "Retracted Only its exporter was up.", /^KafkaBrokerDown$/]) await see(page, text);

@@ -14,6 +14,7 @@ use ledger::id::{FindingId, HypothesisId, Slug};
 use ledger::model::event::Pin;
 use ledger::rules::drafts::Drafts;
 use ledger::view::overview::{HypothesisDetails, Overview};
+use ledger::view::reversal::Reversals;
 use ledger::view::steps::StepsView;
 use ledger::view::work::Work;
 use leptos::prelude::*;
@@ -53,6 +54,8 @@ pub struct OverviewData {
     pub(crate) work: Vec<Work>,
     #[serde(default)]
     pub(crate) verdicts: Vec<(FindingId, String)>,
+    #[serde(default)]
+    pub(crate) reversals: Reversals,
     #[serde(default)]
     pub(crate) related: RelatedScreen,
     #[serde(default)]
@@ -124,6 +127,7 @@ async fn build_screen(
         chat_text: ledger::view::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::overview::offer_drafts(state),
         verdicts: ledger::view::note_feed::list_verdicts(state, notes),
+        reversals: ledger::view::reversal::list_reversals(state, &snapshot.names, viewer, notes),
         work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
         hypothesis_details: ledger::view::overview::describe_hypotheses(state),

@@ -3,6 +3,7 @@
 pub mod panels {
     pub mod note {
         use crate::features::note::composer::can_add;
+        use crate::features::note::feed::Feed;
         use crate::features::note::list::RunningNote;
         use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
         use crate::ui::page::PageContext;
@@ -10,12 +11,15 @@ pub mod panels {
         use ledger::view::chip::Chips;
         use ledger::view::note_feed::NoteFeed;
         use ledger::view::parts::{RetractionSummary, RetractionWarning};
+        use ledger::view::reversal::Reversals;
         use ledger::view::room::InvestigationView;
         use leptos::prelude::*;
 
         #[component]
         pub fn Note(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
-            let feed = Memo::new(move |_| NoteFeed::from(room.get().note));
+            let feed = Memo::new(move |_| {
+                Feed::new(NoteFeed::from(room.get().note), Reversals::default())
+            });
             view! { <section id="note" class="card"><RunningNote page feed/></section> }
         }
 

@@ -9,5 +9,6 @@ pub(crate) mod list;
 pub(crate) mod meaning;
 pub(crate) mod others;
 pub(crate) mod quick_form;
+mod resting;
 pub(crate) mod retractions;
 pub(crate) mod test_result;

@@ -4,3 +4,4 @@ pub(crate) mod annotations;
 pub(crate) mod context;
 pub(crate) mod details;
 pub(crate) mod retraction;
+pub(crate) mod reversal;

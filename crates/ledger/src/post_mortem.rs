@@ -41,6 +41,7 @@ pub mod published;
 mod quotes;
 mod references;
 pub mod report;
+pub mod retraction_preview;
 mod sections;
 mod summary;
 mod timeline;

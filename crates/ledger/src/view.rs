@@ -41,6 +41,7 @@ pub mod question;
 pub mod question_status;
 mod report_changes;
 pub mod resolution;
+pub mod reversal;
 pub mod steps;
 pub mod stream;
 pub mod timeline;

@@ -1,6 +1,7 @@
 //! Dialogs that change, retract or dispute a claim.
 
 use super::meaning::render_meaning_fields;
+use super::resting::render_resting_items;
 use crate::api::document::{CheckMend, MendFinding};
 use crate::api::proofs::NoteContradiction;
 use crate::api::streams::ExplainWithEvidence;
@@ -13,7 +14,7 @@ use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use ledger::id::{AnyId, ContradictionId, FindingId};
+use ledger::id::{AnyId, ContradictionId, FindingId, Slug};
 use ledger::model::state::{Contradiction, Finding, State};
 use ledger::rules::steps::StepRole;
 use ledger::rules::{backing_findings, find_dispute, is_candidate};
@@ -30,7 +31,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "add-reasoning" => Some(add_reasoning(finding()?)),
         "record-fix" => record_fix(state, finding()?.id),
         "verify-fix" => verify_fix(finding()?),
-        "retract" => retract(state, request.parse("item")?),
+        "retract" => retract(state, request.page.slug(), request.parse("item")?),
         "reaffirm" => reaffirm(state, request.param("item")?),
         "dispute-finding" => dispute(state, finding()?.id),
         "uphold" => explain(state, find_dispute(state, finding()?.id.into())?.id),
@@ -125,7 +126,7 @@ fn verify_fix(finding: &Finding) -> Option<Dialog> {
     Some(Dialog::new("Verify the fix", form))
 }
 
-fn retract(state: &State, id: AnyId) -> Option<Dialog> {
+fn retract(state: &State, slug: Slug, id: AnyId) -> Option<Dialog> {
     let (action, claim) = (Submission::to::<RetractAndRuleOut>(), quote(state, id)?);
     let effect = "A retraction cannot be undone. The claim stays visible, and whatever depends on \
                   it is flagged.";
@@ -133,6 +134,7 @@ fn retract(state: &State, id: AnyId) -> Option<Dialog> {
     let dispute = find_dispute(state, id).filter(|open| open.sides.contains(&id));
     let reason = dispute.map(|open| open.text.replace('\n', " ")).unwrap_or_default();
     let refuted_by = list_refuting_items(state, &reason, id);
+    let resting = render_resting_items(slug, id);
     let offers = offer_ruling_out(state, id, !refuted_by.is_empty());
     let form = view! {
         <DialogForm action name=format!("retract-{id}") submit="Retract" danger=true>
@@ -141,6 +143,7 @@ fn retract(state: &State, id: AnyId) -> Option<Dialog> {
             <ItemPicker name="killed_by" label="Refuted by (optional)" kinds="EF" value=refuted_by except=id/>
             {offers}
             <TextField name="believed" label="Why it seemed right (optional)"/>
+            {resting}
             {notice(Tone::Warning, effect)}
         </DialogForm>
     };

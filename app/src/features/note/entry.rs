@@ -1,5 +1,6 @@
 //! One row of the running note.
 
+use super::feed::Row;
 use crate::format::hour_and_minute;
 use crate::layout::claims::render_author;
 use crate::ui::cautions::{render_retraction_flag, render_supplier};
@@ -7,6 +8,7 @@ use crate::ui::chip::{Chip, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::item::reversal::{render_reversal, render_reversal_status};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::numbers::checked_prose;
@@ -21,6 +23,7 @@ use ledger::view::chip::Chips;
 use ledger::view::contradiction::ContradictionRow;
 use ledger::view::note::{Author, NoteEntry, PassView};
 use ledger::view::note_feed::{NoteRow, folded_text};
+use ledger::view::reversal::Reversal;
 use leptos::prelude::*;
 
 /// Provided as context, because a note entry has no fields for these.
@@ -34,7 +37,7 @@ pub(super) struct Remarks {
 
 pub(super) fn render_row(
     page: PageContext,
-    row: NoteRow,
+    row: Row,
     chips: Signal<Chips>,
     can_write: bool,
     is_expanded: bool,
@@ -42,12 +45,15 @@ pub(super) fn render_row(
 ) -> AnyView {
     let anchor = row.anchor();
     let (header, body) = match row {
-        NoteRow::Pass(pass) => return render_pass(anchor, pass, chips),
-        NoteRow::Entry(entry) => (
+        Row::Reversal(reversal) => {
+            (render_reversal_byline(&reversal), render_reversal(page, *reversal, chips))
+        }
+        Row::Note(NoteRow::Pass(pass)) => return render_pass(anchor, pass, chips),
+        Row::Note(NoteRow::Entry(entry)) => (
             render_byline(page, &entry, can_write),
             render_body(page, *entry, chips, can_write, is_expanded),
         ),
-        NoteRow::Prediction { id, at, text, score } => (
+        Row::Note(NoteRow::Prediction { id, at, text, score }) => (
             view! { {render_score(score)} <span class="meta">"at " {render_clock(at)}</span> }
                 .into_any(),
             view! { <div class="note-text"><Prose text chips/> " " {id_chip(id)}</div> }.into_any(),
@@ -101,6 +107,18 @@ fn render_clock(at: Micros) -> AnyView {
     let title =
         format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
     view! { <time datetime=at.rfc3339() title=title>{hour_and_minute(at)}</time> }.into_any()
+}
+
+fn render_reversal_byline(reversal: &Reversal) -> AnyView {
+    let person = &reversal.recorded.by;
+    // The name of an agent that joined by a link already says so.
+    let kind = if person.agent && !person.by_link { " (agent)" } else { "" };
+    let byline = format!("by {}{kind} at ", person.name);
+    view! {
+        {render_reversal_status(reversal)} " "
+        <span class="meta">{byline} {render_clock(reversal.recorded.at)}</span>
+    }
+    .into_any()
 }
 
 fn render_byline(page: PageContext, entry: &NoteEntry, can_write: bool) -> AnyView {

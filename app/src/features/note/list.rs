@@ -2,6 +2,7 @@
 
 use super::composer::{Composer, can_add};
 use super::entry::{Remarks, render_row};
+use super::feed::{Feed, Row};
 use super::unread::Unread;
 use crate::api::write::WriteParagraph;
 use crate::format::short_date;
@@ -19,7 +20,7 @@ use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::id::FindingId;
 use ledger::view::contradiction::ContradictionRow;
-use ledger::view::note_feed::{NoteFeed, NoteRow};
+use ledger::view::note_feed::NoteRow;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use leptos_router::params::ParamsMap;
@@ -63,7 +64,7 @@ fn url_with(mut query: ParamsMap, name: &'static str, value: &str) -> String {
 }
 
 #[component]
-pub(crate) fn RunningNote(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
+pub(crate) fn RunningNote(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
     let query = use_query_map();
     open_requested_editor(query);
     let placeholder = move || {
@@ -81,7 +82,7 @@ pub(crate) fn RunningNote(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoV
         })
     };
     let rest = move || {
-        let entries = feed.read().rows.iter().filter_map(find_time).count();
+        let entries = feed.read().rows.iter().filter_map(Row::find_time).count();
         let href = url_with(query.get(), "note", "full");
         (entries > ENTRIES_IN_BRIEF)
             .then(|| view! { <a class="link note-rest" href=href>"Show the whole note"</a> })
@@ -106,14 +107,14 @@ fn open_requested_editor(query: Memo<ParamsMap>) {
 }
 
 #[component]
-fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
+fn Rows(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
     let past = use_context::<Live>().unwrap_or_default().past;
     let chips = Signal::from(Memo::new(move |_| feed.read().chips.clone()));
     let can_write = Memo::new(move |_| page.can_write());
     let query = use_query_map();
     let expanded = Memo::new(move |_| query.with(is_expanded));
     let keys = Memo::new(move |previous: Option<&Vec<(String, usize)>>| {
-        let anchors = feed.read().rows.iter().map(NoteRow::anchor).collect();
+        let anchors = feed.read().rows.iter().map(Row::anchor).collect();
         assign_keys(previous.map_or(&[], Vec::as_slice), anchors, past.is_on())
     });
     let shows_passes = Memo::new(move |_| query.with(shows_passes));
@@ -128,7 +129,7 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
             let index = find_index()?;
             let row = feed.read().rows.get(index).cloned()?;
             let is_past_pass =
-                matches!(&row, NoteRow::Pass(pass) if index > 0 || pass.ended.is_some());
+                matches!(&row, Row::Note(NoteRow::Pass(pass)) if index > 0 || pass.ended.is_some());
             (!is_past_pass || shows_passes.get()).then_some(row)
         });
         let new_day = Memo::new(move |_| {
@@ -148,19 +149,10 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
     view! { {move || unread.render_bar()} <For each key=usize::clone children=row/> }
 }
 
-/// `None` for the heading of a pass.
-fn find_time(row: &NoteRow) -> Option<Micros> {
-    match row {
-        NoteRow::Pass(_) => None,
-        NoteRow::Entry(entry) => Some(entry.at),
-        NoteRow::Prediction { at, .. } => Some(*at),
-    }
-}
-
 /// The time of the row at `index`, unless the entry above it is from the same day.
-fn find_new_day(rows: &[NoteRow], index: usize) -> Option<Micros> {
-    let at = find_time(rows.get(index)?)?;
-    let above = rows.get(..index)?.iter().rev().find_map(find_time);
+fn find_new_day(rows: &[Row], index: usize) -> Option<Micros> {
+    let at = rows.get(index)?.find_time()?;
+    let above = rows.get(..index)?.iter().rev().find_map(Row::find_time);
     above.is_none_or(|above| above.day() != at.day()).then_some(at)
 }
 
@@ -221,12 +213,12 @@ fn NewEntry(page: PageContext) -> impl IntoView {
     }
 }
 
-pub(crate) fn render_note_menu(page: PageContext, feed: Memo<NoteFeed>) -> AnyView {
+pub(crate) fn render_note_menu(page: PageContext, feed: Memo<Feed>) -> AnyView {
     let query = use_query_map();
     let leads_passes = Memo::new(move |_| page.coordinates() && can_add(page));
     // The newest pass comes first. This is `None` without passes.
     let is_in_pass = Memo::new(move |_| match feed.read().rows.first()? {
-        NoteRow::Pass(pass) => Some(pass.ended.is_none()),
+        Row::Note(NoteRow::Pass(pass)) => Some(pass.ended.is_none()),
         _ => None,
     });
     let render = move || {

@@ -1,8 +1,9 @@
-//! Marks the entries that others added or retracted while the reader was away.
+//! Marks the entries that others added while the reader was away.
 //!
 //! The browser remembers up to which time the note was read. That time moves on by itself while the
 //! reader watches and has nothing unread, and otherwise only with **Mark as read**.
 
+use super::feed::{Feed, Row};
 use crate::glue::storage;
 use crate::layout::claims::PageClaims;
 use crate::live::Live;
@@ -13,7 +14,7 @@ use crate::ui::time::use_wall_clock;
 use evidence::time::Micros;
 use ledger::id::AnyId;
 use ledger::view::note::Author;
-use ledger::view::note_feed::{NoteFeed, NoteRow};
+use ledger::view::note_feed::NoteRow;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
@@ -24,14 +25,14 @@ const MAX_DELAY_SECS: i64 = 60;
 #[derive(Clone, Copy)]
 pub(super) struct Unread {
     page: PageContext,
-    feed: Memo<NoteFeed>,
+    feed: Memo<Feed>,
     claims: PageClaims,
     /// The anchors of the unread rows. It is empty on the server, and at an earlier time.
     anchors: RwSignal<Vec<String>>,
 }
 
 impl Unread {
-    pub(super) fn follow(page: PageContext, feed: Memo<NoteFeed>) -> Self {
+    pub(super) fn follow(page: PageContext, feed: Memo<Feed>) -> Self {
         let unread =
             Self { page, feed, claims: PageClaims::current(), anchors: RwSignal::default() };
         let past = use_context::<Live>().unwrap_or_default().past;
@@ -57,7 +58,7 @@ impl Unread {
     pub(super) fn render_bar(self) -> Option<AnyView> {
         let count = Some(self.anchors.read().len()).filter(|count| *count > 0)?;
         let may_be_more = self.feed.with(|feed| {
-            let oldest = feed.rows.iter().rev().find_map(find_last_change);
+            let oldest = feed.rows.iter().rev().find_map(Row::find_time);
             feed.older > 0 && oldest > self.load_read_time()
         });
         let text =
@@ -84,7 +85,7 @@ impl Unread {
         let mut is_seen = is_watching && self.anchors.read().is_empty();
         let mut anchors = Vec::new();
         for row in &self.feed.get().rows {
-            if let Some(at) = find_last_change(row).filter(|at| *at > read && !self.is_own(row)) {
+            if let Some(at) = row.find_time().filter(|at| *at > read && !self.is_own(row)) {
                 is_seen &= at.plus_secs(MAX_DELAY_SECS) > now;
                 anchors.push(row.anchor());
             }
@@ -93,18 +94,20 @@ impl Unread {
     }
 
     fn mark_as_read(self) {
-        let newest = self.feed.read_untracked().rows.iter().filter_map(find_last_change).max();
+        let newest = self.feed.read_untracked().rows.iter().filter_map(Row::find_time).max();
         // Another tab may have read further.
         let read = newest.max(self.load_read_time()).unwrap_or_default();
         storage::write(&self.name_storage(), &read.0.to_string());
         self.anchors.set(Vec::new());
     }
 
-    /// A retraction names nobody, so it is news even to the entry's author.
-    fn is_own(self, row: &NoteRow) -> bool {
-        let NoteRow::Entry(entry) = row else { return false };
+    fn is_own(self, row: &Row) -> bool {
+        let entry = match row {
+            Row::Note(NoteRow::Entry(entry)) => entry,
+            Row::Note(_) => return false,
+            Row::Reversal(reversal) => return reversal.recorded.by.is_me,
+        };
         match (&entry.voice, entry.id) {
-            _ if entry.fallen.is_some() => false,
             (Author::Person(person), _) => person.is_me,
             (_, AnyId::FindingId(id)) => {
                 let author = self.claims.read(|claims| claims.find_author(id)?.id.clone());
@@ -120,16 +123,5 @@ impl Unread {
 
     fn name_storage(self) -> String {
         format!("inquest:read-note:{}:{}", self.page.slug(), self.page.me().0)
-    }
-}
-
-/// When the row was added or retracted. `None` for a heading.
-fn find_last_change(row: &NoteRow) -> Option<Micros> {
-    match row {
-        NoteRow::Pass(_) => None,
-        NoteRow::Entry(entry) => {
-            Some(entry.fallen.as_ref().map_or(entry.at, |retraction| retraction.at))
-        }
-        NoteRow::Prediction { at, .. } => Some(*at),
     }
 }

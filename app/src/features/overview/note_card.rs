@@ -2,6 +2,7 @@
 
 use super::work::{count_questions, render_work};
 use crate::features::actions::summary::{ActionButtons, ActionSummaries};
+use crate::features::note::feed::Feed;
 use crate::features::note::list::{RunningNote, render_note_menu};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
@@ -12,6 +13,7 @@ use crate::ui::time::short_time;
 use ledger::rules::action_status::ActionSummary;
 use ledger::view::activity::Activity;
 use ledger::view::overview::Overview;
+use ledger::view::reversal::Reversals;
 use ledger::view::work::Work;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -19,11 +21,15 @@ use leptos_router::hooks::use_query_map;
 pub(super) fn render_note_card(
     page: PageContext,
     overview: Memo<Overview>,
+    reversals: Memo<Reversals>,
     actions: Memo<Vec<ActionSummary>>,
     work: Memo<Vec<Work>>,
 ) -> AnyView {
     let query = use_query_map();
-    let feed = Memo::new(move |_| overview.read().note.clone());
+    let feed = Memo::new(move |_| {
+        let note = overview.read().note.clone();
+        Feed::new(note, reversals.get())
+    });
     let action_list = move || {
         view! {
             {move || view! { <ActionSummaries rows=actions.get()/> }}

@@ -19,12 +19,12 @@ use crate::features::charts::cards::{ChartChoice, render_charts};
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::note::list::{is_expanded, note_limit, provide_remarks};
 use crate::layout::frame::{Tab, in_frame};
-use crate::live::{Live, live_view};
+use crate::live::{Live, LoadedIncident, live_view};
 use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{effect, resource};
 use crate::ui::status::{Tone, notice};
-use ledger::view::overview::Overview;
+use ledger::id::ActorId;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -50,6 +50,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         drafts,
         work,
         verdicts,
+        reversals,
         related,
         leaders,
         ..
@@ -58,8 +59,13 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let has_pins = live_view(has_pins, |incident| Some(!incident.state.overview_pins.is_empty()));
     provide_context(StoredValue::new(chart_statuses));
     let query = use_query_map();
-    let overview = follow_overview(page, overview);
+    let overview = follow_note_view(page, overview, |incident, viewer, limit| {
+        (incident.views.overview)(&incident.state, &incident.names, viewer, limit)
+    });
     provide_remarks(verdicts, Memo::new(move |_| overview.read().contradictions.clone()));
+    let reversals = follow_note_view(page, reversals, |incident, viewer, limit| {
+        (incident.views.reversals)(&incident.state, &incident.names, viewer, limit)
+    });
     let details = live_view(hypothesis_details, |incident| {
         Some((incident.views.hypothesis_details)(&incident.state))
     });
@@ -134,7 +140,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                 <div class="overview-rail">
                     {move || render_related(&related.read())}
                     {move || map.get().map(render_map)}
-                    {render_note_card(page, overview, actions, work)}
+                    {render_note_card(page, overview, reversals, actions, work)}
                 </div>
                 <div class="overview-main">
                     {move || has_leaders.get().then(|| render_leaders(page, leaders))}
@@ -151,7 +157,11 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
 }
 
 /// Like [`live_view`](crate::live::live_view), but also follows the note limit in the URL.
-fn follow_overview(page: PageContext, initial: Overview) -> Memo<Overview> {
+fn follow_note_view<V: Clone + PartialEq + Send + Sync + 'static>(
+    page: PageContext,
+    initial: V,
+    compute: fn(&LoadedIncident, &ActorId, usize) -> V,
+) -> Memo<V> {
     let live = use_context::<Live>().unwrap_or_default();
     let (slug, viewer, query) = (page.slug(), page.me(), use_query_map());
     let limit = Memo::new(move |_| query.with(note_limit));
@@ -161,11 +171,9 @@ fn follow_overview(page: PageContext, initial: Overview) -> Memo<Overview> {
             live.request_state();
         }
     });
-    Memo::new(move |previous: Option<&Overview>| {
+    Memo::new(move |previous: Option<&V>| {
         live.with_displayed(|incident| match incident.filter(|incident| incident.slug == slug) {
-            Some(incident) => {
-                (incident.views.overview)(&incident.state, &incident.names, &viewer, limit.get())
-            }
+            Some(incident) => compute(incident, &viewer, limit.get()),
             None => previous.unwrap_or(&initial).clone(),
         })
     })

@@ -10,6 +10,7 @@ use crate::markup::overview::present::draw_label;
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
+use evidence::time::Micros;
 use ledger::id::AnyId;
 use ledger::model::event::EntryType;
 use ledger::model::state::State;
@@ -18,8 +19,10 @@ use ledger::view::cautions::Cautions;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
 use ledger::view::item_title::name_items;
 use ledger::view::note::{Author, NoteEntry, list_latest_entries};
+use ledger::view::reversal::{Reversal, list_reversals};
 use ledger::view::timeline::TimelineParams;
 use ledger::view::timeline_list::{listed_items, timeline_view};
+use std::cmp::Reverse;
 
 /// No wall has room for more rows of one list.
 const MAX_ROWS: usize = 12;
@@ -76,25 +79,67 @@ fn draw_hypotheses(
     List { title: "Hypotheses", class: "wall-hypotheses", rows, total, ..List::default() }.draw()
 }
 
-fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> Html {
-    let state = screen.state;
-    let entries = list_latest_entries(state, screen.names, screen.viewer, MAX_ROWS);
-    let find_retraction = |entry: &NoteEntry| Some(entry.fallen.as_ref()?.retraction);
-    let last_retraction = entries.iter().filter_map(find_retraction).max();
-    let rows = entries.iter().enumerate().map(|(position, entry)| {
-        let priority = match position {
-            _ if last_retraction.is_some() && find_retraction(entry) == last_retraction => {
-                Priority::Essential
-            }
-            0 => Priority::High,
-            _ => Priority::OldNote,
-        };
-        draw_row(priority, "", &draw_entry(screen, cautions, entry))
-    });
-    let (rows, total) = (rows.collect(), state.findings.len() + state.paragraphs.len());
-    List { title: "Running note", class: "wall-note", rows, total, ..List::default() }.draw()
+struct NoteLine {
+    at: Micros,
+    priority: Priority,
+    content: Html,
 }
 
+/// The last retraction of a finding always stays, as that of a hypothesis does in its own list.
+fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> Html {
+    let (state, names, viewer) = (screen.state, screen.names, screen.viewer);
+    let reversals = list_reversals(state, names, viewer, usize::MAX).entries;
+    let kept = reversals.iter().position(|found| matches!(found.claim, AnyId::FindingId(_)));
+    let mut lines = Vec::new();
+    for (position, reversal) in reversals.iter().enumerate() {
+        let priority = if Some(position) == kept { Priority::Essential } else { Priority::OldNote };
+        let content = draw_reversal(screen, reversal);
+        lines.push(NoteLine { at: reversal.recorded.at, priority, content });
+    }
+    for entry in list_latest_entries(state, names, viewer, MAX_ROWS).iter().take(MAX_ROWS) {
+        let content = draw_entry(screen, cautions, entry);
+        lines.push(NoteLine { at: entry.at, priority: Priority::OldNote, content });
+    }
+    // The sort is stable, so a ruling stays above the finding that was recorded with it.
+    lines.sort_by_key(|line| Reverse(line.at));
+    let rows = lines.iter().enumerate().filter_map(|(position, line)| {
+        let priority = match position {
+            _ if line.priority == Priority::Essential => Priority::Essential,
+            0 => Priority::High,
+            MAX_ROWS.. => return None,
+            _ => line.priority,
+        };
+        Some(draw_row(priority, "", &line.content))
+    });
+    let total = state.findings.len() + state.paragraphs.len() + reversals.len();
+    List {
+        title: "Running note",
+        class: "wall-note",
+        rows: rows.collect(),
+        total,
+        ..List::default()
+    }
+    .draw()
+}
+
+fn draw_reversal(screen: &Screen<'_>, reversal: &Reversal) -> Html {
+    let text =
+        quote(screen.state.title(reversal.claim).unwrap_or(&reversal.text.0), MAX_TEXT_CHARS);
+    html! {
+        span class="meta" {
+            (draw_time(reversal.recorded.at, screen.now)) " · " (reversal.recorded.by.name)
+        }
+        (draw_claim(screen.state, reversal.claim, &text))
+        @if reversal.retraction.is_none() {
+            p class="wall-retraction" {
+                (draw_label("status", Tone::Neutral, Icon::No, "Ruled out")) " "
+                (quote(&reversal.why.0, MAX_LINE_CHARS))
+            }
+        }
+    }
+}
+
+/// The reason for a retraction is in the retraction's own row.
 fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Html {
     let mut origin = match &entry.voice {
         Author::Stream(stream) => stream.name.clone(),
@@ -106,7 +151,11 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Ht
     let text = quote(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
     let mut html = html! {
         span class="meta" { (draw_time(entry.at, screen.now)) " · " (origin) }
-        (draw_claim(screen.state, entry.id, &text))
+        @if entry.fallen.is_some() {
+            p { s { (text) } span class="sr-only" { " (retracted)" } }
+        } @else {
+            p { (text) }
+        }
     };
     if entry.fallen.is_none() {
         let lost = entry.marked.as_ref().map(|lost| name_items(screen.state, &lost.describe()));

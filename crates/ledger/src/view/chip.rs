@@ -121,7 +121,7 @@ fn list_ids(state: &State) -> Vec<AnyId> {
     ids
 }
 
-pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
+pub(crate) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
     let base_status = item_status(state, impact, id);
     let build = |kind: &str, stream: Option<&StreamKey>, at, text: &str, status| Chip {
         id,

@@ -51,6 +51,22 @@ impl NoteRow {
     }
 }
 
+impl NoteFeed {
+    /// Finds the first row that is older than `time` or belongs to an earlier pass.
+    pub fn find_position(&self, time: Micros) -> Option<usize> {
+        let mut is_in_pass = false;
+        self.rows.iter().position(|row| match row {
+            NoteRow::Pass(_) if is_in_pass => true,
+            NoteRow::Pass(pass) => {
+                is_in_pass = pass.started.is_none_or(|started| started <= time);
+                false
+            }
+            NoteRow::Entry(entry) => entry.at <= time,
+            NoteRow::Prediction { at, .. } => *at <= time,
+        })
+    }
+}
+
 impl From<NoteView> for NoteFeed {
     fn from(note: NoteView) -> Self {
         let mut rows = Vec::new();
@@ -80,7 +96,7 @@ pub(super) fn build_feed(context: &ViewContext<'_>, limit: usize) -> NoteFeed {
     for prediction in context.state.predictions.values() {
         let (id, at) = (prediction.id, prediction.sealed.at);
         let end = (feed.older == 0).then_some(feed.rows.len());
-        let Some(index) = find_position(&feed.rows, at).or(end) else { continue };
+        let Some(index) = feed.find_position(at).or(end) else { continue };
         let text = Prose(context.state.describe_prediction(prediction));
         let score = score_of(context.state, prediction).map(|scored| scored.score);
         referenced.text(&text);
@@ -117,18 +133,4 @@ fn is_long(entry: &NoteEntry) -> bool {
     let is_note = matches!(entry.id, AnyId::ParagraphId(_));
     let limit = if is_note { MAX_NOTE_CHARS } else { MAX_FINDING_CHARS };
     entry.text.0.chars().count() > limit && !entry.text.0.contains("![")
-}
-
-/// Finds the first row that is older than `time` or belongs to an earlier pass.
-fn find_position(rows: &[NoteRow], time: Micros) -> Option<usize> {
-    let mut is_in_pass = false;
-    rows.iter().position(|row| match row {
-        NoteRow::Pass(_) if is_in_pass => true,
-        NoteRow::Pass(pass) => {
-            is_in_pass = pass.started.is_none_or(|started| started <= time);
-            false
-        }
-        NoteRow::Entry(entry) => entry.at <= time,
-        NoteRow::Prediction { at, .. } => *at <= time,
-    })
 }

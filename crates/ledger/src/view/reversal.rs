@@ -1,0 +1,137 @@
+//! Retractions and ruled-out hypotheses, as entries at the time when they happened.
+//!
+//! A ruling follows from the state, so its entry goes when the hypothesis is reopened or retracted.
+
+use crate::id::{ActorId, AnyId, RetractionId};
+use crate::model::actor::Names;
+use crate::model::state::{Hypothesis, Retraction, State};
+use crate::rules::{explain_ruling_out, ruled_out_at};
+use crate::text::{Prose, abridge, citations};
+use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext, claim_text};
+use crate::view::parts::{Attribution, StreamLink, count};
+use serde::{Deserialize, Serialize};
+
+/// About three lines of the note. The ID beside a quotation leads to its whole text.
+const MAX_QUOTED_CHARS: usize = 160;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reversals {
+    /// Newest first.
+    pub entries: Vec<Reversal>,
+    pub chips: Chips,
+}
+
+/// The news that a claim no longer holds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reversal {
+    pub claim: AnyId,
+    /// `None` if the claim is a hypothesis that was ruled out.
+    pub retraction: Option<RetractionId>,
+    /// The start of the claim's text.
+    pub text: Prose,
+    /// It is empty for a test whose result came without words.
+    pub why: Prose,
+    /// What refutes the claim, apart from the items that `why` cites.
+    pub refuted_by: Vec<AnyId>,
+    pub recorded: Attribution,
+    /// The stream of the retracted claim, or of what ruled the hypothesis out.
+    pub stream: Option<StreamLink>,
+    /// How many items are still flagged because of the retraction.
+    pub dependents: u32,
+}
+
+impl Reversal {
+    /// The entry's URL fragment.
+    pub fn anchor(&self) -> String {
+        self.retraction.map_or_else(|| format!("ruled-out-{}", self.claim), |id| id.to_string())
+    }
+}
+
+/// The reversals in the time that the newest `note_limit` entries of the running note cover.
+pub fn list_reversals(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    note_limit: usize,
+) -> Reversals {
+    let context = ViewContext::new(state, names, viewer);
+    let start = find_note_start(state, note_limit);
+    let mut by_seq = Vec::new();
+    for retraction in state.retractions.values().filter(|found| found.stamp.seq > start) {
+        let entry = describe_retraction(&context, retraction);
+        by_seq.extend(entry.map(|entry| (retraction.stamp.seq, entry)));
+    }
+    for hypothesis in state.hypotheses.values() {
+        if let Some(stamp) = ruled_out_at(state, hypothesis).filter(|stamp| stamp.seq > start) {
+            let entry = describe_ruling(&context, hypothesis, context.attribution(stamp));
+            by_seq.push((stamp.seq, entry));
+        }
+    }
+    by_seq.sort_by_key(|(seq, _)| *seq);
+    let entries: Vec<Reversal> = by_seq.into_iter().rev().map(|(_, entry)| entry).collect();
+    let mut referenced = ReferencedIds::default();
+    for entry in &entries {
+        referenced.ids(&[entry.claim]);
+        referenced.ids(&entry.refuted_by);
+        referenced.text(&entry.text);
+        referenced.text(&entry.why);
+    }
+    Reversals { entries, chips: context.chips(&referenced) }
+}
+
+/// The sequence number of the oldest of the note's newest `limit` entries, or 0 if none is left out.
+fn find_note_start(state: &State, limit: usize) -> u64 {
+    if state.findings.len() + state.paragraphs.len() <= limit {
+        return 0;
+    }
+    let findings = state.findings.values().rev().take(limit).map(|finding| finding.recorded.seq);
+    let paragraphs = state.paragraphs.values().rev().take(limit).map(|note| note.written.seq);
+    let mut newest: Vec<u64> = findings.chain(paragraphs).collect();
+    newest.sort_unstable();
+    newest.get(newest.len().saturating_sub(limit)).copied().unwrap_or(state.seq)
+}
+
+fn describe_retraction(context: &ViewContext<'_>, retraction: &Retraction) -> Option<Reversal> {
+    let (text, stream) = claim_text(context.state, retraction.claim)?;
+    let evidence = retraction.killed_by.iter().copied().map(AnyId::from);
+    Some(Reversal {
+        claim: retraction.claim,
+        retraction: Some(retraction.id),
+        text: Prose(abridge(&text, MAX_QUOTED_CHARS)),
+        why: Prose(retraction.why.clone()),
+        refuted_by: list_uncited(evidence, &retraction.why),
+        recorded: context.attribution(&retraction.stamp),
+        stream: stream.map(|key| context.stream_link(key)),
+        dependents: count(context.impact.affected_by(retraction.claim).len()),
+    })
+}
+
+fn describe_ruling(
+    context: &ViewContext<'_>,
+    hypothesis: &Hypothesis,
+    recorded: Attribution,
+) -> Reversal {
+    let explanation = explain_ruling_out(context.state, hypothesis).unwrap_or_default();
+    // The explanation ends with its source, which shortening may cut off.
+    let source = citations(&explanation).pop().map(|(id, _)| id);
+    let why = abridge(&explanation, MAX_QUOTED_CHARS);
+    let stream = source.and_then(|id| claim_text(context.state, id)?.1);
+    Reversal {
+        claim: hypothesis.id.into(),
+        retraction: None,
+        text: Prose(abridge(&hypothesis.text, MAX_QUOTED_CHARS)),
+        refuted_by: list_uncited(source.into_iter(), &why),
+        why: Prose(why),
+        recorded,
+        stream: stream.map(|key| context.stream_link(key)),
+        dependents: 0,
+    }
+}
+
+fn list_uncited(items: impl Iterator<Item = AnyId>, text: &str) -> Vec<AnyId> {
+    let cited = citations(text);
+    items.filter(|item| cited.iter().all(|(id, _)| id != item)).collect()
+}
