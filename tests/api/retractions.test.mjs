@@ -166,3 +166,11 @@ test("the preview of a retraction lists what is flagged afterwards", async () =>
   const { dependents } = await retract();
   assert.deepEqual(items.flatMap(({ id }) => id ?? []).sort(), dependents.map(({ id }) => id).sort());
 });
+
+test("a hypothesis that is marked as only a trigger is an entry of the note", async () => {
+  const { send, readPage } = await investigate("Demoted");
+  await send("demote-hypothesis", { hypothesis: "H-1", why: "The stop only set it off (F-2)." });
+  const overview = await readPage("");
+  assert.equal(listNoteEntries(overview)[0], "ruled-out-H-1");
+  assert.match(readPart(overview, 'id="ruled-out-H-1"', "</article>"), /Trigger only by Ada.*Why: The stop only set it off/s);
+});

@@ -123,6 +123,7 @@ fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> Html {
 }
 
 fn draw_reversal(screen: &Screen<'_>, reversal: &Reversal) -> Html {
+    let (tone, symbol) = appearance::of_hypothesis(reversal.status);
     let text =
         quote(screen.state.title(reversal.claim).unwrap_or(&reversal.text.0), MAX_TEXT_CHARS);
     html! {
@@ -132,7 +133,7 @@ fn draw_reversal(screen: &Screen<'_>, reversal: &Reversal) -> Html {
         (draw_claim(screen.state, reversal.claim, &text))
         @if reversal.retraction.is_none() {
             p class="wall-retraction" {
-                (draw_label("status", Tone::Neutral, Icon::No, "Ruled out")) " "
+                (draw_label("status", tone, symbol, reversal.status.label())) " "
                 (quote(&reversal.why.0, MAX_LINE_CHARS))
             }
         }

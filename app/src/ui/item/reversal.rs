@@ -1,19 +1,17 @@
 //! The entry for a retraction or a ruled-out hypothesis, in any list that is ordered by time.
 
+use crate::ui::appearance;
 use crate::ui::chip::{Chip, chip_list};
-use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
-use crate::ui::status::{Tone, status};
+use crate::ui::status::status;
 use ledger::view::chip::Chips;
 use ledger::view::reversal::Reversal;
 use leptos::prelude::*;
 
 pub(crate) fn render_reversal_status(reversal: &Reversal) -> AnyView {
-    match reversal.retraction {
-        Some(_) => status(Tone::Danger, Icon::Undo, "Retracted"),
-        None => status(Tone::Neutral, Icon::No, "Ruled out"),
-    }
+    let (tone, symbol) = appearance::of_hypothesis(reversal.status);
+    status(tone, symbol, reversal.status.label())
 }
 
 /// The claim and the reason. The list places the status, the author and the time.

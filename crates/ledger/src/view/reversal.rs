@@ -1,14 +1,16 @@
 //! Retractions and ruled-out hypotheses, as entries at the time when they happened.
 //!
+//! A hypothesis that is marked as only a trigger is ruled out as the root cause, so it gets one too.
 //! A ruling follows from the state, so its entry goes when the hypothesis is reopened or retracted.
 
 use crate::id::{ActorId, AnyId, RetractionId};
 use crate::model::actor::Names;
-use crate::model::state::{Hypothesis, Retraction, State};
+use crate::model::state::{Hypothesis, Retraction, Stamp, State};
 use crate::rules::{explain_ruling_out, ruled_out_at};
 use crate::text::{Prose, abridge, citations};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, claim_text};
+use crate::view::hypothesis_board::HypothesisStatus;
 use crate::view::parts::{Attribution, StreamLink, count};
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +30,9 @@ pub struct Reversals {
 #[non_exhaustive]
 pub struct Reversal {
     pub claim: AnyId,
-    /// `None` if the claim is a hypothesis that was ruled out.
+    /// What became of the claim: `Retracted`, or for a hypothesis also `RuledOut` or `TriggerOnly`.
+    pub status: HypothesisStatus,
+    /// `None` unless the claim was retracted.
     pub retraction: Option<RetractionId>,
     /// The start of the claim's text.
     pub text: Prose,
@@ -65,9 +69,9 @@ pub fn list_reversals(
         by_seq.extend(entry.map(|entry| (retraction.stamp.seq, entry)));
     }
     for hypothesis in state.hypotheses.values() {
-        if let Some(stamp) = ruled_out_at(state, hypothesis).filter(|stamp| stamp.seq > start) {
-            let entry = describe_ruling(&context, hypothesis, context.attribution(stamp));
-            by_seq.push((stamp.seq, entry));
+        if let Some(ruling) = find_ruling(state, hypothesis).filter(|found| found.stamp.seq > start)
+        {
+            by_seq.push((ruling.stamp.seq, describe_ruling(&context, hypothesis, &ruling)));
         }
     }
     by_seq.sort_by_key(|(seq, _)| *seq);
@@ -99,6 +103,7 @@ fn describe_retraction(context: &ViewContext<'_>, retraction: &Retraction) -> Op
     let evidence = retraction.killed_by.iter().copied().map(AnyId::from);
     Some(Reversal {
         claim: retraction.claim,
+        status: HypothesisStatus::Retracted,
         retraction: Some(retraction.id),
         text: Prose(abridge(&text, MAX_QUOTED_CHARS)),
         why: Prose(retraction.why.clone()),
@@ -109,23 +114,39 @@ fn describe_retraction(context: &ViewContext<'_>, retraction: &Retraction) -> Op
     })
 }
 
+struct Ruling<'a> {
+    status: HypothesisStatus,
+    stamp: &'a Stamp,
+    explanation: String,
+}
+
+fn find_ruling<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Option<Ruling<'a>> {
+    if let Some(stamp) = ruled_out_at(state, hypothesis) {
+        let explanation = explain_ruling_out(state, hypothesis).unwrap_or_default();
+        return Some(Ruling { status: HypothesisStatus::RuledOut, stamp, explanation });
+    }
+    let (stamp, why) =
+        hypothesis.demoted.as_ref().filter(|_| !state.is_retracted(hypothesis.id))?;
+    Some(Ruling { status: HypothesisStatus::TriggerOnly, stamp, explanation: why.clone() })
+}
+
 fn describe_ruling(
     context: &ViewContext<'_>,
     hypothesis: &Hypothesis,
-    recorded: Attribution,
+    ruling: &Ruling<'_>,
 ) -> Reversal {
-    let explanation = explain_ruling_out(context.state, hypothesis).unwrap_or_default();
     // The explanation ends with its source, which shortening may cut off.
-    let source = citations(&explanation).pop().map(|(id, _)| id);
-    let why = abridge(&explanation, MAX_QUOTED_CHARS);
+    let source = citations(&ruling.explanation).pop().map(|(id, _)| id);
+    let why = abridge(&ruling.explanation, MAX_QUOTED_CHARS);
     let stream = source.and_then(|id| claim_text(context.state, id)?.1);
     Reversal {
         claim: hypothesis.id.into(),
+        status: ruling.status,
         retraction: None,
         text: Prose(abridge(&hypothesis.text, MAX_QUOTED_CHARS)),
         refuted_by: list_uncited(source.into_iter(), &why),
         why: Prose(why),
-        recorded,
+        recorded: context.attribution(ruling.stamp),
         stream: stream.map(|key| context.stream_link(key)),
         dependents: 0,
     }
