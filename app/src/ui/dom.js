@@ -1,4 +1,4 @@
-// Placement, focus and keyboard handling for menus, tabs, dialogs and toasts, and copies of the frame.
+// Placement, focus and keyboard handling for menus, tabs, dialogs, toasts and errors, and copies of the frame.
 
 const MARGIN = 8;
 /** No event reports that a field has moved. This is short enough to look immediate. */
@@ -85,6 +85,82 @@ export function keepOffFields(region) {
     if (!region.isConnected || region.childElementCount === 0) clearInterval(timer);
   }, TOAST_CHECK_MS);
   requestAnimationFrame(() => placeToasts(region));
+}
+
+/** @type {WeakMap<Element, () => void>} Undoes the move of an error to its field. */
+const errorMoves = new WeakMap();
+
+/**
+ * The field that a refusal quotes, or else the only one that is required or filled in.
+ * @param {Element} form
+ * @param {boolean} isAboutInput
+ */
+function findRefusedField(form, isAboutInput) {
+  const [marked] = findAll(form, "[aria-invalid=true]");
+  marked?.closest("details:not(.menu-anchor)")?.setAttribute("open", "");
+  if (marked?.offsetParent) return marked;
+  const fields = /** @type {HTMLInputElement[]} */ (findAll(form, FIELDS));
+  const used = fields.filter(({ offsetParent, type, required, value }) => offsetParent && !["radio", "checkbox"].includes(type) && (required || value));
+  return isAboutInput && used.length === 1 ? used[0] : undefined;
+}
+
+/** @param {Element} element */
+function hasColumns(element) {
+  const { display, flexDirection, gridTemplateColumns } = getComputedStyle(element);
+  return display.endsWith("flex") ? flexDirection === "row" : display.endsWith("grid") && gridTemplateColumns.includes(" ");
+}
+
+/**
+ * Puts an error beneath the whole row of a field, so that it squeezes no neighbour.
+ * @param {HTMLElement} message
+ * @param {HTMLElement} field
+ */
+function moveError(message, field) {
+  let row = field.closest("label") ?? field;
+  while (!row.matches("form") && row.parentElement && hasColumns(row.parentElement)) row = row.parentElement;
+  const home = document.createComment("");
+  message.before(home);
+  row.after(message);
+  const description = field.getAttribute("aria-describedby");
+  message.id ||= `error-${Math.random().toString(36).slice(2)}`;
+  field.setAttribute("aria-describedby", description ? `${message.id} ${description}` : message.id);
+  errorMoves.set(message, () => {
+    home.replaceWith(message);
+    if (description) field.setAttribute("aria-describedby", description);
+    else field.removeAttribute("aria-describedby");
+  });
+}
+
+/** @param {HTMLElement} message */
+export function putErrorBack(message) {
+  errorMoves.get(message)?.();
+  errorMoves.delete(message);
+}
+
+/**
+ * Whether an element is neither scrolled away nor under a sticky bar.
+ * @param {Element} element
+ */
+function isInView(element) {
+  const { left, width, top, bottom } = element.getBoundingClientRect();
+  return [top + 1, bottom - 1].every((y) => element.contains(document.elementFromPoint(left + width / 2, y)));
+}
+
+/**
+ * Scrolls to the error of a form. That of a `CommandForm` first moves to the field that it concerns.
+ * @param {HTMLElement} message
+ * @param {boolean} isAboutInput
+ */
+export function showError(message, isAboutInput) {
+  // By the next frame, the form has marked the fields that the error quotes.
+  requestAnimationFrame(() => {
+    putErrorBack(message);
+    if (!message.isConnected) return;
+    const form = message.parentElement?.querySelector(":scope[role=group] > form");
+    const field = form && findRefusedField(form, isAboutInput);
+    if (field) moveError(message, field);
+    if (!isInView(message)) message.scrollIntoView({ block: "center" });
+  });
 }
 
 /** @param {string} text */

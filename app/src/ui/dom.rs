@@ -19,6 +19,10 @@ extern "C" {
     pub(crate) fn remove_unless_edited(dialog: &Element) -> bool;
     #[wasm_bindgen(js_name = keepOffFields)]
     pub(crate) fn keep_off_fields(region: &Element);
+    #[wasm_bindgen(js_name = showError)]
+    pub(crate) fn show_error(message: &Element, is_about_input: bool);
+    #[wasm_bindgen(js_name = putErrorBack)]
+    pub(crate) fn put_error_back(message: &Element);
     #[wasm_bindgen(js_name = copyText)]
     pub(crate) fn copy_text(text: &str) -> js_sys::Promise;
     #[wasm_bindgen(js_name = copySidebar)]

@@ -1,7 +1,11 @@
 //! Errors, each with its cause and a next step.
 
+use super::dom::{put_error_back, show_error};
+use super::reactive::effect;
 use super::status::{Tone, notice};
 use api::error::ApiError;
+use ledger::model::refusal::RefusalKind;
+use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
@@ -21,15 +25,31 @@ pub fn ErrorPanel(
     view! { <div role="alert">{notice(Tone::Danger, message)}</div> }
 }
 
-/// The error of a form's last submission.
+/// The error of a form's last submission. It is brought into view, beneath the field that it concerns.
 #[component]
 pub fn FormError(#[prop(into)] error: Signal<Option<ApiError>>) -> impl IntoView {
+    let message = NodeRef::<html::P>::new();
+    effect(move |_| {
+        if let (Some(error), Some(message)) = (error.get(), message.get()) {
+            show_error(&message, is_about_input(&error));
+        }
+    });
     move || {
+        // Leptos renders the next state wherever it finds the message.
+        if let Some(message) = message.get_untracked() {
+            put_error_back(&message);
+        }
         let error = error.get()?;
         Some(view! {
-            <p class="form-error" role="alert"><b>{describe(&error)}</b> " " {next_step(&error)}</p>
+            <p class="form-error" role="alert" node_ref=message>
+                <b>{describe(&error)}</b> " " {next_step(&error)}
+            </p>
         })
     }
+}
+
+fn is_about_input(error: &ApiError) -> bool {
+    matches!(error, ApiError::Refused { refusal } if matches!(refusal.kind, RefusalKind::Invalid | RefusalKind::Missing))
 }
 
 /// Formats the error as a sentence.
