@@ -62,3 +62,19 @@ test("a test of a hypothesis that a finding ruled out is no longer pending", asy
   assert.match(markup, /Not needed/);
   assert.doesNotMatch(markup, /Pending/);
 });
+
+test("a page saves a finding whose link alone is refused, and the API saves nothing", async () => {
+  const countFindings = async () => Object.keys((await (await ada.get(`/i/${slug}/state`)).json()).state.findings).length;
+  const before = await countFindings();
+  const fields = { slug, stream, text: "The queue is short.", evidence: "E-1", "meaning[kind]": "supports", "meaning[hypothesis]": "H-99" };
+  await assert.rejects(call("/findings", { stream, text: fields.text, evidence: ["E-1"], meaning: "supports", hypothesis: "H-99" }), /H-99/);
+  await assert.rejects(ada.send("record-finding-with-meaning", { ...fields, evidence: "E-99" }), /E-99/);
+  assert.equal(await countFindings(), before);
+
+  for (const endpoint of ["record-finding-with-meaning", "record-drafted-finding"]) {
+    const { ids, hint } = await ada.send(endpoint, fields);
+    assert.equal(ids.length, 1);
+    assert.match(hint, new RegExp(`^${ids[0]} saved, but not linked: .*H-99`));
+  }
+  assert.equal(await countFindings(), before + 2);
+});

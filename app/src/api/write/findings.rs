@@ -24,6 +24,8 @@ use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
+use ledger::model::refusal::RefusalKind;
+#[cfg(feature = "ssr")]
 use ledger::rules::steps::StepRole;
 
 /// The value of the list of hypotheses while it waits for a choice.
@@ -61,6 +63,41 @@ impl MeaningForm {
         } else {
             Ok("")
         }
+    }
+
+    /// Saves the finding with this `text` that `record` describes. If only its meaning is refused,
+    /// the finding is saved without it, and the result's hint says so.
+    async fn save_with(
+        &self,
+        record: impl Fn() -> Batch + Send + Sync,
+        text: &str,
+        slug: Slug,
+        command_id: CommandId,
+    ) -> Result<CommandResult, ApiError> {
+        let linked = match self.add_to(record(), &slug, (None, text)).await {
+            Ok(batch) => execute(slug.clone(), command_id.clone(), batch).await,
+            Err(error) => Err(error),
+        };
+        let refusal = match linked {
+            // An outage says nothing about the link, and the write may have succeeded.
+            Err(ApiError::Refused { refusal })
+                if !self.kind.is_empty() && refusal.kind != RefusalKind::ReadOnly =>
+            {
+                refusal
+            }
+            other => return other,
+        };
+        let unlinked = crate::api::proof_views::add_seen_view(record(), &self.proof)?;
+        let mut saved = execute(slug, command_id, unlinked).await?;
+        let finding = saved.ids.first().map_or_else(|| "Finding".to_owned(), ToString::to_string);
+        let why = refusal.why;
+        let notice = format!(
+            "{finding} saved, but not linked: {why}. Select “Link to a hypothesis” on the finding to \
+             try again."
+        );
+        saved.hint =
+            Some([notice].into_iter().chain(saved.hint.take()).collect::<Vec<_>>().join(" "));
+        Ok(saved)
     }
 
     /// Adds the meaning to `batch`. It applies to `finding`, or else to the new finding with this
@@ -120,8 +157,7 @@ pub async fn save_finding(
         severity: parse_rank(&severity)?,
         observed,
     };
-    let batch = meaning.add_to(record.into(), &slug, (None, text.as_str())).await?;
-    execute(slug, command_id, batch).await
+    meaning.save_with(|| record.clone().into(), &text, slug, command_id).await
 }
 
 /// Records a finding that the page of an analysis drafted, with the settings of that page.
@@ -148,9 +184,8 @@ pub async fn save_drafted_finding(
     if !settings.is_empty() {
         attributes.push(AnalysisRequest::new(&analysis, settings).to_attribute());
     }
-    let batch = Batch::with_attributes(record, None, attributes);
-    let batch = meaning.add_to(batch, &slug, (None, text.as_str())).await?;
-    execute(slug, command_id, batch).await
+    let record = || Batch::with_attributes(record.clone(), None, attributes.clone());
+    meaning.save_with(record, &text, slug, command_id).await
 }
 
 /// Gives a recorded finding a meaning.
