@@ -1,12 +1,16 @@
 //! The time range picker. Each incident's last range is kept in the browser's storage, which
 //! `app/web/src/range.js` also writes when a chart is zoomed.
 
+mod episode;
+
 use crate::glue::storage;
+use crate::live::live_view;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
+use episode::CurrentEpisode;
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::model::event::IncidentState;
 use ledger::view::header::Header;
@@ -49,6 +53,7 @@ pub(crate) fn TimeRangePicker(
     let was_empty = untrack(is_empty);
     if was_empty {
         apply(default_range(page));
+        follow_default(page, from, to);
     }
     let restore = move || remembered_range(page).into_iter().for_each(apply);
     let now = use_wall_clock().get_untracked();
@@ -123,10 +128,41 @@ fn remembered_range(page: PageContext) -> Option<Range> {
     stored.split_once('|').map(|(from, to)| (from.to_owned(), to.to_owned()))
 }
 
-/// The incident with a baseline before it, or the last hour if the onset is unknown.
+/// The current episode with a baseline before it, or the last hour if the onset is unknown.
 pub(crate) fn default_range(page: PageContext) -> Range {
-    let last_hour = || ("now-1h".to_owned(), "now".to_owned());
-    IncidentSpan::of(page).map_or_else(last_hour, IncidentSpan::default_range)
+    choose_default(page, watch_episode(page).get_untracked())
+}
+
+fn choose_default(page: PageContext, episode: Option<CurrentEpisode>) -> Range {
+    match (IncidentSpan::of(page), episode) {
+        (Some(span), Some(episode)) => span.around_episode(episode),
+        (Some(span), None) => span.default_range(),
+        (None, _) => ("now-1h".to_owned(), "now".to_owned()),
+    }
+}
+
+/// The episode is unknown until the browser has the incident's state. It is ignored for a recording,
+/// which answers only the ranges that it has.
+fn watch_episode(page: PageContext) -> Memo<Option<CurrentEpisode>> {
+    let is_recorded = page.sources.read_untracked().iter().any(|source| source.recording);
+    live_view(None, move |incident| {
+        (!is_recorded).then(|| CurrentEpisode::find(&incident.state.list_lanes()))
+    })
+}
+
+/// Keeps the fields at the default as the episodes change, until they are given another range.
+fn follow_default(page: PageContext, from: RwSignal<String>, to: RwSignal<String>) {
+    let read_fields = move || (from.get_untracked(), to.get_untracked());
+    let (episode, applied) = (watch_episode(page), StoredValue::new(read_fields()));
+    effect(move |_| {
+        let episode = episode.get();
+        let range = untrack(|| choose_default(page, episode));
+        if read_fields() == applied.get_value() && read_fields() != range {
+            applied.set_value(range.clone());
+            from.set(range.0);
+            to.set(range.1);
+        }
+    });
 }
 
 /// Lets a form that repeats an earlier query run to now while the incident goes on, so that it does
@@ -168,6 +204,7 @@ fn find_end(header: &Header) -> Option<Micros> {
 fn list_presets(page: PageContext) -> Vec<(&'static str, Range)> {
     let incident = IncidentSpan::of(page).into_iter().flat_map(|span| {
         [("Whole incident", span.whole()), ("Around the onset", span.around_onset())]
+            .map(|(text, window)| (text, span.format(window)))
     });
     incident.chain(RECENT.map(|(text, from)| (text, (from.to_owned(), "now".to_owned())))).collect()
 }
@@ -187,21 +224,32 @@ impl IncidentSpan {
     }
 
     fn default_range(self) -> Range {
+        self.format(self.default_window())
+    }
+
+    /// The default of an incident that begins with the episode, without its neighbours.
+    fn around_episode(self, episode: CurrentEpisode) -> Range {
+        let onset = episode.choose_onset(self.onset);
+        let span = Self { onset, end: self.end.max(episode.began), ..self };
+        self.format(episode.fit(span.default_window()))
+    }
+
+    fn default_window(self) -> Window {
         let is_long = self.onset.plus_secs(MAX_DEFAULT_SECS) < self.end;
         if is_long { self.around_onset() } else { self.whole() }
     }
 
-    fn whole(self) -> Range {
+    fn whole(self) -> Window {
         let hours = (self.end.secs() - self.onset.secs()) / HOUR_SECS;
         let margin = MARGIN_SECS.max(hours * HOUR_SECS / 10);
-        self.format(self.onset.plus_secs(-margin), self.end.plus_secs(margin))
+        Window { start: self.onset.plus_secs(-margin), end: self.end.plus_secs(margin) }
     }
 
-    fn around_onset(self) -> Range {
-        self.format(self.onset.plus_secs(-MARGIN_SECS), self.onset.plus_secs(HOUR_SECS))
+    fn around_onset(self) -> Window {
+        Window { start: self.onset.plus_secs(-MARGIN_SECS), end: self.onset.plus_secs(HOUR_SECS) }
     }
 
-    fn format(self, start: Micros, end: Micros) -> Range {
+    fn format(self, Window { start, end }: Window) -> Range {
         (format_edge(start), if end < self.now { format_edge(end) } else { "now".to_owned() })
     }
 }
