@@ -15,6 +15,7 @@ mod tests;
 pub use crate::compat::released_diagnosis::*;
 pub use cause::Cause;
 
+use evidence::import::paste::find_syntax_hint;
 use evidence::query::Query;
 use evidence::reading::{Reading, Summary};
 use evidence::time::{Micros, Window};
@@ -77,6 +78,12 @@ impl FoundCause {
         Self { explanation: format!("{} {note}", self.explanation), ..self }
     }
 
+    /// A query with a hint about its syntax cannot be declared free of faults.
+    fn with_hint(self, hint: &str) -> Self {
+        let cause = if self.cause == Cause::NoFault { Cause::Unknown } else { self.cause };
+        Self { cause, explanation: format!("{hint} {}", self.explanation), ..self }
+    }
+
     fn no_longer_empty(query: &Query) -> Self {
         Self::new(Cause::NoLongerEmpty, "The same query finds data now.")
             .with_correction(query.clone())
@@ -107,7 +114,10 @@ fn reason(case: Case<'_>, results: &[ProbeResult]) -> Step {
         "promql" => metrics::diagnose(prober),
         _ => search::diagnose(prober),
     };
-    verdict.map_or_else(|step| *step, Step::Verdict)
+    match (verdict.map_or_else(|step| *step, Step::Verdict), find_syntax_hint(&case.query.ask)) {
+        (Step::Verdict(verdict), Some(hint)) => Step::Verdict(verdict.with_hint(&hint)),
+        (step, _) => step,
+    }
 }
 
 /// Shortens the window by whole steps, so that the remaining evaluation times are unchanged.

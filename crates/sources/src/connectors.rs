@@ -5,6 +5,7 @@
 //! cancellation and storage are shared. Add a connector with [`register`].
 
 mod git;
+mod hints;
 mod jaeger;
 mod mcp;
 mod prometheus;

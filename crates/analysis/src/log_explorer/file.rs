@@ -15,7 +15,7 @@ mod sampling;
 
 pub use entries::{find_entry, find_span};
 
-use super::filter::passes;
+use super::filter::{find_hint, passes};
 use super::values::WildcardValues;
 use crate::files::viewer::FileLayout;
 use crate::framework::baseline::choose_windows;
@@ -83,7 +83,7 @@ impl FileExplorer {
         let matcher = Matcher::parse(&search.text, span.end)
             .map_err(|cause| format!("the KQL cannot be read: {cause}"))?;
         let shown = window.unwrap_or(span);
-        let mut notices = Vec::new();
+        let mut notices: Vec<_> = find_hint(&search).into_iter().collect();
         if let Some(requested) = find_baseline(&mut task) {
             if baseline.is_none() && *requested != Baseline::Omitted {
                 notices.push(format!(

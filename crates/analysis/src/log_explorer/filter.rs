@@ -6,7 +6,7 @@
 
 use super::schema::{FieldType, Schema};
 use api::explore::{Condition, Filter, Language, LogLine, LogSearch};
-use evidence::import::paste::translate_kql;
+use evidence::import::paste::{find_kql_hint, find_lucene_hint, translate_kql};
 use evidence::telemetry::logfmt::TRACE_ID_KEYS;
 use evidence::telemetry::{FieldRole, TIME_FIELDS};
 use evidence::time::parse_timestamp;
@@ -33,6 +33,14 @@ pub(super) fn build_query(search: &LogSearch, schema: &Schema) -> Result<Value, 
     }
     clauses.extend(search.filters.iter().map(|filter| build_clause(filter, schema)));
     Ok(all_of(clauses))
+}
+
+/// Points out a dashboard's variable in the search, or Lucene that was typed as KQL.
+pub(super) fn find_hint(search: &LogSearch) -> Option<String> {
+    match search.language {
+        Language::Kql => find_kql_hint(&search.text),
+        _ => find_lucene_hint(&search.text),
+    }
 }
 
 fn translate_text(search: &LogSearch) -> Result<Value, String> {

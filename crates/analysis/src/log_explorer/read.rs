@@ -8,6 +8,7 @@ mod lines;
 mod patterns;
 
 use super::annotation::{Annotation, Part};
+use super::filter::find_hint;
 use super::sample::Sample;
 use super::scope::LogScope;
 use super::stored::{Loaded, find_annotation, find_part, list_supporting, load, load_sample};
@@ -85,7 +86,8 @@ impl<'a> Reader<'a> {
         let annotation = Annotation::find(query)?;
         let unknown = annotation.unknown_fields.iter();
         let gap = annotation.scope.as_ref().and_then(LogScope::describe_gap);
-        let notices = unknown.map(|field| describe_unknown(field)).chain(gap).collect();
+        let hint = find_hint(&annotation.search);
+        let notices = unknown.map(|field| describe_unknown(field)).chain(hint).chain(gap).collect();
         let status = Status::Complete;
         Some(Self { store, id, window: query.window, annotation, notices, status })
     }
@@ -126,6 +128,14 @@ impl<'a> Reader<'a> {
     fn finish(self, content: Loaded<Content>, supporting: Vec<(Task, EvidenceId)>) -> Exploration {
         let (status, content) = match content {
             Ok(content) => (self.status, content),
+            // A failure is shown in the place of the notices.
+            Err(Status::Failed(why)) => {
+                let why = match find_hint(&self.annotation.search) {
+                    Some(hint) => format!("{why}. {}", hint.trim_end_matches('.')),
+                    None => why,
+                };
+                (Status::Failed(why), Content::Nothing)
+            }
             Err(status) => (status, Content::Nothing),
         };
         Exploration {

@@ -19,6 +19,7 @@ use analysis::changes::ScanRequest;
 use api::error::ApiError;
 use api::plan::{Step, plan_query};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted, SourceDescription};
+use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QueryKind};
 use evidence::time::Micros;
 use ledger::access::authorization::{Act, may};
@@ -114,8 +115,9 @@ pub(crate) struct RunRequest {
     pub original: Option<EvidenceId>,
     /// Adds an event about the query to its write.
     pub describe: Option<Describe>,
-    /// Whether the step may grow to keep the response within the source's size limit.
-    pub may_widen_step: bool,
+    /// The text as it was typed, if the step may grow to keep the response within the source's size
+    /// limit. Grafana's intervals in it follow the step.
+    pub widenable_text: Option<String>,
 }
 
 type Describe = Box<dyn Fn(EvidenceId) -> Event + Send + Sync>;
@@ -144,7 +146,7 @@ impl RunRequest {
             link: None,
             original: None,
             describe: None,
-            may_widen_step: false,
+            widenable_text: None,
         }
     }
 
@@ -244,10 +246,11 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let admission = self.admit_query(actor, &source)?;
-        if request.may_widen_step
+        if let Some(typed) = &request.widenable_text
             && let Command::AskQuery { query: recorded, .. } = &mut command
         {
             query = Box::pin(self.fit_step(actor, &source, query)).await;
+            query = self.refill_intervals(&source, typed, query);
             recorded.clone_from(&query);
         }
         // No list shows a probe.
@@ -483,6 +486,10 @@ impl Engine {
         self.describe_source(source).ok_or_else(|| no_source(source))
     }
 
+    fn find_scrape_interval(&self, source: &str) -> Option<u32> {
+        self.sources.list_scrape_intervals().find(|(name, _)| name == source).map(|(_, secs)| secs)
+    }
+
     /// Resolves relative times and defaults. The result is exactly the query that is shown and
     /// recorded.
     pub(crate) fn resolve_query(
@@ -513,7 +520,12 @@ impl Engine {
             Step::Instant | Step::None => (None, None),
         };
         let fields = [&form.index, &form.time_field, &form.size].map(String::as_str);
-        let form = QueryForm { language, text: &form.text, fields, step_secs, piece_secs };
+        let text = if key == "promql" {
+            fill_intervals(&form.text, plan.window, step_secs, self.find_scrape_interval(source))
+        } else {
+            form.text.clone()
+        };
+        let form = QueryForm { language, text: &text, fields, step_secs, piece_secs };
         let spec = target.connector().build_query(config, &form).map_err(|error| {
             refuse(error.operation, error.cause, error.hint.unwrap_or(CORRECT_AND_RETRY))
         })?;

@@ -7,6 +7,7 @@ mod alert;
 mod curl;
 mod documents;
 mod grafana;
+mod hints;
 mod kibana;
 mod kql;
 mod params;
@@ -20,6 +21,8 @@ mod times;
 pub use alert::{
     FiringAlert, parse_severity, rank_severity, read_alert, remove_raw_values, title_alerts,
 };
+pub use grafana::variables::fill_intervals;
+pub use hints::{find_kql_hint, find_lucene_hint, find_syntax_hint};
 pub use kql::{build_kql_search, is_distinctly_kql, translate_kql};
 
 use crate::query::{Query, SourceKind};

@@ -8,6 +8,7 @@ mod stressed;
 pub use lookup::LookupScope;
 pub(crate) use rules::RuleFetch;
 
+use super::hints::add_syntax_hint;
 use super::{
     Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
 };
@@ -174,6 +175,7 @@ impl Connector for PrometheusConnector {
             reading.remarks.extend(warn_outside_window(query, &reading.data));
             reading.remarks.extend(warn_unparsed(query.ask.text()));
         }
+        add_syntax_hint(&mut reading, &query.ask);
         reading
     }
 

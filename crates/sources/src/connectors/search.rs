@@ -10,6 +10,7 @@ mod stressed;
 mod time_field;
 mod unknown_fields;
 
+use super::hints::add_syntax_hint;
 use super::{
     Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
 };
@@ -150,6 +151,7 @@ impl Connector for SearchConnector {
                 );
                 elasticsearch::series::add_to_reading(&mut reading, query, body);
                 elasticsearch::drop_unrelated_warnings(&mut reading.remarks, query.ask.text());
+                add_syntax_hint(&mut reading, &query.ask);
                 reading
             }
             _ => parse(Endpoint::Search, response),

@@ -1,17 +1,17 @@
 //! Grafana URLs. An Explore URL contains its queries; a dashboard URL does not.
 
 mod logql;
-mod variables;
+pub(super) mod variables;
 
 use super::documents::DocumentSearch;
-use super::{Context, DEFAULT_POINTS, Params, Result, Translation, Untranslatable, times};
+use super::{Context, Params, Result, Translation, Untranslatable, times};
 use crate::query::{Query, QuerySpec, SourceKind};
-use crate::time::{Window, default_step};
+use crate::time::Window;
 use serde_json::{Value, json};
 use url::Url;
-
-/// The scrape interval that Grafana assumes, unless the source declares one or the query sets "Min step".
-const DEFAULT_SCRAPE_SECS: u32 = 15;
+use variables::{
+    DEFAULT_SCRAPE_SECS, Intervals, list_promql_variables, list_variables, substitute,
+};
 
 pub(super) fn translate_explore(
     url: &Url,
@@ -151,15 +151,12 @@ fn translate_promql(
         min_step.is_empty() || min_step.starts_with("$__") || min_step.starts_with("${__");
     let scrape_secs =
         if is_automatic { source_scrape_secs } else { times::parse_step(min_step, notes)? };
-    let interval_secs = default_step(window, DEFAULT_POINTS).max(scrape_secs);
-    let rate_secs = interval_secs.saturating_add(scrape_secs).max(scrape_secs.saturating_mul(4));
-    let step_secs = if min_step.contains("__rate_interval") { rate_secs } else { interval_secs };
-    let range_secs = u32::try_from(window.secs()).unwrap_or(u32::MAX).max(1);
-    let text = variables::substitute(
-        expr,
-        &[("__interval", step_secs), ("__rate_interval", rate_secs), ("__range", range_secs)],
-        notes,
-    )?;
+    let mut intervals = Intervals::new(window, None, scrape_secs);
+    if min_step.contains("__rate_interval") {
+        intervals.interval_secs = intervals.rate_secs;
+    }
+    let step_secs = intervals.interval_secs;
+    let text = substitute(expr, &list_promql_variables(expr), Some(&intervals), notes)?;
     if is_set(query, "instant") && !is_set(query, "range") {
         return Ok(QuerySpec::promql_instant(text));
     }
@@ -177,7 +174,7 @@ fn translate_lucene(
         return Err(format!("the query type {language} is not supported").into());
     }
     let text = query.get("query").and_then(Value::as_str).ok_or("the query has no Lucene text")?;
-    let lucene = variables::substitute(text, &[], notes)?;
+    let lucene = substitute(text, &list_variables(text), None, notes)?;
     let metric = query.pointer("/metrics/0/type").and_then(Value::as_str);
     if metric.is_some_and(|metric| !matches!(metric, "logs" | "raw_data" | "raw_document")) {
         notes.push("The pane's metrics and groupings are not applied.".to_owned());

@@ -3,10 +3,11 @@
 mod detect;
 mod parser;
 
+pub(super) use detect::describe_lucene_syntax;
 pub use detect::is_distinctly_kql;
 
 use super::documents::{all_of, any_of, negate, sort_by};
-use super::{Result, Untranslatable, times};
+use super::{Result, Untranslatable, find_kql_hint, times};
 use crate::query::kql::{Kql, TEXT_KEY};
 use crate::query::{MAX_QUERY_CHARS, QuerySpec};
 use parser::{Expr, Literal, MAX_FIELD_BYTES};
@@ -29,7 +30,13 @@ pub(super) struct Scope<'a> {
 /// Why the text cannot be translated.
 pub fn translate_kql(text: &str, time_field: &str) -> std::result::Result<Value, String> {
     let scope = Scope { zone: None, time_field, parent: None };
-    parser::parse(text).and_then(|expr| scope.emit(&expr)).map_err(|Untranslatable(reason)| reason)
+    parser::parse(text).and_then(|expr| scope.emit(&expr)).map_err(|Untranslatable(reason)| {
+        // The caller ends the last sentence.
+        match find_kql_hint(text) {
+            Some(hint) => format!("{reason}. {}", hint.trim_end_matches('.')),
+            None => reason,
+        }
+    })
 }
 
 /// The inverse of [`QuerySpec::kql`].

@@ -1,60 +1,174 @@
-//! Grafana's template variables: `$name` and `${name}`.
+//! Grafana's template variables: `$name`, `${name}`, `${name:format}` and `[[name]]`.
 
-use crate::import::paste::Result;
+use crate::import::paste::{DEFAULT_POINTS, Result};
 use crate::query::MAX_QUERY_CHARS;
-use crate::time::duration_text;
+use crate::query::scanner::{self, TokenKind};
+use crate::time::{Micros, Window, default_step, duration_text};
+use std::ops::Range;
 
-/// Replaces the built-in variables, given as names and seconds. Any other variable is an error.
+/// The scrape interval that Grafana assumes, unless the source declares one or the query sets "Min step".
+pub(super) const DEFAULT_SCRAPE_SECS: u32 = 15;
+/// Grafana's rate interval spans at least this many scrapes.
+const SCRAPES_PER_RATE: u32 = 4;
+/// Bounds the search for a closing bracket.
+const MAX_VARIABLE_BYTES: usize = 128;
+
+/// One use of a variable in a query.
+pub(in crate::import::paste) struct Variable<'a> {
+    pub written: &'a str,
+    /// The offset in bytes.
+    pub start: usize,
+    name: &'a str,
+    /// What follows the name's colon. It is empty if there is none.
+    format: &'a str,
+}
+
+impl<'a> Variable<'a> {
+    fn read(text: &'a str, start: usize) -> Option<Self> {
+        let rest = text.get(start..)?;
+        let enclosed = |opener: &str, closer: &str| {
+            let inside = rest.strip_prefix(opener)?;
+            let near = inside.get(..inside.floor_char_boundary(MAX_VARIABLE_BYTES))?;
+            let (content, _) = near.split_once(closer)?;
+            Some((content, opener.len() + content.len() + closer.len()))
+        };
+        let (content, length) = enclosed("${", "}").or(enclosed("[[", "]]")).or_else(|| {
+            let name = rest.strip_prefix('$')?.split(|char| !is_name_char(char)).next()?;
+            Some((name, name.len() + 1))
+        })?;
+        let (name, format) = content.split_once(':').unwrap_or((content, ""));
+        // A number refers to a capture group, and a dot leads to a property, as in `${__user.login}`.
+        let is_name = name.starts_with(|first: char| is_name_char(first) && !first.is_numeric())
+            && name.chars().all(|char| is_name_char(char) || char == '.');
+        is_name.then_some(Self { written: rest.get(..length)?, start, name, format })
+    }
+
+    pub fn span(&self) -> Range<usize> {
+        self.start..self.start + self.written.len()
+    }
+}
+
+fn is_name_char(char: char) -> bool {
+    char.is_alphanumeric() || char == '_'
+}
+
+/// Leaves out an escaped `$`, and the named capture groups that `label_replace` refers to. A text
+/// that is too long to be run has no variables.
+pub(in crate::import::paste) fn list_variables(text: &str) -> Vec<Variable<'_>> {
+    if text.chars().count() > MAX_QUERY_CHARS {
+        return Vec::new();
+    }
+    let mut variables: Vec<_> = (text.match_indices(['$', '[']))
+        .filter(|(start, _)| !text.get(..*start).is_some_and(|before| before.ends_with('\\')))
+        .filter_map(|(start, _)| Variable::read(text, start))
+        .filter(|variable| !text.contains(&format!("<{}>", variable.name)))
+        .collect();
+    variables.dedup_by(|inner, outer| outer.span().contains(&inner.start));
+    variables
+}
+
+/// Like [`list_variables`], without those in comments.
+pub(in crate::import::paste) fn list_promql_variables(text: &str) -> Vec<Variable<'_>> {
+    let mut variables = list_variables(text);
+    for comment in scanner::promql(text).filter(|token| token.kind == TokenKind::Comment) {
+        variables.retain(|variable| !comment.span().contains(&variable.start));
+    }
+    variables
+}
+
+/// The values of the variables that Grafana derives from a time range.
+pub(super) struct Intervals {
+    window: Window,
+    pub interval_secs: u32,
+    pub rate_secs: u32,
+}
+
+impl Intervals {
+    pub fn new(window: Window, step_secs: Option<u32>, scrape_secs: u32) -> Self {
+        let step_secs = step_secs.unwrap_or_else(|| default_step(window, DEFAULT_POINTS));
+        let interval_secs = step_secs.max(scrape_secs);
+        let least_rate_secs = scrape_secs.saturating_mul(SCRAPES_PER_RATE);
+        let rate_secs = interval_secs.saturating_add(scrape_secs).max(least_rate_secs);
+        Self { window, interval_secs, rate_secs }
+    }
+
+    fn find_value(&self, variable: &Variable<'_>) -> Option<String> {
+        match variable.name {
+            "__from" => format_time(self.window.start, variable.format),
+            "__to" => format_time(self.window.end, variable.format),
+            name if matches!(variable.format, "" | "raw") => self.format_duration(name),
+            _ => None,
+        }
+    }
+
+    fn format_duration(&self, name: &str) -> Option<String> {
+        let range_secs = u32::try_from(self.window.secs()).unwrap_or(u32::MAX);
+        let durations = [
+            ("__interval", self.interval_secs),
+            ("__rate_interval", self.rate_secs),
+            ("__range", range_secs),
+        ];
+        // An instant query may have been given no range, and any value would then be a guess.
+        let mut known = durations.into_iter().filter(|(_, secs)| *secs > 0);
+        known.find_map(|(base, secs)| match name.strip_prefix(base)? {
+            "" => Some(duration_text(secs)),
+            "_s" => Some(secs.to_string()),
+            "_ms" => Some((u64::from(secs) * 1_000).to_string()),
+            _ => None,
+        })
+    }
+}
+
+fn format_time(at: Micros, format: &str) -> Option<String> {
+    match format {
+        "" | "raw" => Some((at.0 / 1_000).to_string()),
+        "date:seconds" => Some(at.secs().to_string()),
+        _ => None,
+    }
+}
+
+/// Fills in Grafana's intervals and time range, such as `$__rate_interval`, and leaves any other
+/// variable of the PromQL as it is. An instant query has no `step_secs`.
+pub fn fill_intervals(
+    text: &str,
+    window: Window,
+    step_secs: Option<u32>,
+    scrape_secs: Option<u32>,
+) -> String {
+    let intervals = Intervals::new(window, step_secs, scrape_secs.unwrap_or(DEFAULT_SCRAPE_SECS));
+    let mut filled = text.to_owned();
+    // Going backwards keeps the offsets of the remaining variables valid.
+    for variable in list_promql_variables(text).iter().rev() {
+        if let Some(value) = intervals.find_value(variable) {
+            filled.replace_range(variable.span(), &value);
+        }
+    }
+    filled
+}
+
+/// Replaces the `variables` of a query from a URL. One that has no value is an error.
 pub(super) fn substitute(
     text: &str,
-    durations: &[(&str, u32)],
+    variables: &[Variable<'_>],
+    intervals: Option<&Intervals>,
     notes: &mut Vec<String>,
 ) -> Result<String> {
     if text.chars().count() > MAX_QUERY_CHARS {
         return Err(format!("the query is longer than {MAX_QUERY_CHARS} characters").into());
     }
-    let mut parts = text.split('$');
-    let mut result = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let (name, rest) = split_name(part);
-        if let Some(value) = format_value(name, durations) {
-            let note = format!("${name} became {value}.");
-            if !notes.contains(&note) {
-                notes.push(note);
-            }
-            result.extend([value.as_str(), rest]);
-        } else if is_regex_syntax(name, text) {
-            result.extend(["$", part]);
-        } else {
-            return Err(format!(
-                "the URL does not contain a value for the variable ${name}: {text:.500}"
-            )
-            .into());
+    let (mut filled, mut copied) = (String::new(), 0);
+    for variable in variables {
+        let name = variable.name;
+        let value = intervals.and_then(|known| known.find_value(variable)).ok_or_else(|| {
+            format!("the URL does not contain a value for the variable ${name}: {text:.500}")
+        })?;
+        let note = format!("${name} became {value}.");
+        if !notes.contains(&note) {
+            notes.push(note);
         }
+        filled.extend([text.get(copied..variable.start).unwrap_or_default(), value.as_str()]);
+        copied = variable.span().end;
     }
-    Ok(result)
-}
-
-fn split_name(text: &str) -> (&str, &str) {
-    let braced = text.strip_prefix('{').and_then(|text| text.split_once('}'));
-    braced.unwrap_or_else(|| {
-        text.split_at(
-            text.find(|char: char| !char.is_alphanumeric() && char != '_').unwrap_or(text.len()),
-        )
-    })
-}
-
-fn format_value(name: &str, durations: &[(&str, u32)]) -> Option<String> {
-    durations.iter().find_map(|(base, secs)| match name.strip_prefix(base)? {
-        "" => Some(duration_text(*secs)),
-        "_s" => Some(secs.to_string()),
-        "_ms" => Some((u64::from(*secs) * 1_000).to_string()),
-        _ => None,
-    })
-}
-
-/// Whether `$name` is an end anchor or refers to a capture group, as in `label_replace`.
-fn is_regex_syntax(name: &str, text: &str) -> bool {
-    name.chars().next().is_none_or(|first| first.is_ascii_digit())
-        || text.contains(&format!("<{name}>"))
+    filled.push_str(text.get(copied..).unwrap_or_default());
+    Ok(filled)
 }
