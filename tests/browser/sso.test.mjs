@@ -7,11 +7,12 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
-import { desk, post, signIn } from "./desk.mjs";
+import { desk, post, signIn, until } from "./desk.mjs";
 import { clientSecret, startIdentityProvider } from "./identity-provider.mjs";
 import { inquest, openIncident } from "../support/operator.mjs";
 import { sample, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
+import { replaceQuery } from "./ui.mjs";
 
 const password = "a password for tests";
 const user = (name, ...groups) => ({ name, email: `${name.toLowerCase()}@example.test`, realm: { groups } });
@@ -190,6 +191,26 @@ test("a wrong signature is refused; a rotated key and groups in the ID token wor
   assert.match(await follow(await authorize("sam")), /error=incomplete/);
   provider.configure(server.address, { userinfo: false });
   assert.deepEqual((await read(await signInAs("sam"), "account-access")).groups, ["staff", "sre"]);
+});
+
+test("choosing a range sends nothing to a source that is restricted to groups, until Run", async (t) => {
+  const sam = await signInAs("sam");
+  const slug = await openSolo(sam, "Range");
+  await sam.run(slug, query);
+  const own = await openPage(browser, { baseURL: server.address });
+  t.after(() => own.context.close());
+  await own.context.addCookies([{ name: "inquest", value: sam.cookie.split("=")[1], url: server.address }]);
+  await own.page.goto(`/i/${slug}/s/metrics`);
+  await hydrated(own.page);
+  await replaceQuery(own.page, "up");
+  sourceRequests.length = 0;
+  await own.page.locator(".time-range > summary").click();
+  await own.page.getByRole("button", { name: "Last 15 minutes" }).click();
+  await own.page.waitForTimeout(1000);
+  const countQueries = () => sourceRequests.filter((url) => url.includes("query_range")).length;
+  assert.equal(countQueries(), 0);
+  await own.page.getByRole("button", { name: "Run", exact: true }).click();
+  await until("the query", () => countQueries() > 0);
 });
 
 test("leaving a group ends source access for the user and their tokens, agents and guests", async () => {

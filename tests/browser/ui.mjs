@@ -48,3 +48,14 @@ export async function replaceQuery(page, text) {
   await page.locator(".cm-content").press("ControlOrMeta+A");
   await (text ? page.keyboard.insertText(text) : page.keyboard.press("Delete"));
 }
+
+/** Drags over the page's chart, between two labels of its time axis, such as `13:00`. */
+export async function dragOverChart(page, from, to) {
+  const chart = page.locator(".chart-host").first();
+  await chart.scrollIntoViewIfNeeded();
+  for (const [time, button] of [[from, "down"], [to, "up"]]) {
+    const label = await chart.getByText(time, { exact: true }).boundingBox();
+    await page.mouse.move(label.x + label.width / 2, label.y - 60);
+    await page.mouse[button]();
+  }
+}

@@ -15,6 +15,7 @@ pub(crate) mod prepared;
 pub(crate) mod purpose;
 pub(crate) mod refusal;
 pub(crate) mod requested;
+pub(crate) mod rerun;
 pub(crate) mod tool_editor;
 mod tool_fields;
 pub(crate) mod warnings;

@@ -11,12 +11,13 @@ import { readDisplayName } from "./labels.js";
 import { createLegend, createMarkerKey, readCaption } from "./legend.js";
 import { onDrag, rememberRange } from "./range.js";
 import { formatValue } from "./units.js";
+import { recallZoom, recordDrag, updateZoom } from "./zoom-history.js";
 
 use([DataZoomInsideComponent]);
 
 const isOverTime = (option) => [option.xAxis].flat().length === 1 && [option.xAxis].flat()[0]?.type === "time";
 
-const zoom = { type: "inside", filterMode: "none", zoomOnMouseWheel: "shift", moveOnMouseMove: "shift", preventDefaultMouseMove: false, minValueSpan: 10_000 };
+const zoom = { type: "inside", zoomOnMouseWheel: "shift", moveOnMouseMove: "shift", preventDefaultMouseMove: false, minValueSpan: 10_000 };
 
 /** How long a zoom stays until the chart is drawn anew for it, in milliseconds: a step of zooming waits for nobody. */
 const stays = 300;
@@ -24,9 +25,9 @@ const stays = 300;
 /** Takes the cursor's line and its tooltip away. */
 const leave = { type: "updateAxisPointer", currTrigger: "leave" };
 
-/** Lets the axis of time be zoomed: with the shift key the wheel belongs to the chart, else to the page. */
+/** Lets the axis of time be zoomed: with the shift key the wheel belongs to the chart, else to the page. An axis of values fits the points in sight. */
 export const zoomable = (option) =>
-  isOverTime(option) ? { ...option, dataZoom: [zoom] } : option;
+  isOverTime(option) ? { ...option, dataZoom: [{ ...zoom, filterMode: option.lanes ? "none" : "filter" }] } : option;
 
 /**
  * @param {HTMLElement} element the chart as the page has it
@@ -273,15 +274,26 @@ export function explore(element, host, chart, option) {
   }
   if (overTime) {
     const toPercent = (x) => Math.max(0, Math.min(100, ((chart.convertFromPixel({ xAxisIndex: 0 }, x) - min) / (max - min)) * 100));
-    if (!small) onDrag(host, (left, right) => select({ start: toPercent(left), end: toPercent(right) }), signal);
+    const finishDrag = (left, right) => {
+      const before = shown;
+      select({ start: toPercent(left), end: toPercent(right) });
+      recordDrag(element, before, shown);
+    };
+    if (!small) onDrag(host, finishDrag, signal);
     // ECharts takes the wheel before it asks for the shift key: without it the page scrolls.
     host.addEventListener("wheel", (event) => event.shiftKey || event.stopPropagation(), { capture: true, signal });
     // Told by the event: asking the chart for its option would copy every point of it.
     chart.on("datazoom", ({ batch, start, end }) => {
       shown = batch?.[0] ?? { start, end };
       clearTimeout(staying);
-      if (option.thinned) staying = setTimeout(sharpen, stays);
+      staying = setTimeout(() => {
+        updateZoom(element, shown);
+        if (option.thinned) sharpen();
+      }, stays);
     });
+    const recall = () => recallZoom(element) && show(recallZoom(element));
+    addEventListener("popstate", recall, { signal });
+    recall();
     chart.on("updateAxisPointer", ({ axesInfo }) => {
       // Only the chart under the pointer tells; the others are told.
       if (host.matches(":hover") && axesInfo?.[0]) tell(axesInfo[0].value);

@@ -43,6 +43,9 @@ pub(crate) fn TimeRangePicker(
     /// overlap the form's baseline.
     #[prop(optional)]
     is_suggested: bool,
+    /// Called when the fields have been set to one of the listed ranges.
+    #[prop(optional_no_strip)]
+    on_choose: Option<Callback<()>>,
 ) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let apply = move |range: Range| {
@@ -75,6 +78,9 @@ pub(crate) fn TimeRangePicker(
         let choose = move || {
             apply(range.clone());
             save();
+            if let Some(on_choose) = on_choose {
+                on_choose.run(());
+            }
         };
         MenuItem::action(text, choose).render()
     };

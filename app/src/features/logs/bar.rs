@@ -10,6 +10,7 @@ use crate::features::query::form::{
     OptionField, OptionsMenu, QueryControls, QueryText, Syntax, render_language_choice,
 };
 use crate::features::query::refusal::render_reason;
+use crate::features::query::rerun::Reruns;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, form_error};
@@ -36,6 +37,14 @@ pub(crate) fn SearchBar(
     let input = SearchInput::new(search);
     let text = input.render();
     let busy = move || search.run.pending.get().then_some("true");
+    let on_range = use_context::<Reruns>().map(|reruns| {
+        Callback::new(move |()| {
+            if untrack(|| reruns.is_allowed()) {
+                reruns.keep_search();
+                search.submit();
+            }
+        })
+    });
     view! {
         <div class="card query-form log-search" role="search">
             <form method="post" action=search.run.url aria-busy=busy on:submit=move |event| input.submit(&event)>
@@ -46,7 +55,7 @@ pub(crate) fn SearchBar(
                 {hidden("sort", to_json(&search.sort.get_untracked()))}
                 {hidden("scoped", search.is_scoped.get_untracked())}
                 {search.purpose.map(|purpose| purpose.render(draft.text))}
-                <QueryControls text range=draft>
+                <QueryControls text range=draft on_range>
                     <SearchOptions search source/>
                     <BrowseMenu source/>
                 </QueryControls>

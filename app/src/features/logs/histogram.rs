@@ -97,7 +97,7 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
         <div class="log-histogram">
             <div class="log-readout meta">
                 <span class="truncate grow">{move || readout().unwrap_or_else(caption)}</span>
-                <span class="wide-only needs-script log-pointer-hint" hidden=is_fixed>"Drag to zoom"</span>
+                <span class="wide-only needs-script log-pointer-hint" hidden=move || !brush.zooms_on_drag()>"Drag to zoom"</span>
                 <span class="log-key-hint" hidden=is_fixed>"Shift and arrows select, Enter zooms"</span>
                 <button type="button" class="link needs-script" hidden=is_fixed on:click=move |_| brush.zoom(widen(window))>"Zoom out"</button>
             </div>

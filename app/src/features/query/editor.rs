@@ -9,6 +9,7 @@ use super::paste::QueryImport;
 use super::purpose::Purpose;
 use super::refusal::NotSent;
 use super::requested::{LinkedRun, take_run_request};
+use super::rerun::Reruns;
 use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
 use crate::glue;
@@ -29,6 +30,7 @@ use evidence::query::connector::Language;
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
 use ledger::view::describe_result;
+use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -72,6 +74,8 @@ pub(crate) fn QueryEditor(
     follow_question(draft, purpose.offered, windows);
     run_if_requested(run, draft, question);
     save_unsent_input(form, format!("inquest:form:{slug}:run-{stream}"), successes);
+    let sent_text = StoredValue::new(String::new());
+    let on_range = use_context::<Reruns>().map(|reruns| reruns.connect(draft, sent_text));
     effect(move |_| {
         if successes.get() > 0 {
             if let Some(Ok(RunStarted::InLine { evidence, .. })) = run.value.get_untracked() {
@@ -96,6 +100,10 @@ pub(crate) fn QueryEditor(
         view! { <PlanPreview source language draft prediction/> }.into_any()
     };
     let busy = move || run.pending.get().then_some("true");
+    let submit = move |event: SubmitEvent| {
+        sent_text.set_value(draft.text.get_untracked());
+        run.submit(&event);
+    };
     view! {
         <Show when=move || is_importing.get()><QueryImport draft source on_read/></Show>
         <div class="card query-form">
@@ -106,13 +114,13 @@ pub(crate) fn QueryEditor(
                 action=run.url
                 aria-busy=busy
                 node_ref=form
-                on:submit=move |event| run.submit(&event)
+                on:submit=submit
             >
                 {hidden("slug", &slug)}
                 {hidden("stream", &stream)}
                 <input type="hidden" name="command_id" value=command/>
                 {purpose.render(draft.text)}
-                <QueryControls text range run_button>
+                <QueryControls text range on_range run_button>
                     <EditorOptions source language draft prediction hypothesis/>
                     <BrowseMenu source shows_metrics=is_browsing shows_import=is_importing/>
                     {builder} {children.map(|children| children())}

@@ -67,6 +67,11 @@ pub(crate) fn Examples(queries: Vec<Query>, on_run: Callback<Query>) -> impl Int
 
 pub(crate) fn run_in_editor(draft: Draft, query: &Query) {
     draft.put(Fields::of(query));
+    submit_editor();
+}
+
+/// Runs what the editor's draft holds.
+pub(super) fn submit_editor() {
     // The inputs have their new values by the next frame.
     request_animation_frame(|| {
         if let Some(form) = document().get_element_by_id(FORM_ID) {

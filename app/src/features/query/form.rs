@@ -22,6 +22,9 @@ pub(crate) fn QueryControls(
     /// Has the time range, if the query needs one.
     #[prop(optional_no_strip, into)]
     range: Option<Draft>,
+    /// Called when one of the listed ranges has been chosen.
+    #[prop(optional_no_strip)]
+    on_range: Option<Callback<()>>,
     #[prop(optional)] run_button: NodeRef<html::Button>,
     /// An [`OptionsMenu`] and further tools.
     children: Children,
@@ -32,7 +35,7 @@ pub(crate) fn QueryControls(
             <button type="submit" class="button primary" node_ref=run_button>{icon(Icon::Play)} "Run"</button>
         </div>
         <div class="cluster query-tools">
-            {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to/> })}
+            {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to on_choose=on_range/> })}
             {children()}
             <span class="meta push query-keys wide-only needs-script">"Enter runs · Shift+Enter new line"</span>
         </div>

@@ -4,7 +4,7 @@ use super::access::{QueryAccess, render_access};
 use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
 use super::rail::{RailToggle, StreamRail};
-use super::restriction::follow_restriction;
+use super::restriction::{follow_restriction, render_restriction};
 use crate::api::explore::{ScopeOffer, read_scope_offer};
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
@@ -21,6 +21,7 @@ use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
 use crate::features::query::purpose::Purpose;
 use crate::features::query::requested::LinkedRun;
+use crate::features::query::rerun::Reruns;
 use crate::features::query::tool_editor::{AS_TEXT_PARAM, LoadedToolForm, ToolEditor};
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
@@ -163,8 +164,11 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let source = initial.source.and_then(|name| context.describe_source(&name)).map(|first| {
         Memo::new(move |_| context.describe_source(&first.name).unwrap_or_else(|| first.clone()))
     });
-    let restriction =
-        source.map(|source| follow_restriction(page, initial.key.clone(), source, restriction));
+    let restriction = source.map(|source| {
+        let restriction = follow_restriction(page, initial.key.clone(), source, restriction);
+        Reruns::provide(data, source, restriction);
+        render_restriction(page, initial.key.clone(), source, restriction)
+    });
     let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
     let can_write = Memo::new(move |_| page.can_write());
     let windows = Signal::derive(move || NamedWindows {

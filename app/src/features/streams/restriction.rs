@@ -21,15 +21,22 @@ pub(super) fn follow_restriction(
     stream: StreamKey,
     source: Memo<SourceDescription>,
     initial: SourceRestriction,
-) -> AnyView {
+) -> Memo<SourceRestriction> {
     let limits = Memo::new(move |_| source.read().limits.clone());
     let own_changes = live_view(0, |incident| Some(incident.state.lifecycle.len()));
-    let key = stream.clone();
-    let restriction = reloading(initial, move || {
+    reloading(initial, move || {
         limits.with(|_| ());
         own_changes.with(|_| ());
-        read_restriction(page.slug(), key.clone())
-    });
+        read_restriction(page.slug(), stream.clone())
+    })
+}
+
+pub(super) fn render_restriction(
+    page: PageContext,
+    stream: StreamKey,
+    source: Memo<SourceDescription>,
+    restriction: Memo<SourceRestriction>,
+) -> AnyView {
     let notice = move || {
         let restriction = restriction.get();
         let is_own = restriction.reasons.iter().any(|reason| reason.slug == page.slug());

@@ -1,7 +1,7 @@
 //! Fits a [`SourceDescription`] into the released, closed [`SourceCard`], and reads it back. No other
 //! module knows this encoding.
 //!
-//! The notes, the activity, a simulation and each unsupported language are rows of `policy`. A
+//! The notes, the activity, a simulation, a limit to groups and each unsupported language are rows of `policy`. A
 //! connector that `SourceKind` cannot name is encoded in `time_field`, by [`Descriptor::encode`].
 
 use crate::records::{SourceCard, SourceDescription};
@@ -15,6 +15,8 @@ pub const UNSUPPORTED: &str = "unsupported";
 pub const NOTES: &str = "notes";
 /// The label of the row that only a simulated source has.
 const SIMULATED: &str = "simulated";
+/// The label of the row that only a source for certain groups has.
+const LIMITED_TO_GROUPS: &str = "limited to groups";
 
 impl From<SourceDescription> for SourceCard {
     fn from(source: SourceDescription) -> Self {
@@ -29,6 +31,9 @@ impl From<SourceDescription> for SourceCard {
         policy.extend(unsupported);
         policy.extend(source.activity.map(|activity| (ACTIVITY.to_owned(), activity)));
         policy.extend(source.simulated.then(|| (SIMULATED.to_owned(), "yes".to_owned())));
+        policy.extend(
+            source.is_limited_to_groups.then(|| (LIMITED_TO_GROUPS.to_owned(), "yes".to_owned())),
+        );
         Self {
             name: source.name,
             kind,
@@ -62,6 +67,7 @@ impl SourceCard {
                 NOTES => source.notes = Some(text.clone()),
                 ACTIVITY => source.activity = Some(text.clone()),
                 SIMULATED => source.simulated = true,
+                LIMITED_TO_GROUPS => source.is_limited_to_groups = true,
                 UNSUPPORTED => {}
                 _ => source.limits.push((label.clone(), text.clone())),
             }

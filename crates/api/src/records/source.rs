@@ -20,6 +20,8 @@ pub struct SourceDescription {
     pub recording: bool,
     /// Whether its server generates the data, as the demo's cluster does.
     pub simulated: bool,
+    /// Whether only some groups of the identity provider may query it.
+    pub is_limited_to_groups: bool,
     /// The default index for searches.
     pub index: String,
     /// The default date field. Empty unless the source searches documents.
@@ -53,6 +55,7 @@ impl SourceDescription {
             build: None,
             recording: false,
             simulated: false,
+            is_limited_to_groups: false,
             index: String::new(),
             time_field: String::new(),
             limits: Vec::new(),

@@ -32,7 +32,7 @@ impl Engine {
         source: &Source,
         incident: Option<(&LedgerId, &Slug)>,
     ) -> SourceCard {
-        let mut description = describe_source(source);
+        let mut description = self.describe_with_access(source);
         if let Some((ledger, slug)) = incident {
             description.queue = self.list_queued(&description.name, ledger, slug);
         }
@@ -41,7 +41,13 @@ impl Engine {
 
     /// Describes a configured source, without its queue.
     pub fn describe_source(&self, name: &str) -> Option<SourceDescription> {
-        self.sources.find(name).map(describe_source)
+        self.sources.find(name).map(|source| self.describe_with_access(source))
+    }
+
+    fn describe_with_access(&self, source: &Source) -> SourceDescription {
+        let mut description = describe_source(source);
+        description.is_limited_to_groups = self.find_source_groups(&description.name).is_some();
+        description
     }
 
     fn list_queued(&self, source: &str, ledger: &LedgerId, slug: &Slug) -> Vec<QueuedQuery> {

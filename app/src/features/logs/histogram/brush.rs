@@ -1,10 +1,11 @@
 //! Selects bars of the histogram by pointer or keyboard, and zooms to them.
 //!
 //! Hovering or an arrow key selects one bar. Dragging or Shift extends the selection, and releasing the
-//! pointer or Enter searches its time.
+//! pointer or Enter searches its time. Where a drag may not send a query, it only sets the bar's range.
 
 use super::chart::{BarRange, Chart};
 use crate::features::logs::context::LogContext;
+use crate::features::query::rerun::Reruns;
 use crate::ui::query_fields::format_field_time;
 use evidence::time::Window;
 use leptos::ev::{KeyboardEvent, PointerEvent};
@@ -22,6 +23,8 @@ pub(super) struct Brush {
     pub(super) plot: NodeRef<html::Div>,
     pub(super) selection: RwSignal<Option<BarRange>>,
     is_dragging: StoredValue<bool>,
+    /// Set beneath the search bar of a stream page.
+    reruns: Option<Reruns>,
 }
 
 impl Brush {
@@ -32,6 +35,7 @@ impl Brush {
             plot: NodeRef::new(),
             selection: RwSignal::new(None),
             is_dragging: StoredValue::new(false),
+            reruns: use_context::<Reruns>().filter(|_| context.search.purpose.is_some()),
         }
     }
 
@@ -41,8 +45,16 @@ impl Brush {
         Some(window)
     }
 
+    /// Whether releasing the pointer searches. Searching an uploaded log sends no query.
+    pub(super) fn zooms_on_drag(self) -> bool {
+        self.context.search.is_file() || self.reruns.is_some_and(Reruns::is_allowed)
+    }
+
     /// Repeats the search over another window.
     pub(super) fn zoom(self, window: Window) {
+        if let Some(reruns) = self.reruns {
+            reruns.keep_search();
+        }
         self.context.refine(&|query| {
             query.from = format_field_time(window.start);
             query.to = format_field_time(window.end);
@@ -83,7 +95,14 @@ impl Brush {
     pub(super) fn release(self) {
         if self.is_dragging.get_value() {
             self.is_dragging.set_value(false);
-            self.zoom_to_selection();
+            if untrack(|| self.zooms_on_drag()) {
+                self.zoom_to_selection();
+            } else if let Some(Window { start, end }) = untrack(|| self.find_window()) {
+                self.context
+                    .search
+                    .draft
+                    .put_window(format_field_time(start), format_field_time(end));
+            }
         }
     }
 
