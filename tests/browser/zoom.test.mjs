@@ -92,19 +92,19 @@ async function assertZoomsLocally(page) {
 }
 
 test("each of the owner's drags sends one finer query, and Back and Forward send none", async (t) => {
-  const page = await open(t, server.ada, `${await prepare()}/s/metrics`);
-  await dragOverChart(page, "13:00", "15:00");
+  const page = await open(t, server.ada, `${await prepare({ step: "300" })}/s/metrics`);
+  await dragOverChart(page, "13:00", "16:00");
   await chartOf(page, "E-2").waitFor();
-  await dragOverChart(page, "13:30", "14:30");
+  await dragOverChart(page, "14:00", "15:00");
   await chartOf(page, "E-3").waitFor();
   await assertRequests(page, 2);
-  for (const [index, [from, to]] of [[1, 3], [1.5, 2.5]].entries()) {
+  for (const [index, [from, to]] of [[1, 4], [2, 3]].entries()) {
     const { text, start, end } = requests[index];
     assert.equal(text, QUERY.text);
     // A pixel is about twenty seconds.
     assert.ok(Math.abs(start - START - from * HOUR) < 60 && Math.abs(end - START - to * HOUR) < 60, JSON.stringify(requests));
   }
-  assert.ok(requests[1].step < requests[0].step && requests[0].step <= 60, JSON.stringify(requests));
+  assert.ok(requests[1].step < requests[0].step && requests[0].step < 300, JSON.stringify(requests));
 
   await page.goBack();
   await chartOf(page, "E-2").waitFor();
@@ -165,7 +165,7 @@ test("a drag sends nothing from another person or another page", async (t) => {
 
 test("neither a drag nor a range claims a stream that has no owner", async (t) => {
   const slug = await prepare();
-  await server.ada.send("release-stream", { slug, stream: "metrics" });
+  await server.ada.send("own-stream", { slug, stream: "metrics", owner: "" });
   const page = await open(t, server.ada, `${slug}/s/metrics`);
   await replaceQuery(page, QUERY.text);
   await assertZoomsLocally(page);
