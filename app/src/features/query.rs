@@ -1,5 +1,7 @@
 //! Writing and running queries.
 
+pub(crate) mod added;
+mod added_fields;
 pub(crate) mod browse;
 mod builder;
 mod correction;

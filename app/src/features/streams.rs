@@ -9,4 +9,5 @@ pub(crate) mod page;
 pub(crate) mod rail;
 pub(crate) mod restriction;
 pub(crate) mod source;
+mod together;
 pub(crate) mod upload_token;

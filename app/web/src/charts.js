@@ -9,6 +9,7 @@ import { findMinHeight, resize, withDefaults } from "./echarts.js";
 import { explore, zoomable } from "./explore.js";
 import { Typesetter, drawLabels } from "./labels.js";
 import { withoutCaptions } from "./legend.js";
+import { shareAxis } from "./shared-axis.js";
 
 /**
  * Draws the chart of `element`, whose `data-spec` is the address of an ECharts option in JSON. The element has a size of its own.
@@ -39,6 +40,7 @@ export function enhance(element) {
     host.addEventListener(HIDDEN_EVENT, updateLabels);
     publishView(element, chart, option);
     asked = explore(element, host, chart, option);
+    shareAxis(element, chart, option, signal);
     observer = new ResizeObserver(() => {
       resize(chart, option);
       updateLabels();

@@ -32,6 +32,7 @@ use crate::ui::tabs::TabPanel;
 use crate::ui::time::short_time;
 use api::records::ResultContent;
 use api::results::ResultLinks;
+use evidence::time::Window;
 use ledger::model::event::{Material, Pin};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
@@ -46,6 +47,9 @@ pub(crate) fn ResultCard(
     /// Set on the evidence's own page and drawer, which list its properties separately.
     #[prop(optional)]
     is_detailed: bool,
+    /// The time axis of the results that this one is stacked with. They have one finding form.
+    #[prop(optional)]
+    shared_range: Option<Window>,
 ) -> impl IntoView {
     let context = expect_context::<StreamContext>();
     let id = record.read_untracked().id;
@@ -72,7 +76,7 @@ pub(crate) fn ResultCard(
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();
     let card = NodeRef::<html::Article>::new();
-    let views = ChartViews::new(card);
+    let views = ChartViews::new(card, shared_range);
     // A file, and a result with a view of its own, draw their charts themselves.
     let may_have_chart = renderer.is_none() && find_run(&record.read_untracked()).is_some();
     let find_chart = move || {
@@ -133,7 +137,9 @@ pub(crate) fn ResultCard(
     }
     .into_any();
     let finding = view! {
-        <Show when=move || can_record.get()><FindingForm evidence=id question open cited ranks/></Show>
+        <Show when=move || can_record.get() && shared_range.is_none()>
+            <FindingForm evidence=id question open cited ranks/>
+        </Show>
     }
     .into_any();
     let comparison = view! {

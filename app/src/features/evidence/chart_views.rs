@@ -9,6 +9,7 @@ use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::For;
 use crate::ui::result_table::{render_series, render_table};
 use api::records::{ResultContent, ResultView};
+use evidence::time::Window;
 use ledger::id::Slug;
 use leptos::ev::MouseEvent;
 use leptos::html;
@@ -51,13 +52,15 @@ pub(super) struct ChartViews {
     chosen: RwSignal<Panel>,
     /// The card that has the chart.
     card: NodeRef<html::Article>,
+    /// Fixes the time axis, which otherwise fits the data.
+    range: Option<Window>,
 }
 
 impl ChartViews {
-    pub fn new(card: NodeRef<html::Article>) -> Self {
+    pub fn new(card: NodeRef<html::Article>, range: Option<Window>) -> Self {
         let key = find_param(&use_location().search.get_untracked(), PARAM);
         let requested = Panel::ALL.into_iter().find(|panel| key == Some(panel.key()));
-        Self { chosen: RwSignal::new(requested.unwrap_or(Panel::Chart)), card }
+        Self { chosen: RwSignal::new(requested.unwrap_or(Panel::Chart)), card, range }
     }
 
     /// The tabs and the chart's menu. A view from the menu has a tab only while it is shown.
@@ -93,7 +96,7 @@ impl ChartViews {
     }
 
     fn list_items(self, result: &ResultView) -> Vec<MenuItem> {
-        let Self { chosen, card } = self;
+        let Self { chosen, card, .. } = self;
         let (is_over_time, has_samples) = match &result.holds {
             ResultContent::Series { by_time, times, .. } => (*times > 1, by_time.is_some()),
             ResultContent::Table { table, .. } => (table.is_over_time(), false),
@@ -119,10 +122,14 @@ impl ChartViews {
     pub fn render_panel(self, result: ResultView, description: String) -> AnyView {
         let chosen = self.chosen;
         let url = chart_url(&expect_context::<Slug>(), result.evidence);
+        let query = self.range.map_or_else(String::new, |Window { start, end }| {
+            format!("from={}&to={}", start.millis(), end.millis())
+        });
         let render = Callback::new(move |panel: Panel| {
             let content = match (panel, &result.holds) {
                 (Panel::Chart, _) => {
-                    view! { <Chart address=url.clone() sentence=description.clone()/> }.into_any()
+                    let (address, query) = (url.clone(), query.clone());
+                    view! { <Chart address query sentence=description.clone()/> }.into_any()
                 }
                 (Panel::Samples, ResultContent::Series { by_time: Some(table), times, .. }) => {
                     render_table(table, *times)

@@ -19,7 +19,7 @@ const MAX_UNFOLDED_CHARS: usize = 300;
 const MAX_UNFOLDED_LINES: usize = 5;
 const MAX_QUESTION_CHARS: usize = 160;
 
-pub(super) fn find_run(record: &EvidencePage) -> Option<&RunView> {
+pub(crate) fn find_run(record: &EvidencePage) -> Option<&RunView> {
     match &record.body {
         EvidenceBody::Run(run) => Some(run),
         EvidenceBody::Material { .. } => None,

@@ -56,6 +56,9 @@ pub fn FindingForm(
     /// Offers a severity, as for code review findings.
     #[prop(optional)]
     ranks: bool,
+    /// The results to cite in place of `evidence`, if several are shown together.
+    #[prop(optional)]
+    together: Option<Memo<Vec<EvidenceId>>>,
 ) -> impl IntoView {
     let stream = expect_context::<StreamContext>().stream.get_value();
     let record = Submission::to::<SaveFinding>();
@@ -67,7 +70,14 @@ pub fn FindingForm(
         }
     });
     let shown = use_context::<ShownResult>();
+    let list_together = move || {
+        let ids: Vec<_> = together?.read().iter().map(ToString::to_string).collect();
+        Some(ids.join(", "))
+    };
     let source = move || {
+        if let Some(ids) = list_together() {
+            return hidden("evidence", ids);
+        }
         let shown = shown.and_then(|shown| shown.0.get()).filter(|(of, _)| *of == evidence);
         hidden("evidence", shown.map_or(evidence, |(_, id)| id))
     };
@@ -100,9 +110,12 @@ pub fn FindingForm(
         extras: ranks.then(render_severity),
         clearings: count_successes(record).into(),
     };
+    let promise = move || {
+        format!("The finding will cite {}.", list_together().as_deref().unwrap_or("this result"))
+    };
     let footer = view! {
         <div class="cluster finding-submit">
-            <span class="meta grow">"The finding will cite this result."</span>
+            <span class="meta grow">{promise}</span>
             <button class="button">"Record finding" <span class="despite-warning">" anyway"</span></button>
         </div>
     };

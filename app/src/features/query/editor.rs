@@ -1,5 +1,7 @@
 //! The form that runs a query.
 
+use super::added::AddedQueries;
+use super::added_fields::{render_add_button, render_boxes};
 use super::browse::BrowseMenu;
 use super::builder::render_builder;
 use super::form::{QueryControls, QueryText, Syntax};
@@ -71,6 +73,9 @@ pub(crate) fn QueryEditor(
     let command = use_command_id(move || {
         (draft.fields(), question.get(), prediction.get(), hypothesis.get(), successes.get())
     });
+    let has_only_metrics =
+        source.read_untracked().descriptor().languages.iter().all(Language::has_step);
+    let added = use_context::<AddedQueries>().filter(|_| has_only_metrics && !is_tool_call);
     follow_question(draft, purpose.offered, windows);
     run_if_requested(run, draft, question);
     save_unsent_input(form, format!("inquest:form:{slug}:run-{stream}"), successes);
@@ -82,16 +87,23 @@ pub(crate) fn QueryEditor(
                 purpose.note_run(draft.text.get_untracked(), evidence);
                 prediction.set(String::new());
             }
-            untrack(|| on_sent.run(draft.fields()));
+            if !added.is_some_and(AddedQueries::has_queries) {
+                untrack(|| on_sent.run(draft.fields()));
+            }
         }
     });
+    if let Some(added) = added {
+        added.send_after(run, draft, question, on_sent);
+    }
 
     let is_importing = RwSignal::new(use_query_map().read_untracked().get_str("paste").is_some());
     let on_read = Callback::new(move |()| {
         let _ = run_button.get_untracked().map(|button| button.focus());
     });
     let is_browsing = RwSignal::new(false);
-    let text = render_text(language, draft, format!("/i/{slug}/s/{stream}/help"));
+    let syntax = follow_syntax(language, draft, format!("/i/{slug}/s/{stream}/help"));
+    let text = render_text(language, draft, syntax);
+    let added_boxes = added.map(|added| render_boxes(added, source, draft, syntax));
     let builder = move || language.get().map(|language| render_builder(language, draft));
     let range = if is_tool_call { None } else { Some(draft) };
     let plan = if is_tool_call {
@@ -120,10 +132,10 @@ pub(crate) fn QueryEditor(
                 {hidden("stream", &stream)}
                 <input type="hidden" name="command_id" value=command/>
                 {purpose.render(draft.text)}
-                <QueryControls text range on_range run_button>
+                <QueryControls text range on_range run_button added_boxes>
                     <EditorOptions source language draft prediction hypothesis/>
                     <BrowseMenu source shows_metrics=is_browsing shows_import=is_importing/>
-                    {builder} {children.map(|children| children())}
+                    {added.map(render_add_button)} {builder} {children.map(|children| children())}
                 </QueryControls>
                 {plan}
                 <EditorWarnings source draft/>
@@ -212,7 +224,11 @@ pub(crate) fn follow_question(
     Effect::watch(move || range.get(), move |range, _, _| apply(*range), false);
 }
 
-fn render_text(language: Memo<Option<Language>>, draft: Draft, help_url: String) -> AnyView {
+fn follow_syntax(
+    language: Memo<Option<Language>>,
+    draft: Draft,
+    help_url: String,
+) -> Signal<Syntax> {
     let syntax = Memo::new(move |_| {
         let language = language.get();
         let name = match language.as_ref().and_then(|language| language.completion) {
@@ -228,7 +244,10 @@ fn render_text(language: Memo<Option<Language>>, draft: Draft, help_url: String)
             suggestions: None,
         }
     });
-    let syntax = Signal::from(syntax);
+    syntax.into()
+}
+
+fn render_text(language: Memo<Option<Language>>, draft: Draft, syntax: Signal<Syntax>) -> AnyView {
     let placeholder = Signal::derive(move || {
         language.get().map(|language| format!("e.g. {}", language.example)).unwrap_or_default()
     });

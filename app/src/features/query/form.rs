@@ -26,6 +26,9 @@ pub(crate) fn QueryControls(
     #[prop(optional_no_strip)]
     on_range: Option<Callback<()>>,
     #[prop(optional)] run_button: NodeRef<html::Button>,
+    /// The boxes of added queries.
+    #[prop(optional_no_strip)]
+    added_boxes: Option<AnyView>,
     /// An [`OptionsMenu`] and further tools.
     children: Children,
 ) -> impl IntoView {
@@ -34,6 +37,7 @@ pub(crate) fn QueryControls(
             {text}
             <button type="submit" class="button primary" node_ref=run_button>{icon(Icon::Play)} "Run"</button>
         </div>
+        {added_boxes}
         <div class="cluster query-tools">
             {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to on_choose=on_range/> })}
             {children()}
@@ -62,7 +66,10 @@ pub(crate) fn QueryText(
     text: RwSignal<String>,
     syntax: Signal<Syntax>,
     placeholder: Signal<String>,
-    #[prop(default = "text")] name: &'static str,
+    /// With an empty name, the form neither sends the text nor keeps it as a draft.
+    #[prop(default = "text")]
+    name: &'static str,
+    #[prop(default = "Query text".to_owned())] label: String,
     #[prop(into, default = "query-text".to_owned())] id: String,
     #[prop(optional)] required: bool,
     #[prop(optional)] described_by: Option<&'static str>,
@@ -96,13 +103,13 @@ pub(crate) fn QueryText(
                 text=text.get_untracked()
                 node_ref={element}
                 {..}
-                name=name
+                name={(!name.is_empty()).then_some(name)}
                 id=id
                 rows="1"
                 required=required
                 spellcheck="false"
                 placeholder=placeholder
-                aria-label="Query text"
+                aria-label=label
                 aria-describedby=described_by
                 data-language=move || syntax.get().language
                 data-commands=move || syntax.get().commands

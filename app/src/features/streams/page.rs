@@ -5,6 +5,7 @@ use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
 use super::rail::{RailToggle, StreamRail};
 use super::restriction::{follow_restriction, render_restriction};
+use super::together::render_together;
 use crate::api::explore::{ScopeOffer, read_scope_offer};
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
@@ -15,6 +16,7 @@ use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
 use crate::features::findings::quick_form::{CurrentQuestion, is_unanswered};
 use crate::features::logs::{PreloadedLines, lists_lines};
+use crate::features::query::added::{AddedQueries, parse_results};
 use crate::features::query::editor::{NamedWindows, QueryEditor};
 use crate::features::query::examples::{Examples, OffersExamples, run_in_editor};
 use crate::features::query::history::History;
@@ -144,7 +146,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
         loaded;
     let initial = data.workspace.card.clone();
     let code_links = CodeLinks::new(page, initial.key.clone(), None);
-    let (data, selected) = follow_stream(page, data, code_links);
+    let (data, selected) = follow_stream(page, data, code_links, AddedQueries::provide());
     let workspace = Memo::new(move |_| data.read().workspace.clone());
     let card = Memo::new(move |_| workspace.read().card.clone());
     let chips = Memo::new(move |_| workspace.read().chips.clone());
@@ -196,6 +198,12 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let expanded = Memo::new(move |_| {
         if linked_run.is_awaited() { None } else { Some(data.read().expanded.as_ref()?.0.id) }
     });
+    let search = use_location().search;
+    let together = Memo::new(move |_| {
+        let (results, lead) = (parse_results(&search.read()), expanded.get()?);
+        results.contains(&Some(lead)).then_some((lead, results))
+    });
+    let alone = move || expanded.get().filter(|_| together.read().is_none());
     let shows_lines = Memo::new(move |_| {
         data.read().expanded.as_ref().is_some_and(|(record, _)| lists_lines(record))
     });
@@ -212,7 +220,10 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
                     {restriction}
                     {editor}
                     <p class="meta" hidden=move || !linked_run.is_awaited()>"Running the query…"</p>
-                    <For each=move || expanded.get() key=|id| *id let:id>
+                    <For each=move || together.get() key=|shown| shown.clone() let:shown>
+                        {render_together(page, shown.0, shown.1)}
+                    </For>
+                    <For each=alone key=|id| *id let:id>
                         {render_expanded(id, data, selected)}
                     </For>
                     <History workspace expanded selected/>
@@ -230,6 +241,7 @@ fn follow_stream(
     page: PageContext,
     initial: StreamData,
     code_links: CodeLinks,
+    added: AddedQueries,
 ) -> (Memo<StreamData>, RwSignal<Option<EvidenceId>>) {
     let (live, query) = (use_context::<Live>().unwrap_or_default(), use_query_map());
     let key = initial.workspace.card.key.clone();
@@ -250,7 +262,7 @@ fn follow_stream(
         let select = move |id: &Option<EvidenceId>, _: Option<&Option<EvidenceId>>, _| {
             // A link in a listing opens its result in the drawer, so the listing stays.
             if !(is_new_result && id.is_some_and(|id| code_links.has_started(id))) {
-                selected.set(*id);
+                selected.set(if is_new_result { id.map(|id| added.find_lead(id)) } else { *id });
             }
         };
         Effect::watch(move || changed.get(), select, false);
@@ -354,12 +366,13 @@ fn Editor(
         }
     };
     Effect::watch(move || linked.get(), follow_link, false);
+    let added = expect_context::<AddedQueries>();
     let on_sent = Callback::new(move |fields: Fields| {
         let search = search.get_untracked();
         let kept = ["findings", "list", AS_TEXT_PARAM].map(|name| {
             find_param(&search, name).map(|value| format!("&{name}={}", Url::escape(&value)))
         });
-        let mut url = fields.to_url(None);
+        let mut url = fields.to_url(None) + &added.write_params();
         url.extend(kept.into_iter().flatten());
         sent.set_value(fields);
         let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
