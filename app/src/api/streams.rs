@@ -1,5 +1,7 @@
 //! The data of stream pages and item pages. The browser rebuilds it from the live state.
 
+#![expect(clippy::too_many_arguments, reason = "one argument per URL parameter")]
+
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
@@ -18,6 +20,7 @@ use ledger::view::evidence::{EvidencePage, evidence_card};
 use ledger::view::hypothesis_review::{HypothesisReview, review_hypothesis};
 use ledger::view::item::{ItemPage, item_page};
 use ledger::view::paging::PageRequest;
+use ledger::view::record::{Record, RecordFilter, build_record};
 use ledger::view::workspace::{Workspace, build_workspace};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -29,10 +32,38 @@ use super::request::{parse_any_ids, request_context};
 const PREVIEW_ROWS: usize = 6;
 const PAGE_ROWS: usize = 25;
 
-/// The visible part of a stream. A list without a page number shows its first few rows.
+const FILTER_NAMES: [(&str, RecordFilter); 7] = [
+    ("all", RecordFilter::Everything),
+    ("findings", RecordFilter::Findings),
+    ("queries", RecordFilter::Queries),
+    ("hypotheses", RecordFilter::Hypotheses),
+    ("retractions", RecordFilter::Retractions),
+    ("questions", RecordFilter::Questions),
+    ("resolved", RecordFilter::Questions),
+];
+
+/// Reads a filter's name in a URL. The ID of a run selects all the runs of its query.
+pub(crate) fn parse_filter(name: &str) -> Option<RecordFilter> {
+    let named = FILTER_NAMES.into_iter().find(|(own, _)| *own == name);
+    named.map(|(_, filter)| filter).or_else(|| name.parse().ok().map(RecordFilter::RunsOf))
+}
+
+pub(crate) fn name_filter(filter: RecordFilter) -> String {
+    if let RecordFilter::RunsOf(id) = filter {
+        return id.to_string();
+    }
+    let named = FILTER_NAMES.into_iter().find(|(_, own)| *own == filter);
+    named.map(|(name, _)| name.to_owned()).unwrap_or_default()
+}
+
+/// The visible part of a stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct StreamSelection {
     pub(crate) stream: StreamKey,
+    pub(crate) filter: RecordFilter,
+    /// The page of the record.
+    pub(crate) entries: Option<usize>,
+    /// The pages of the workspace's own lists, which otherwise hold their first few rows.
     pub(crate) findings: Option<usize>,
     pub(crate) runs: Option<usize>,
     /// The result to expand; the latest by default.
@@ -42,6 +73,8 @@ pub(crate) struct StreamSelection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamData {
     pub workspace: Workspace,
+    /// Its chips are among those of `workspace`.
+    pub record: Record,
     /// The expanded result and its title.
     pub expanded: Option<(EvidencePage, String)>,
     /// Those of the expanded result.
@@ -68,6 +101,10 @@ impl StreamData {
                 title.clone_into(&mut row.title);
             }
         }
+        let page = PageRequest::new(selection.entries.unwrap_or(1), PAGE_ROWS);
+        let mut record =
+            build_record(state, names, viewer, &selection.stream, selection.filter, page);
+        workspace.chips.append(&mut record.chips);
         let expanded = (selection.evidence.into_iter().chain(workspace.latest))
             .filter_map(|id| evidence_card(state, names, viewer, id))
             .find(|record| record.stream.key == selection.stream)
@@ -79,7 +116,7 @@ impl StreamData {
             .as_ref()
             .map(|(record, _)| ResultLinks::find(state, record.id))
             .unwrap_or_default();
-        Some(Self { workspace, expanded, links, can_start_solo: can_start_solo(state) })
+        Some(Self { workspace, record, expanded, links, can_start_solo: can_start_solo(state) })
     }
 }
 
@@ -140,13 +177,16 @@ pub async fn read_workspace(
     stream: StreamKey,
     #[server(default)] findings: Option<usize>,
     #[server(default)] runs: Option<usize>,
+    #[server(default)] list: Option<String>,
+    #[server(default)] entries: Option<usize>,
     #[server(default)] evidence: Option<EvidenceId>,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<(StreamData, Vec<Query>)>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let examples = pick_examples(backend.list_recorded_queries(&session, &slug, &stream).await?);
-    let selection = StreamSelection { stream, findings, runs, evidence };
+    let filter = list.as_deref().and_then(parse_filter).unwrap_or_default();
+    let selection = StreamSelection { stream, filter, entries, findings, runs, evidence };
     let viewer = &snapshot.frame.me.actor.id;
     // A stream created after `at` is loaded anyway; the page hides it behind a notice.
     let data = [&snapshot.state, &snapshot.now]

@@ -39,6 +39,7 @@ pub mod pass_summary;
 pub mod prediction;
 pub mod question;
 pub mod question_status;
+pub mod record;
 mod report_changes;
 pub mod resolution;
 pub mod reversal;

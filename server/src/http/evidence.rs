@@ -62,6 +62,13 @@ pub struct Audience {
     internal: bool,
 }
 
+/// Whether a chart is wanted as a sparkline.
+#[derive(serde::Deserialize)]
+pub struct Size {
+    #[serde(default)]
+    spark: bool,
+}
+
 /// Serves an item's chart as SVG, for downloads and for pages without scripts.
 pub async fn drawing(
     State(state): State<AppState>,
@@ -69,8 +76,11 @@ pub async fn drawing(
     Path((slug, id)): Path<(Slug, AnyId)>,
     Query(request): Query<ChartRequest>,
     Query(Audience { internal }): Query<Audience>,
+    Query(Size { spark }): Query<Size>,
 ) -> Response {
-    let result = if request.document && !request.alone && !request.file {
+    let result = if spark {
+        state.engine.draw_sparkline(&session, &slug, id).await
+    } else if request.document && !request.alone && !request.file {
         state.engine.draw_document_chart(&session, &slug, id, internal).await
     } else {
         state.engine.chart_svg(&session, &slug, id, &request).await

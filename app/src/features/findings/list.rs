@@ -39,6 +39,19 @@ pub fn Findings(#[prop(into)] findings: Signal<Vec<FindingView>>) -> impl IntoVi
 
 fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     let id = finding.id;
+    let byline = view! { {render_author(id)} {short_time(finding.at)} }.into_any();
+    let claim = render_claim(finding, chips, ().into_any(), byline);
+    view! { <li class="row multiline" id=id.to_string()>{claim}</li> }.into_any()
+}
+
+/// A finding's text, flags and menu. `source` goes beneath the text, and `byline` before the flags.
+pub(crate) fn render_claim(
+    finding: FindingView,
+    chips: Signal<Chips>,
+    source: AnyView,
+    byline: AnyView,
+) -> AnyView {
+    let id = finding.id;
     let mut actions = list_actions(&finding);
     actions.insert(0, MenuItem::link("Details and comments", item_url(id)));
     let text = checked_inline(finding.text.clone(), &[id.into()], chips);
@@ -59,13 +72,12 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     });
     let title = move || title.get().map(|title| view! { <p><b>{title}</b></p> });
     view! {
-        <li class="row multiline" id=id.to_string()>
-            <div class="grow">
-                {title} <p class="excerpt" class:is-own-claim=finding.is_mine>{text}</p>
-                <p class="cluster meta">{render_author(id)} {meta} <Chip id chips/></p>
-            </div>
-            {menu(&format!("Actions for {id}"), actions)}
-        </li>
+        <div class="grow">
+            {title} <p class="excerpt" class:is-own-claim=finding.is_mine>{text}</p>
+            {source}
+            <p class="cluster meta">{byline} {meta} <Chip id chips/></p>
+        </div>
+        {menu(&format!("Actions for {id}"), actions)}
     }
     .into_any()
 }
@@ -73,12 +85,12 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
 fn render_flags(finding: &FindingView) -> AnyView {
     let warn = |text| status(Tone::Warning, Icon::Warn, text);
     let sources = match finding.corroboration.sources {
-        1 => " · 1 source".to_owned(),
-        count => format!(" · {count} sources"),
+        1 => "1 source".to_owned(),
+        count => format!("{count} sources"),
     };
     let severity = finding.severity.map(|severity| format!(" · severity {severity}"));
     view! {
-        <span>{short_time(finding.at)} {sources} {severity}</span>
+        <span>{sources} {severity}</span>
         {render_meanings(finding.id)}
         {render_supplier(finding.id)}
         {finding.marked.is_some().then(|| warn("Cites a retracted claim"))}

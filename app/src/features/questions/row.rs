@@ -25,6 +25,20 @@ pub(crate) fn render_question(
     chips: Signal<Chips>,
     is_selected: bool,
 ) -> AnyView {
+    view! {
+        <li class="row multiline question" aria-current=is_selected.then_some("true")>
+            {render_question_content(page, row, chips)}
+        </li>
+    }
+    .into_any()
+}
+
+/// The text and the menu, for a list that has its own kind of row.
+pub(crate) fn render_question_content(
+    page: Option<PageContext>,
+    row: QuestionRow,
+    chips: Signal<Chips>,
+) -> AnyView {
     let actions =
         page.map(|page| menu(&format!("Actions for {}", row.id), list_actions(page, &row)));
     let query = page.and_then(|page| render_query_link(page, &row, "link"));
@@ -46,19 +60,17 @@ pub(crate) fn render_question(
         Some(view! { <span>"Tests: " {named_item(id, chips)}</span> })
     };
     view! {
-        <li class="row multiline question" aria-current=is_selected.then_some("true")>
-            <div class="grow">
-                {verdict}
-                <p class="question-text">{prefix} <InlineProse text=row.text chips/> " " {id_chip(row.id)}</p>
-                <p class="cluster meta">
-                    <span>"Asked in " {row.stream.name} ", " {time_ago(row.asked.at)}</span>
-                    {tests}
-                    {progress}
-                    {query}
-                </p>
-            </div>
-            {actions}
-        </li>
+        <div class="grow">
+            {verdict}
+            <p class="question-text">{prefix} <InlineProse text=row.text chips/> " " {id_chip(row.id)}</p>
+            <p class="cluster meta">
+                <span>"Asked in " {row.stream.name} ", " {time_ago(row.asked.at)}</span>
+                {tests}
+                {progress}
+                {query}
+            </p>
+        </div>
+        {actions}
     }
     .into_any()
 }

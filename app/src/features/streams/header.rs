@@ -21,7 +21,7 @@ pub(super) fn StreamHeader(
     page: PageContext,
     card: Memo<StreamCard>,
     source: Option<Memo<SourceDescription>>,
-    /// Lines fill the screen, so the history below them gets a link.
+    /// Lines fill the screen, so the record below them gets a link.
     shows_lines: Memo<bool>,
 ) -> impl IntoView {
     let health = move || {
@@ -41,8 +41,8 @@ pub(super) fn StreamHeader(
             {health}
             <div class="cluster push">
                 {render_owner(page, card.into())}
-                <a class="button quiet" href="#runs" rel="external" hidden=move || !shows_lines.get()>
-                    {icon(Icon::Undo)} "History"
+                <a class="button quiet" href="#record" rel="external" hidden=move || !shows_lines.get()>
+                    {icon(Icon::Down)} "Go to the record"
                 </a>
                 <Show when=move || page.can_write()>
                     {render_attach_menu(stream.get_untracked(), question, queue)}

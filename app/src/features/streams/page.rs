@@ -1,15 +1,16 @@
-//! The stream page. The query, the expanded result and the page numbers are all in its URL.
+//! The stream page. The query, the expanded result and the record's filter and page are all in its URL.
 
 use super::access::{QueryAccess, render_access};
 use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
-use super::rail::{RailToggle, StreamRail};
+use super::record::{FILTER_PARAM, LIST_PAGE_PARAMS, PAGE_PARAM, StreamRecord};
 use super::restriction::{follow_restriction, render_restriction};
+use super::shown_query::ShownQuery;
 use super::together::render_together;
 use crate::api::explore::{ScopeOffer, read_scope_offer};
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
-use crate::api::streams::{StreamData, StreamSelection, read_workspace};
+use crate::api::streams::{StreamData, StreamSelection, name_filter, parse_filter, read_workspace};
 use crate::api::tools::read_tool_form;
 use crate::features::code::links::{CodeLinks, StreamPageLinks};
 use crate::features::evidence::card::ResultCard;
@@ -19,7 +20,6 @@ use crate::features::logs::{PreloadedLines, lists_lines};
 use crate::features::query::added::{AddedQueries, parse_results};
 use crate::features::query::editor::{NamedWindows, QueryEditor};
 use crate::features::query::examples::{Examples, OffersExamples, run_in_editor};
-use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
 use crate::features::query::purpose::Purpose;
 use crate::features::query::requested::LinkedRun;
@@ -41,6 +41,7 @@ use api::tools::ToolForm;
 use evidence::query::Query;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
+use ledger::view::evidence::EvidenceBody;
 use ledger::view::question::QuestionRow;
 use ledger::view::stream::StreamCard;
 use ledger::view::workspace::Workspace;
@@ -86,9 +87,10 @@ async fn load(
     search: String,
     at: Option<Micros>,
 ) -> Result<Page<Loaded>, ApiError> {
-    let StreamSelection { stream, findings, runs, evidence } = parse_selection(stream, &query);
+    let StreamSelection { stream, filter, entries, evidence, .. } = parse_selection(stream, &query);
+    let list = Some(name_filter(filter));
     let Page { frame, view: (data, examples) } =
-        read_workspace(slug.clone(), stream, findings, runs, evidence, at).await?;
+        read_workspace(slug.clone(), stream, None, None, list, entries, evidence, at).await?;
     let paste = match find_param(&search, "paste").filter(|text| !text.trim().is_empty()) {
         Some(text) => read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
@@ -97,7 +99,11 @@ async fn load(
     let results = preload_result(&slug, expanded).await;
     let warnings = PreloadedWarnings::load(&slug, expanded).await;
     let lines = PreloadedLines::load(&slug, expanded, at).await;
-    let tool_form = preload_tool_form(&frame, &data.workspace.card, &search).await;
+    let call = match expanded.filter(|_| evidence.is_some()).map(|record| &record.body) {
+        Some(EvidenceBody::Run(run)) => Some(run.query.ask.entered_text().into_owned()),
+        _ => find_param(&search, "text"),
+    };
+    let tool_form = preload_tool_form(&frame, &data.workspace.card, call.unwrap_or_default()).await;
     let scope = preload_scope_offer(&frame, &data.workspace.card).await.unwrap_or_default();
     let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
     Ok(Page {
@@ -117,12 +123,11 @@ async fn load(
 }
 
 /// `None` unless the user may query the stream and its source has tools.
-async fn preload_tool_form(frame: &Frame, card: &StreamCard, search: &str) -> Option<ToolForm> {
+async fn preload_tool_form(frame: &Frame, card: &StreamCard, text: String) -> Option<ToolForm> {
     let source = frame.sources.iter().find(|source| Some(&source.name) == card.source.as_ref())?;
     if !source.describe().descriptor().has_tools() || !frame.header.me.asks.contains(&card.key) {
         return None;
     }
-    let text = find_param(search, "text").unwrap_or_default();
     read_tool_form(frame.slug.clone(), card.key.clone(), text).await.ok()
 }
 
@@ -136,9 +141,13 @@ async fn preload_scope_offer(frame: &Frame, card: &StreamCard) -> Option<ScopeOf
 }
 
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
-    let number = |name| query.get_str(name)?.parse().ok();
+    let number = |name: &str| query.get_str(name)?.parse::<usize>().ok();
     let evidence = query.get_str("e").and_then(|id| id.parse().ok());
-    StreamSelection { stream, findings: number("findings"), runs: number("runs"), evidence }
+    let list_page = LIST_PAGE_PARAMS.into_iter().find(|(name, _)| number(name).is_some());
+    let named = query.get_str(FILTER_PARAM).and_then(parse_filter);
+    let filter = named.or(list_page.map(|(_, filter)| filter)).unwrap_or_default();
+    let entries = number(PAGE_PARAM).or_else(|| number(list_page?.0));
+    StreamSelection { stream, filter, entries, findings: None, runs: None, evidence }
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
@@ -151,7 +160,6 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let card = Memo::new(move |_| workspace.read().card.clone());
     let chips = Memo::new(move |_| workspace.read().chips.clone());
     let context = StreamContext::new(page, initial.key.clone(), chips.into());
-    let query = use_query_map();
     let (question, purpose) = follow_linked_question(workspace);
     let linked_run = LinkedRun::provide();
     provide_context(context);
@@ -190,7 +198,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
             Some(explorer) if explorer.is_chosen.get() => {
                 untrack(|| explorer.render_bar(source, windows, examples.clone()))
             }
-            _ => view! { <Editor source purpose windows explorer examples=examples.clone()/> }
+            _ => view! { <Editor data source purpose windows explorer examples=examples.clone()/> }
                 .into_any(),
         },
         (access, _) => (move || render_access(page, &access, &card.read())).into_any(),
@@ -207,16 +215,13 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let shows_lines = Memo::new(move |_| {
         data.read().expanded.as_ref().is_some_and(|(record, _)| lists_lines(record))
     });
-    let is_wide =
-        move || shows_lines.get() && query.read().get_str("list").is_none_or(str::is_empty);
     let absent =
         Signal::derive(move || page.streams.read().iter().all(|(key, _)| *key != initial.key));
     view! {
         <NotYet what=format!("The stream {}", initial.name) absent/>
         <main id="main" class="page stack" tabindex="-1">
             <StreamHeader page card source shows_lines/>
-            <div class="with-rail" class:collapsed-rail=is_wide>
-                <div class="stack">
+            <div class="stack">
                     {restriction}
                     {editor}
                     <p class="meta" hidden=move || !linked_run.is_awaited()>"Running the query…"</p>
@@ -226,10 +231,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
                     <For each=alone key=|id| *id let:id>
                         {render_expanded(id, data, selected)}
                     </For>
-                    <History workspace expanded selected/>
-                </div>
-                <StreamRail page workspace can_collapse=shows_lines/>
-                <RailToggle workspace/>
+                    <StreamRecord page data expanded selected/>
             </div>
         </main>
     }
@@ -326,6 +328,7 @@ fn render_expanded(
 /// Connects the query editor to the URL.
 #[component]
 fn Editor(
+    data: Memo<StreamData>,
     source: Memo<SourceDescription>,
     purpose: Purpose,
     windows: Signal<NamedWindows>,
@@ -351,11 +354,28 @@ fn Editor(
     let last_used = explorer
         .and_then(Explorer::last_editor_fields)
         .filter(|_| find_param(&search.get_untracked(), "language").is_none());
-    let draft =
-        Draft::new(pasted.or(example).or(last_used).unwrap_or_else(|| linked.get_untracked()));
+    let shown = ShownQuery::follow(data, source);
+    // A link that prepares a query, or that asks a question, starts from its own fields.
+    let is_prepared = ["text", "language", "from", "q"]
+        .into_iter()
+        .any(|name| find_param(&search.read_untracked(), name).is_some());
+    let (chosen, latest) = match shown.get_untracked() {
+        Some(shown) if shown.is_chosen => (Some(shown.into_fields()), None),
+        shown => (None, shown.filter(|_| !is_prepared).map(ShownQuery::into_fields)),
+    };
+    let first = pasted.or(example).or(chosen).or(last_used).or(latest);
+    let draft = Draft::new(first.unwrap_or_else(|| linked.get_untracked()));
     let sent = StoredValue::new(Fields::default());
     let tool_form = expect_context::<LoadedToolForm>();
     let (slug, context) = (expect_context::<Slug>(), expect_context::<StreamContext>());
+    let own_slug = slug.clone();
+    let follow_result = move |shown: &Option<ShownQuery>, previous: Option<&Option<_>>, _| {
+        let previous = previous.and_then(Option::as_ref);
+        if shown.as_ref().is_some_and(|shown| shown.put(draft, previous)) && has_tools {
+            tool_form.load(own_slug.clone(), context, draft.text.get_untracked());
+        }
+    };
+    Effect::watch(move || shown.get(), follow_result, false);
     let follow_link = move |fields: &Fields, _: Option<&Fields>, _| {
         let is_own_navigation = *fields == std::mem::take(&mut *sent.write_value());
         if !fields.text.is_empty() && !is_own_navigation {
@@ -369,7 +389,7 @@ fn Editor(
     let added = expect_context::<AddedQueries>();
     let on_sent = Callback::new(move |fields: Fields| {
         let search = search.get_untracked();
-        let kept = ["findings", "list", AS_TEXT_PARAM].map(|name| {
+        let kept = [FILTER_PARAM, AS_TEXT_PARAM].map(|name| {
             find_param(&search, name).map(|value| format!("&{name}={}", Url::escape(&value)))
         });
         let mut url = fields.to_url(None) + &added.write_params();

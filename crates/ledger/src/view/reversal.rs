@@ -98,7 +98,10 @@ fn find_note_start(state: &State, limit: usize) -> u64 {
     newest.get(newest.len().saturating_sub(limit)).copied().unwrap_or(state.seq)
 }
 
-fn describe_retraction(context: &ViewContext<'_>, retraction: &Retraction) -> Option<Reversal> {
+pub(super) fn describe_retraction(
+    context: &ViewContext<'_>,
+    retraction: &Retraction,
+) -> Option<Reversal> {
     let (text, stream) = claim_text(context.state, retraction.claim)?;
     let evidence = retraction.killed_by.iter().copied().map(AnyId::from);
     Some(Reversal {
@@ -114,13 +117,13 @@ fn describe_retraction(context: &ViewContext<'_>, retraction: &Retraction) -> Op
     })
 }
 
-struct Ruling<'a> {
+pub(super) struct Ruling<'a> {
     status: HypothesisStatus,
-    stamp: &'a Stamp,
+    pub(super) stamp: &'a Stamp,
     explanation: String,
 }
 
-fn find_ruling<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Option<Ruling<'a>> {
+pub(super) fn find_ruling<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Option<Ruling<'a>> {
     if let Some(stamp) = ruled_out_at(state, hypothesis) {
         let explanation = explain_ruling_out(state, hypothesis).unwrap_or_default();
         return Some(Ruling { status: HypothesisStatus::RuledOut, stamp, explanation });
@@ -130,7 +133,7 @@ fn find_ruling<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Option<Rulin
     Some(Ruling { status: HypothesisStatus::TriggerOnly, stamp, explanation: why.clone() })
 }
 
-fn describe_ruling(
+pub(super) fn describe_ruling(
     context: &ViewContext<'_>,
     hypothesis: &Hypothesis,
     ruling: &Ruling<'_>,

@@ -40,6 +40,30 @@ impl Engine {
         Ok(self.load_requested_chart(&ledger, &state, id, request).await?.to_json())
     }
 
+    /// An item's lines as an SVG image without axes. It has no height if there are no lines.
+    pub async fn draw_sparkline(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        id: AnyId,
+    ) -> Result<String, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let lines = match self.load_chart(&ledger, &state, id, true, None).await {
+            Ok(chart) => chart.draw_sparkline(),
+            Err(ApiError::Missing) if state.has(id) => None,
+            Err(error) => return Err(error),
+        };
+        let height = if lines.is_some() { 40 } else { 0 };
+        // The margin of the view box keeps a line at either edge whole.
+        Ok(format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"144\" height=\"{height}\" \
+             viewBox=\"0 -2 144 44\" fill=\"none\" stroke-width=\"1.5\" stroke-linecap=\"round\">\
+             <style>svg{{overflow:visible}}path{{vector-effect:non-scaling-stroke}}</style>\
+             <svg width=\"144\" height=\"40\">{}</svg></svg>",
+            lines.unwrap_or_default()
+        ))
+    }
+
     /// An item's chart as SVG, with CSS variables for colours.
     pub async fn chart_svg(
         &self,
