@@ -63,7 +63,9 @@ test("the demo's coordinator gets from a stream to a new chart in its default ti
   await chooseFromMenu(result, `Actions for ${evidence}`, "Run again");
   await result.waitFor({ state: "detached" });
 
-  await page.getByRole("region", { name: "History" }).getByRole("link", { name: evidence }).click();
+  await page.getByRole("tab", { name: "Queries" }).click();
+  await page.getByRole("link", { name: /earlier run/ }).first().click();
+  await page.getByRole("region", { name: "Record" }).getByRole("link", { name: evidence }).click();
   const drawer = dialog(page, `Evidence ${evidence}`);
   await drawer.getByText("Same headline").waitFor();
   await drawer.getByLabel("Add a comment").fill("Matches the dashboard.");

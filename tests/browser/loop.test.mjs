@@ -108,6 +108,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   await page.getByRole("list", { name: "Findings" }).getByText("All eight are up.").waitFor();
   assert.deepEqual(Object.values((await readState()).findings).at(-1).answers, ["Q-2"]);
   assert.match(await (await ada.get(`/i/${slug}/H-1`)).text(), /Ruled out/);
+  await page.getByRole("tab", { name: "Everything" }).click();
   await page.getByRole("link", { name: "Pod list" }).click();
   await page.getByRole("heading", { name: "Pod list" }).waitFor();
   assert.equal(await page.getByRole("article").count(), 1);

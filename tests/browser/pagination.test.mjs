@@ -24,22 +24,23 @@ async function turnPage(page, items, link, position) {
   await pager.getByText(position).waitFor();
 }
 
-test("findings and history are paginated without losing an unsent query", async () => {
+test("a stream's record is paginated without losing an unsent query", async () => {
   const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/s/prometheus`);
-  const findings = () => page.getByRole("list", { name: "Findings" }).getByRole("listitem").evaluateAll((rows) => rows.map((row) => row.id));
-  assert.deepEqual(await findings(), countDown("F-", 30, 25));
+  const entries = () => page.getByRole("region", { name: "Record" }).getByRole("listitem").evaluateAll((rows) => rows.map((row) => row.id));
+  assert.deepEqual(await entries(), countDown("F-", 30, 6));
   await replaceQuery(page, "up == 0");
   await recordFindings(server, 31, 31);
-  await page.getByRole("link", { name: "View all 31" }).click();
-  await turnPage(page, "findings", "Next", "26–31 of 31");
-  await page.getByRole("link", { name: "View all 52" }).click();
-  await turnPage(page, "runs", "Next", "26–50 of 52");
-  await turnPage(page, "runs", "Next", "51–52 of 52");
-  assert.deepEqual(await findings(), countDown("F-", 6, 1));
-  assert.deepEqual(await page.getByRole("region", { name: "History" }).getByRole("link", { name: "file" }).allTextContents(), ["file 2", "file 1"]);
+  await turnPage(page, "entries", "Next", "26–50 of 83");
+  assert.deepEqual(await entries(), [...countDown("F-", 6, 1), ...countDown("E-", 52, 34)]);
+  await turnPage(page, "entries", "Next", "51–75 of 83");
+  await turnPage(page, "entries", "Next", "76–83 of 83");
+  assert.deepEqual(await entries(), countDown("E-", 8, 1));
   assert.deepEqual(await findBarriers(page), []);
-  await turnPage(page, "findings", "Previous", "1–25 of 31");
-  assert.deepEqual(await findings(), countDown("F-", 31, 7));
+  await page.getByRole("tab", { name: "Findings 31" }).click();
+  await page.getByText("1–25 of 31").waitFor();
+  await turnPage(page, "entries", "Next", "26–31 of 31");
+  await turnPage(page, "entries", "Previous", "1–25 of 31");
+  assert.deepEqual(await entries(), countDown("F-", 31, 7));
   assert.equal(await page.getByRole("textbox", { name: "Query text" }).innerText(), "up == 0");
   assert.deepEqual(complaints, []);
   const { view } = await (await server.ada.get(`/rpc/stream?slug=${server.slug}&stream=prometheus`)).json();

@@ -160,7 +160,7 @@ function draftFinding(person, card, { text, meaning, hypothesis, verdict }) {
 function saveFinding(person, card, id) {
   return act(person, async (page) => {
     await press(card, "Record finding");
-    await page.getByRole("list", { name: "Findings" }).getByRole("link", { name: id }).waitFor();
+    await page.locator(`.record-entry#${id}`).waitFor();
   });
 }
 

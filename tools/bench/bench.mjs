@@ -34,6 +34,7 @@ import { measureParsing } from "./parsing.mjs";
 import { measureNumbers } from "./numbers.mjs";
 import { measurePatterns } from "./patterns.mjs";
 import { measureReaders } from "./readers.mjs";
+import { measureRecord } from "./record.mjs";
 import { measureReport } from "./report.mjs";
 import { measureScale } from "./scale.mjs";
 import { measureTally } from "./tally.mjs";
@@ -368,7 +369,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu, measureCompany, measureGrowth, measureReport, measureDemo,
+  measureFirstLookCpu, measureCompany, measureGrowth, measureReport, measureRecord, measureDemo,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

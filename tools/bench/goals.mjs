@@ -36,6 +36,7 @@ export const GOALS = {
   overviewCodeKb: under(500),
   liveStateKb: under(500),
   listAndSearchMs: under(50),
+  longStreamRatio: atMost(2),
   timelineMs: under(100),
   chartZoomMs: under(100),
   reportSaveMs: atMost(300),

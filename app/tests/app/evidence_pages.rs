@@ -88,7 +88,7 @@ fn a_pending_query_can_be_cancelled() {
 
 #[test]
 fn a_rejected_query_shows_its_reason() {
-    let html = page("ana", STREAM);
+    let html = page("ana", &format!("{STREAM}?list=queries"));
     assert!(extract(&html, "the query does not end", "</li>").contains("Not sent"));
 }
 

@@ -79,7 +79,7 @@ step("a line is expanded, read in context and cited, and its citation opens the 
   assert.deepEqual(await findBarriers(page), []);
   await page.keyboard.type("shows the failure.");
   await page.keyboard.press("Enter");
-  await page.getByRole("link", { name: "Findings 1" }).click();
+  await page.getByRole("tab", { name: "Findings 1" }).click();
   await page.getByRole("list", { name: "Findings" }).getByRole("link", { name: citation }).first().click();
   await button(`Details of ${citation}`, page.locator(".drawer [aria-current]")).waitFor();
   await page.locator(".drawer").getByRole("textbox", { name: "Finding" }).fill("The failure repeats.");
