@@ -87,11 +87,12 @@ test("every example query of the ticket shop's metrics is answered by the record
   }
 });
 
-test("the editor does not open with another query than that of the result below it", async () => {
+test("the editor opens with the query of the result below it", async () => {
   for (const [person, slug] of [["demo-metrics", "lock-convoy"], ["demo-coordinator", "slow-seat-maps"]]) {
     const { context, page } = await demo.open(browser, person, `/i/${slug}/s/metrics`);
-    await page.getByRole("article", { name: /^Evidence/ }).waitFor();
-    assert.equal(await page.getByRole("form", { name: "Query editor" }).locator("[name=text]").inputValue(), "", slug);
+    const result = await page.getByRole("article", { name: /^Evidence/ }).textContent();
+    const text = await page.getByRole("form", { name: "Query editor" }).locator("[name=text]").inputValue();
+    assert.ok(text !== "" && result.includes(text), `${slug}: ${text}`);
     await context.close();
   }
 });
