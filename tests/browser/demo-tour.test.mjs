@@ -73,7 +73,10 @@ async function findFaultsInTabs() {
     await tab.click();
     await tab.and(page.getByRole("tab", { selected: true })).waitFor();
     await settle();
-    faults.push(...(await findFaults()).map((fault) => `${name}: ${fault}`));
+    // A stream need not have entries of every kind, and a filter of its record then has no count.
+    const isEmptyFilter = name === label.trim() && (await tab.evaluate((element) => element.closest("#record") !== null));
+    const found = (await findFaults()).filter((fault) => !(isEmptyFilter && fault.startsWith("empty state: ")));
+    faults.push(...found.map((fault) => `${name}: ${fault}`));
   }
   return faults;
 }
