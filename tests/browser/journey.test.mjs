@@ -36,7 +36,8 @@ async function tabTo(page, name) {
   for (let presses = 0; presses < 300; presses += 1) {
     await page.keyboard.press("Tab");
     const here = await focused(page);
-    if (here.startsWith(name)) return;
+    // A filter of a stream's record has the same name as the page "Hypotheses".
+    if (here.startsWith(name) && (await page.locator("#record [role=tab]:focus").count()) === 0) return;
     seen.push(here.slice(0, 40));
   }
   throw new Error(`Tab does not reach "${name}" on ${page.url()}, only: ${[...new Set(seen)].join(" | ")}`);
