@@ -89,13 +89,9 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   const drawer = dialog(page, "E-55");
   await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
   const picked = drawer.getByRole("combobox", { name: "Hypothesis" }).locator(":checked");
-  await drawer.getByLabel("Meaning").selectOption("effect");
-  assert.equal(await picked.textContent(), "Choose a hypothesis");
-  await drawer.getByRole("combobox", { name: "Hypothesis" }).selectOption({ label: "A new hypothesis" });
-  await drawer.getByText("starts a new hypothesis as an effect").waitFor();
-  await drawer.getByLabel("Meaning").selectOption("supports");
+  await drawer.getByRole("radio", { name: "supports" }).check();
   await drawer.getByText("not a passed test").waitFor();
-  await drawer.getByLabel("Meaning").selectOption("rules_out");
+  await drawer.getByRole("radio", { name: "rules out" }).check();
   await drawer.getByRole("textbox", { name: "New hypothesis" }).fill("A saturated link");
   assert.equal(await picked.textContent(), "Choose a hypothesis");
   await drawer.getByRole("button", { name: "Record finding" }).click();
@@ -114,12 +110,12 @@ for (const javaScriptEnabled of [true, false]) {
     await page.goto(`${demo.address}/i/lock-convoy/E-55`);
     const warning = page.getByText("This hypothesis was ruled out.");
     const picker = page.getByRole("combobox", { name: "Hypothesis" });
-    await page.getByLabel("Meaning").selectOption("supports");
+    await page.getByRole("radio", { name: "supports" }).check();
     assert.equal(await warning.isVisible(), false);
     await picker.selectOption("H-5");
     assert.match(await picker.locator(":checked").textContent(), /^Retry <storm> \(Ruled out, H-5\)/);
     await warning.waitFor();
-    await page.getByLabel("Meaning").selectOption("rules_out");
+    await page.getByRole("radio", { name: "rules out" }).check();
     await warning.waitFor({ state: "hidden" });
     await context.close();
   });
@@ -129,7 +125,7 @@ test("support for a ruled-out hypothesis reaches the coordinator's overview, whe
   const lead = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
   const { context, page } = await demo.open(browser, "demo-metrics", "/i/lock-convoy/E-55");
   await page.getByRole("textbox", { name: "Finding" }).fill("Every batch is sent twice.");
-  await page.getByLabel("Meaning").selectOption("cause");
+  await page.getByRole("radio", { name: "supports" }).check();
   await page.getByRole("combobox", { name: "Hypothesis" }).selectOption("H-5");
   await page.getByRole("button", { name: "Record finding" }).click();
 

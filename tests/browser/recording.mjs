@@ -9,7 +9,7 @@ import { dialog } from "./ui.mjs";
 const TEST_RESULTS = { agrees: "It agrees with the hypothesis", rulesOut: "It rules the hypothesis out", inconclusive: "It is inconclusive" };
 
 /**
- * Shows the hypothesis, the time and the question of a finding's form.
+ * Shows the list of questions in a finding's form.
  * @param {Page | Locator} scope holds one such form
  */
 export async function showFindingOptions(scope) {
@@ -30,17 +30,29 @@ export async function showMoreOptions(opened) {
  * Fills in a finding's form and submits it.
  * @param {Page | Locator} scope holds one such form
  * @param {{ text?: string, meaning?: string, hypothesis?: string, newHypothesis?: string, question?: string, result?: keyof typeof TEST_RESULTS }} finding
- *   `meaning`, `hypothesis` and `question` are values such as `cause`, `H-1` and `Q-1`.
+ *   `meaning`, `hypothesis` and `question` are values such as `rules_out`, `H-1` and `Q-1`.
  */
 export async function recordFinding(scope, { text, meaning, hypothesis, newHypothesis, question, result }) {
   if (text) await scope.getByRole("textbox", { name: "Finding", exact: true }).fill(text);
-  if (meaning) await scope.getByLabel("Meaning").selectOption(meaning);
-  if (hypothesis || newHypothesis || question) await showFindingOptions(scope);
+  if (meaning) await scope.getByRole("radio", { name: meaning.replace("_", " "), exact: true }).check();
+  if (question) await showFindingOptions(scope);
   if (hypothesis) await scope.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
   if (newHypothesis) await scope.getByRole("textbox", { name: "New hypothesis" }).fill(newHypothesis);
   if (question) await scope.getByLabel("Question it answers").selectOption(question);
   if (result) await scope.getByRole("radio", { name: TEST_RESULTS[result] }).check();
   await scope.getByRole("button", { name: "Record finding" }).click();
+}
+
+/**
+ * Makes a recorded finding a step in the open dialog "Link to a hypothesis", without saving.
+ * @param {Page} page
+ * @param {{ role: string, hypothesis?: string }} step `role` is a value such as `cause`
+ */
+export async function chooseStep(page, { role, hypothesis }) {
+  const opened = page.getByRole("dialog", { name: /to a hypothesis$/ });
+  await opened.getByLabel("Meaning").selectOption(role);
+  if (hypothesis) await opened.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
+  return opened;
 }
 
 /**

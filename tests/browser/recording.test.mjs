@@ -1,12 +1,12 @@
-// A finding is a sentence and a meaning, and one dialog ends an incident. tests/api/resolution.test.mjs has the rules of that write.
+// A finding is a sentence, and one dialog ends an incident. tests/api/resolution.test.mjs has the rules of that write.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { recordFinding, resolveIncident, showFindingOptions } from "./recording.mjs";
+import { recordFinding, resolveIncident } from "./recording.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { dialog, openDialog, submitDialog } from "./ui.mjs";
+import { dialog, openDialog, replaceQuery, submitDialog } from "./ui.mjs";
 
 const room = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
@@ -23,26 +23,22 @@ async function open(context, path) {
   return opened;
 }
 
-test("a finding asks for a sentence and a meaning, and says what its folded fields hold", async (context) => {
+test("a finding is a sentence, and asks for a hypothesis only once it supports one or rules one out", async (context) => {
   const { page, complaints } = await open(context, "/E-1");
   const form = page.locator(".finding-form");
-  const defaults = form.locator(".finding-defaults [aria-live]");
-  const listFields = () => form.locator("input:visible, select:visible").evaluateAll((fields) => fields.map(({ name }) => name));
-  await form.getByLabel("Meaning").selectOption("cause");
-  await defaults.getByText("This starts a new hypothesis as a cause.").waitFor();
-  assert.deepEqual(await listFields(), ["text", "meaning[kind]"]);
-  await recordFinding(form, { text: "Leaders are uneven." });
-  await page.getByText("F-1 saved").waitFor();
+  const listFields = () => form.locator("input:not([type=radio]):visible, select:visible").evaluateAll((fields) => fields.map(({ name }) => name));
+  const countChosen = () => form.getByRole("radio", { checked: true }).count();
+  assert.deepEqual([await listFields(), await countChosen()], [["text"], 0]);
+  await recordFinding(form, { text: "One broker leads most partitions.", meaning: "supports", newHypothesis: "Leaders are uneven." });
+  await page.getByText("F-1 saved: Supports").waitFor();
+  assert.deepEqual([await listFields(), await countChosen()], [["text"], 0]);
 
-  await form.getByLabel("Meaning").selectOption("effect");
-  await showFindingOptions(form);
-  await form.getByLabel("Time (UTC)").fill("13:05");
-  await defaults.getByText("This joins “Leaders are uneven” as an effect at 13:05.").waitFor();
-  await form.getByRole("button", { name: "Change" }).click();
-  await form.getByLabel("Meaning").selectOption("rules_out");
+  await form.getByRole("radio", { name: "rules out" }).check();
   await form.getByRole("combobox", { name: "Hypothesis" }).waitFor();
-  assert.deepEqual(await listFields(), ["text", "meaning[kind]", "meaning[existing]", "meaning[hypothesis]"]);
+  assert.deepEqual(await listFields(), ["text", "meaning[existing]", "meaning[hypothesis]"]);
   assert.deepEqual(await findBarriers(page), []);
+  await form.getByRole("button", { name: "Remove link" }).press("Enter");
+  assert.deepEqual([await listFields(), await countChosen()], [["text"], 0]);
   assert.deepEqual(complaints, []);
 });
 
@@ -87,4 +83,51 @@ test("an answer whose text cites its evidence needs none picked", async (context
   await submitDialog(opened, "Answer");
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   assert.deepEqual(state.questions[question].answers.at(-1).evidence, ["E-1"]);
+});
+
+/** Proposes a hypothesis with an open test in the stream. */
+async function propose(text, observation) {
+  const { ids } = await room.ada.send("propose-hypothesis", { slug: room.slug, text, observation, stream: "prometheus" });
+  return { hypothesis: ids.find((id) => id.startsWith("H-")), question: ids.find((id) => id.startsWith("Q-")) };
+}
+
+test("a typed query becomes a finding that rules out a hypothesis in at most five clicks or fields", async (context) => {
+  const { hypothesis } = await propose("A broker is down.", "All brokers are up.");
+  const { page, complaints } = await open(context, "/s/prometheus");
+  await replaceQuery(page, "up");
+  let actions = 0;
+  const act = (control, verb, ...values) => (actions++, control[verb](...values));
+  const [response] = await Promise.all([page.waitForResponse(/rpc\/run-query/), act(page.getByRole("button", { name: "Run", exact: true }), "click")]);
+  const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
+  await act(card.getByPlaceholder("What does this result show?"), "fill", "Every broker answers.");
+  await act(card.getByRole("radio", { name: "rules out" }), "check");
+  await act(card.getByRole("combobox", { name: "Hypothesis" }), "selectOption", hypothesis);
+  await act(card.getByRole("button", { name: "Record finding" }), "click");
+  await page.getByText(/saved: Rules out “A broker is down/).waitFor();
+  assert.ok(actions <= 5, `${actions} actions`);
+  assert.equal((await api.call(`/items/${hypothesis}`)).status, "refuted");
+  assert.deepEqual(complaints, []);
+});
+
+test("a finding offers to answer the open test of its hypothesis", async (context) => {
+  const { hypothesis, question } = await propose("A disk is full.", "The disks have room.");
+  const { page } = await open(context, "/E-1");
+  const form = page.locator(".finding-form");
+  assert.doesNotMatch(await form.innerText(), /answers no question|open test/);
+  await form.getByRole("radio", { name: "rules out" }).check();
+  await form.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
+  await form.getByText(/open test: .*The disks have room/).waitFor();
+  await form.getByRole("button", { name: "Answer the test" }).click();
+  await recordFinding(form, { text: "No disk is full.", result: "rulesOut" });
+  await page.getByText(/saved: .*Rules out “A disk is full/).waitFor();
+  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  assert.deepEqual(Object.values(state.findings).at(-1).answers, [question]);
+});
+
+test("Enter records a finding whose hypothesis was not chosen, and says that it has no link", async (context) => {
+  const { page } = await open(context, "/E-1");
+  await page.getByRole("radio", { name: "supports" }).check();
+  await page.getByRole("textbox", { name: "Finding" }).fill("The leaders did not move.");
+  await page.keyboard.press("Enter");
+  await page.getByText(/F-\d+ saved, but not linked: no hypothesis is named/).waitFor();
 });

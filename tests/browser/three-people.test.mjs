@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
 import { acceptDrafts, openNoteTab, showWork } from "./overview.mjs";
-import { showFindingOptions } from "./recording.mjs";
+import { chooseStep } from "./recording.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, failWithPage, replaceQuery, submitDialog } from "./ui.mjs";
@@ -147,12 +147,9 @@ async function queryForQuestion(person, text) {
   return runQuery(person, text);
 }
 
-function draftFinding(person, card, { text, meaning, hypothesis, verdict }) {
+function draftFinding(person, card, { text, verdict }) {
   return act(person, async () => {
     await card.getByRole("textbox", { name: "Finding" }).fill(text);
-    if (meaning) await card.getByLabel("Meaning").selectOption(meaning);
-    if (hypothesis) await showFindingOptions(card);
-    if (hypothesis) await card.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
     if (verdict) await card.getByRole("radio", { name: verdict }).check();
   });
 }
@@ -167,6 +164,16 @@ function saveFinding(person, card, id) {
 async function recordFinding(person, card, finding) {
   await draftFinding(person, card, finding);
   await saveFinding(person, card, finding.id);
+}
+
+/** Makes a finding in the person's stream a step. The dialog must show the `warning` before it is saved. */
+function linkStep(person, id, { warning, ...step }) {
+  return act(person, async (page) => {
+    await chooseFromMenu(page.getByRole("list", { name: "Findings" }), `Actions for ${id}`, "Link to a hypothesis");
+    const opened = await chooseStep(page, step);
+    if (warning) await opened.getByText(warning).waitFor();
+    await submitDialog(opened, "Save");
+  });
 }
 
 // What their screens say
@@ -337,7 +344,8 @@ step("its result reaches the others with the verdict first", async () => {
 
 step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
   const card = await runQuery(max, 'count(app_build_info{application="shipment-service",version="4.13.0"})');
-  await recordFinding(max, card, { id: "F-3", text: TRIGGER, meaning: "trigger" });
+  await recordFinding(max, card, { id: "F-3", text: TRIGGER });
+  await linkStep(max, "F-3", { role: "trigger" });
   await expectText(status(ada), [`Draft Leading hypothesis: ${TRIGGER}`]);
   await act(ada, (page) => acceptDrafts(page));
 
@@ -372,16 +380,15 @@ step("the test rules H-2 out, and no status still calls it leading", async () =>
   assert.doesNotMatch(copy, /leading/i);
 });
 
-step("the other engineer is warned before recording a trigger and a cause for H-2", async () => {
+step("the other engineer is warned before linking a trigger and a cause to H-2", async () => {
   const findings = [
-    { id: "F-5", query: "log shipment-service-4.12.0..shipment-service-4.13.0", text: COMMIT, meaning: "trigger" },
-    { id: "F-6", query: "show 1fdc17d9b29d4de18def4d513ad089c621e63c42", text: CAUSE, meaning: "cause" },
+    { id: "F-5", query: "log shipment-service-4.12.0..shipment-service-4.13.0", text: COMMIT, role: "trigger" },
+    { id: "F-6", query: "show 1fdc17d9b29d4de18def4d513ad089c621e63c42", text: CAUSE, role: "cause" },
   ];
-  for (const { id, query, text, meaning } of findings) {
+  for (const { id, query, text, role } of findings) {
     const card = await runQuery(lena, query);
-    await draftFinding(lena, card, { text, meaning, hypothesis: "H-2" });
-    await expectText(card, ["This hypothesis was ruled out."]);
-    await saveFinding(lena, card, id);
+    await recordFinding(lena, card, { id, text });
+    await linkStep(lena, id, { role, hypothesis: "H-2", warning: "This hypothesis was ruled out." });
   }
 
   await expectText(region(ada, "Contradiction about H-2"), [CONFLICT, /Finding by Lena/, CAUSE, WEAK_RESULT]);
@@ -425,7 +432,8 @@ step("an inconclusive answer starts with that verdict", async () => {
 
 step("a dispute is a task for the finding's author and the coordinator", async () => {
   const card = await runQuery(max, "sum by (channel) (rate(notifications_sent_total[1m]))");
-  await recordFinding(max, card, { id: "F-7", text: WRONG_STEP, meaning: "effect", hypothesis: "H-2" });
+  await recordFinding(max, card, { id: "F-7", text: WRONG_STEP });
+  await linkStep(max, "F-7", { role: "effect", hypothesis: "H-2" });
   await expectText(region(ada, "Note and actions"), [WRONG_STEP], [`${WRONG_STEP} Dispute`]);
   await act(lena, async (page) => {
     await chooseFromMenu(region(lena, "Explanation"), "Actions for F-7", "Dispute");

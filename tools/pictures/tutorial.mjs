@@ -3,6 +3,12 @@
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
 
 const FINDING = "What does this result show?";
+const STEPS = [
+  { role: "Cause", finding: "F-3" },
+  { role: "Effect", finding: "F-4" },
+  { role: "Effect", finding: "F-1" },
+  { role: "Impact", finding: "F-2" },
+];
 
 /** @type {Record<string, (you: Visitor) => Promise<void>>} */
 export const TUTORIAL = {
@@ -30,7 +36,6 @@ export const TUTORIAL = {
     await you.see("Critical path");
     await you.takePicture("traces", you.main, you.main.getByRole("region", { name: "Waterfall" }));
     await you.click("Cite trace");
-    await you.choose("Meaning", "Effect", you.dialog);
     await recordFinding(you, "F-1", you.dialog);
   },
 
@@ -48,7 +53,6 @@ export const TUTORIAL = {
     await you.see("133 differs from the cited evidence");
     await you.fill(FINDING, "Seating logged 331 timeouts, and each is a failed seat map.");
     await you.see("Found in the cited evidence");
-    await you.choose("Meaning", "Impact", you.main);
     await recordFinding(you, "F-2");
   },
 
@@ -58,7 +62,8 @@ export const TUTORIAL = {
     await you.click("pricing: stop reading voucher codes in clear text");
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
     await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
-    await you.choose("Meaning", "Cause", you.dialog);
+    await you.check("supports", you.dialog);
+    await you.fill("New hypothesis", "Voucher checks block pricing.", you.dialog);
     await recordFinding(you, "F-3", you.dialog);
     await closeDrawer(you);
   },
@@ -75,9 +80,9 @@ export const TUTORIAL = {
     await you.click("nodejs_eventloop_delay_max");
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
-    await you.choose("Meaning", "Effect", you.main);
-    await you.click("Change", you.main.getByRole("article"));
-    await you.choose("Question it answers", "Test", you.main);
+    await you.check("supports");
+    await you.choose("Hypothesis", "Voucher checks", you.main);
+    await you.click("Answer the test");
     await you.check("It agrees with the hypothesis");
     await recordFinding(you, "F-4");
   },
@@ -87,9 +92,20 @@ export const TUTORIAL = {
     await you.click("Latency", findRow(you, "catalog"));
     await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
     await you.fill(FINDING, "Catalog answers as fast as before.");
-    await you.choose("Meaning", "Rules out", you.main);
+    await you.check("rules out");
     await you.fill("New hypothesis", "The catalog release slowed the shop.");
     await recordFinding(you, "F-5");
+  },
+
+  async "Write the steps"(you) {
+    await you.click("Hypotheses", you.sidebar);
+    await you.click("Write steps");
+    for (const [index, { role, finding }] of STEPS.entries()) {
+      const row = you.dialog.getByRole("group", { name: `Step ${index + 1}`, exact: true });
+      await you.choose("Role", role, row);
+      await you.choose("Finding", finding, row);
+    }
+    await you.submit("Save");
   },
 
   async "Measure the fix"(you) {

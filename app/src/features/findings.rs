@@ -12,3 +12,4 @@ pub(crate) mod quick_form;
 mod resting;
 pub(crate) mod retractions;
 pub(crate) mod test_result;
+mod verdict;

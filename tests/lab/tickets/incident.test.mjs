@@ -70,14 +70,14 @@ async function investigate(page, act) {
     const [id] = /E-\d+/.exec(await response.text());
     return main.getByRole("article", { name: `Evidence ${id}`, exact: true });
   }
-  async function record(card, text, meaning, { cite, hypothesis } = {}) {
+  async function record(card, text, { cite, verdict, hypothesis } = {}) {
     await act(card.getByRole("textbox", { name: "Finding", exact: true }), "fill", text);
     if (cite) await act(cite, "click");
-    await act(card.getByLabel("Meaning"), "selectOption", meaning);
-    if (hypothesis && meaning !== "rules_out") await press("Change", card.locator(".finding-defaults"));
+    if (verdict) await act(card.getByRole("radio", { name: verdict }), "check");
     if (hypothesis) await act(card.getByRole("textbox", { name: "New hypothesis" }), "fill", hypothesis);
     const [response] = await Promise.all([page.waitForResponse(/record-finding/), press("Record finding", card)]);
     assert.ok(response.ok(), await response.text());
+    return (await response.json()).ids[0];
   }
   async function submit(name) {
     await press(name, dialog(page));
@@ -89,12 +89,13 @@ async function investigate(page, act) {
 
   await open(CODE);
   const commit = await run(`show ${truth.culprit_commit}`);
-  await record(commit, STEPS.cause, "cause", { cite: commit.getByRole("button", { name: /^Cite changes/ }).last(), hypothesis: CAUSE });
+  const cite = commit.getByRole("button", { name: /^Cite changes/ }).last();
+  const cause = await record(commit, STEPS.cause, { cite, verdict: "supports", hypothesis: CAUSE });
 
   await open(METRICS);
-  await record(await run(checks.promql), STEPS.trigger, "trigger");
-  await record(await run(loop.promql), STEPS.effect, "effect");
-  for (const [hypothesis, reason, query] of ALTERNATIVES) await record(await run(query), reason, "rules_out", { hypothesis });
+  const trigger = await record(await run(checks.promql), STEPS.trigger);
+  const effect = await record(await run(loop.promql), STEPS.effect);
+  for (const [hypothesis, reason, query] of ALTERNATIVES) await record(await run(query), reason, { verdict: "rules out", hypothesis });
 
   await open(LOGS);
   await press("Run");
@@ -102,7 +103,7 @@ async function investigate(page, act) {
   // A pattern can be cited once the counts are final.
   const timeouts = main.locator("li.pattern", { hasText: "aborted due to timeout" }).getByRole("button", { name: /^Cite/ }).first();
   await timeouts.waitFor();
-  await record(main, STEPS.impact, "impact", { cite: timeouts });
+  const impact = await record(main, STEPS.impact, { cite: timeouts });
 
   await open("What changed");
   await act(main.getByRole("list", { name: "Changes" }).locator("summary", { hasText: /pricing 3\.5\.1 deployed/ }), "click");
@@ -110,6 +111,14 @@ async function investigate(page, act) {
   await submit("Measure");
 
   await open("Hypotheses");
+  await follow("Write steps");
+  for (const [index, [role, finding]] of Object.entries({ trigger, cause, effect, impact }).entries()) {
+    const row = dialog(page).getByRole("group", { name: `Step ${index + 1}`, exact: true });
+    const [roles, findings] = ["Role", "Finding"].map((name) => row.getByRole("combobox", { name }));
+    if ((await roles.inputValue()) !== role) await act(roles, "selectOption", role);
+    if ((await findings.inputValue()) !== finding) await act(findings, "selectOption", finding);
+  }
+  await submit("Save");
   const explanation = main.getByRole("region", { name: "Explanation" });
   await explanation.locator(".is-added", { hasText: "pbkdf2Sync" }).waitFor();
   await follow("Mark as root cause");

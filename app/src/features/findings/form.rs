@@ -1,10 +1,9 @@
-//! The fields of every form that records a finding: a sentence and a meaning.
+//! The fields of every form that records a finding: a sentence, and perhaps a verdict on a hypothesis.
 //!
-//! One sentence says what the other fields hold, and **Change** shows them. The style sheet folds
-//! them only where scripts run.
+//! The question that it answers is folded away. The style sheet folds it only where scripts run.
 
-use super::meaning::MeaningFields;
 use super::test_result::render_test_result;
+use super::verdict::VerdictFields;
 use crate::ui::numbers::number_hints;
 use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::raw_text::TextArea;
@@ -25,6 +24,7 @@ pub(super) struct OpenQuestion {
     pub(super) text: String,
     /// The hypothesis that it tests.
     pub(super) tested: Option<HypothesisId>,
+    pub(super) is_unanswered: bool,
 }
 
 pub(super) struct FindingFields {
@@ -50,6 +50,7 @@ pub(crate) fn render_drafted_finding(
         id: question.id,
         text: question.text.clone(),
         tested: question.refutes,
+        is_unanswered: true,
     });
     let text = draft.to_owned();
     let sentence = view! {
@@ -83,42 +84,34 @@ impl FindingFields {
             questions.get().into_iter().find(|question| question.id == id)
         });
         let test = Memo::new(move |_| answered.get().filter(|question| question.tested.is_some()));
-        let rules_out = RwSignal::new(false);
-        effect(move |_| {
-            test.track();
-            rules_out.set(false);
-        });
-        let supported = Signal::derive(move || test.get()?.tested.filter(|_| !rules_out.get()));
-        let meaning = MeaningFields::new(supported);
+        let verdict = VerdictFields::new();
         let is_unfolded = RwSignal::new(false);
         effect(move |previous: Option<usize>| {
             let count = clearings.get();
             if previous.is_some_and(|previous| previous != count) {
                 picked.set(None);
-                rules_out.set(false);
                 is_unfolded.set(false);
-                meaning.clear();
+                verdict.hypothesis.set(None);
             }
             count
         });
 
         let has_extras = extras.is_some();
-        let defaults = Memo::new(move |_| {
-            let answer = match answered.get() {
-                Some(OpenQuestion { tested: Some(_), .. }) => Some("answers a test".to_owned()),
-                Some(question) => Some(format!("answers “{}”", shorten_question(&question))),
-                None => (!questions.read().is_empty()).then(|| "answers no question".to_owned()),
-            };
-            write_sentence(meaning.describe(), answer)
+        let defaults = Memo::new(move |_| answered.get().as_ref().map(describe_answer));
+        let has_options = move || has_extras || !questions.read().is_empty();
+        let open_test = Memo::new(move |_| {
+            let tested = Some(verdict.hypothesis.get().filter(|_| answered.read().is_none())?);
+            questions.get().into_iter().find(|test| test.is_unanswered && test.tested == tested)
         });
-        let has_options = move || has_extras || defaults.read().is_some();
+        let offer = move || open_test.get().map(|test| render_test_offer(&test, picked));
         let render_test = move |question: OpenQuestion| {
             let condition = one_line(&question.text, usize::MAX);
             question.tested.map(|id| render_test_result("meaning[observed]", id, &condition))
         };
         view! {
             <div class="finding-form meaning" class:is-folded=move || !is_unfolded.get()>
-                <div class="cluster">{sentence} {meaning.render_kind(false)}</div>
+                <div class="cluster">{sentence}</div>
+                {verdict.render()} {offer}
                 <p class="finding-defaults needs-script" hidden=move || !has_options()>
                     <span aria-live="polite">{move || defaults.get()}</span> " "
                     <button
@@ -131,18 +124,13 @@ impl FindingFields {
                     </button>
                 </p>
                 <div class="finding-options">
-                    {meaning.render_details()}
                     // Keyed, so that each finding starts from the suggested question.
                     <For each=move || [clearings.get()] key=|count| *count let(_)>
                         {render_question_list(questions, answered, picked)}
                     </For>
                     {extras}
                 </div>
-                {meaning.render_cautions()}
-                <div
-                    class="finding-test"
-                    on:change=move |event| rules_out.set(event_target_value(&event) == "yes")
-                >
+                <div class="finding-test">
                     <For each=move || test.get() key=|question| question.id children=render_test/>
                 </div>
                 {number_hints()} {footer}
@@ -152,11 +140,25 @@ impl FindingFields {
     }
 }
 
-/// Joins what the finding does for a hypothesis and for a question. `None` if there is nothing to say.
-fn write_sentence(meaning: Option<String>, answer: Option<String>) -> Option<String> {
-    let clauses = Vec::from_iter(meaning.into_iter().chain(answer)).join(", and ");
-    let has_stop = [".”", "?”", "!”"].iter().any(|ending| clauses.ends_with(ending));
-    (!clauses.is_empty()).then(|| format!("This {clauses}{}", if has_stop { "" } else { "." }))
+fn describe_answer(question: &OpenQuestion) -> String {
+    if question.tested.is_some() {
+        return "This answers a test.".to_owned();
+    }
+    let text = shorten_question(question);
+    format!("This answers “{text}”{}", if text.ends_with(['.', '?', '!']) { "" } else { "." })
+}
+
+fn render_test_offer(test: &OpenQuestion, picked: RwSignal<Option<String>>) -> AnyView {
+    let (id, condition) = (test.id, one_line(&test.text, usize::MAX));
+    view! {
+        <p class="test-offer needs-script">
+            {format!("This hypothesis has an open test: “{condition}” ")}
+            <button type="button" class="link" on:click=move |_| picked.set(Some(id.to_string()))>
+                "Answer the test"
+            </button>
+        </p>
+    }
+    .into_any()
 }
 
 fn shorten_question(question: &OpenQuestion) -> String {
@@ -174,7 +176,7 @@ fn render_question_list(
         let is_selected = move || answered.get().is_some_and(|answered| answered.id == id);
         let kind = if question.tested.is_some() { "Test: " } else { "" };
         let text = format!("{kind}{} ({id})", shorten_question(&question));
-        view! { <option value=id.to_string() selected=is_selected>{text}</option> }
+        view! { <option value=id.to_string() selected=is_selected prop:selected=is_selected>{text}</option> }
     };
     view! {
         <label class="field" hidden=move || questions.read().is_empty()>

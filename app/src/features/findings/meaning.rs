@@ -1,4 +1,4 @@
-//! The control that makes a finding a step, or a reason for or against a hypothesis.
+//! The dialog's fields that make a recorded finding a step, or a reason for or against a hypothesis.
 
 use crate::api::write::UNCHOSEN_HYPOTHESIS;
 use crate::layout::claims::PageClaims;
@@ -24,19 +24,16 @@ const STEPS: [(&str, &str); 4] = [
 ];
 const VERDICTS: [(&str, &str); 2] = [("rules_out", "Rules out…"), ("supports", "Supports…")];
 
-/// For a finding that is already recorded.
 pub(crate) fn render_meaning_fields() -> AnyView {
-    let meaning = MeaningFields::new(Signal::stored(None));
+    let meaning = MeaningFields::new();
     // The list is in view, so its only candidate can be preselected.
     let choices = meaning.choices.get_untracked();
     let mut candidates = choices.iter().filter(|choice| choice.dismissal.is_none());
-    if let (Some(only), None) = (candidates.next(), candidates.next()) {
-        meaning.chosen.set(Some(only.id));
-    }
+    let only = candidates.next().filter(|_| candidates.next().is_none()).map(|choice| choice.id);
     view! {
-        {meaning.render_kind(true)}
-        <div class="finding-options">{meaning.render_details()}</div>
-        {meaning.render_cautions()}
+        {meaning.render_kind()}
+        <div class="finding-options">{meaning.render_details(only)}</div>
+        {render_cautions(meaning.choices)}
     }
     .into_any()
 }
@@ -46,52 +43,27 @@ pub(crate) fn render_meaning_fields() -> AnyView {
 /// CSS shows only the fields that the chosen meaning needs, and the warning for the chosen
 /// hypothesis, so both work without JavaScript.
 #[derive(Clone, Copy)]
-pub(super) struct MeaningFields {
+struct MeaningFields {
     kind: RwSignal<String>,
-    /// The hypothesis that was chosen from the list.
-    chosen: RwSignal<Option<HypothesisId>>,
-    /// Whether [`NEW`] was chosen from the list.
-    starts_new: RwSignal<bool>,
-    typed: RwSignal<String>,
-    time: RwSignal<String>,
     choices: Memo<Vec<HypothesisChoice>>,
-    /// The hypothesis whose test the finding answers without ruling it out.
-    tested: Signal<Option<HypothesisId>>,
     /// The user's own hypothesis. The server makes the same choice when the form names none.
     own: Memo<Option<HypothesisId>>,
 }
 
 impl MeaningFields {
-    pub(super) fn new(tested: Signal<Option<HypothesisId>>) -> Self {
-        let claims = PageClaims::current();
-        let choices =
-            Memo::new(move |_| claims.read(|claims| claims.hypotheses.clone()).unwrap_or_default());
+    fn new() -> Self {
+        let choices = watch_hypotheses();
         let me = use_context::<PageContext>().map(PageContext::me);
         let own = Memo::new(move |_| {
             let (me, choices) = (me.as_ref()?, choices.get());
             choices.iter().find(|choice| choice.default_for.contains(me)).map(|choice| choice.id)
         });
-        let [kind, typed, time] = [(); 3].map(|()| RwSignal::new(String::new()));
-        let (chosen, starts_new) = (RwSignal::new(None), RwSignal::new(false));
-        Self { kind, chosen, starts_new, typed, time, choices, tested, own }
-    }
-
-    /// Follows a reset of the form, which sends no input events.
-    pub(super) fn clear(self) {
-        for text in [self.kind, self.typed, self.time] {
-            text.set(String::new());
-        }
-        self.chosen.set(None);
-        self.starts_new.set(false);
+        Self { kind: RwSignal::new(String::new()), choices, own }
     }
 
     /// The hypothesis that the finding gets unless the form names another.
     fn find_default(self) -> Option<HypothesisId> {
-        match self.kind.get().as_str() {
-            "rules_out" => None,
-            "supports" => self.tested.get(),
-            _ => self.tested.get().or(self.own.get()),
-        }
+        self.own.get().filter(|_| !self.is_verdict())
     }
 
     fn is_verdict(self) -> bool {
@@ -105,48 +77,7 @@ impl MeaningFields {
             && self.choices.read().iter().any(|choice| choice.dismissal.is_none())
     }
 
-    /// Whether the hypothesis has no default, so that its fields must be in view.
-    fn asks_for_hypothesis(self) -> bool {
-        self.is_step_unplaced() || self.is_verdict() && self.find_default().is_none()
-    }
-
-    /// What the finding will do, as a clause that follows “This”. `None` without a meaning, and for a
-    /// verdict that has no hypothesis yet.
-    pub(super) fn describe(self) -> Option<String> {
-        let title = self.find_title().map(|title| format!("“{}”", title.trim_end_matches('.')));
-        let role = match self.kind.get().as_str() {
-            "impact" => return Some("describes the incident’s impact".to_owned()),
-            "rules_out" => return Some(format!("rules out {}", title?)),
-            "supports" => return Some(format!("supports {}", title?)),
-            "trigger" => "its trigger",
-            "cause" => "a cause",
-            "effect" => "an effect",
-            _ => return None,
-        };
-        let place = match title {
-            Some(title) => format!("joins {title}"),
-            None if self.is_step_unplaced() && !self.starts_new.get() => {
-                "joins the hypothesis that you choose".to_owned()
-            }
-            None => "starts a new hypothesis".to_owned(),
-        };
-        Some(match self.time.get().trim() {
-            "" => format!("{place} as {role}"),
-            time => format!("{place} as {role} at {time}"),
-        })
-    }
-
-    /// What was typed takes precedence over the list, as it does on the server.
-    fn find_title(self) -> Option<String> {
-        let typed = self.typed.get();
-        if !typed.trim().is_empty() {
-            return Some(typed.trim().to_owned());
-        }
-        let id = self.chosen.get().or_else(|| self.find_default())?;
-        self.choices.get().into_iter().find(|choice| choice.id == id).map(|choice| choice.title)
-    }
-
-    pub(super) fn render_kind(self, required: bool) -> AnyView {
+    fn render_kind(self) -> AnyView {
         let list = NodeRef::<html::Select>::new();
         // A meaning may have been chosen while the page's code was loading.
         effect(move |_| {
@@ -159,11 +90,11 @@ impl MeaningFields {
                 class="input"
                 name="meaning[kind]"
                 aria-label="Meaning"
-                required=required
+                required
                 node_ref=list
                 on:change=move |event| self.kind.set(event_target_value(&event))
             >
-                <option value="">{if required { "Choose a meaning" } else { "Meaning (optional)" }}</option>
+                <option value="">"Choose a meaning"</option>
                 <optgroup label="A step in the explanation">{render_options(options(&STEPS), "")}</optgroup>
                 <optgroup label="A hypothesis">{render_options(options(&VERDICTS), "")}</optgroup>
             </select>
@@ -172,11 +103,11 @@ impl MeaningFields {
     }
 
     /// The hypothesis, and the time of a step.
-    pub(super) fn render_details(self) -> AnyView {
+    fn render_details(self, preselected: Option<HypothesisId>) -> AnyView {
         let choices = self.choices;
         let ids = move || choices.read().iter().map(|choice| choice.id).collect::<Vec<_>>();
         let is_unplaced = Memo::new(move |_| self.is_step_unplaced());
-        let is_asked = Memo::new(move |_| self.asks_for_hypothesis());
+        let is_asked = Memo::new(move |_| self.is_step_unplaced() || self.is_verdict());
         // The first option stands for the default, so the list need not offer it again.
         let default = Signal::derive(move || self.find_default());
         let first_value = move || if is_unplaced.get() { UNCHOSEN_HYPOTHESIS } else { "" };
@@ -188,29 +119,16 @@ impl MeaningFields {
                 None => NEW.to_owned(),
             }
         };
-        let preselected = self.chosen.get_untracked();
         let option = move |id| render_choice(id, choices, default, preselected == Some(id));
         let new_option =
             move || is_unplaced.get().then(|| view! { <option value="">{NEW}</option> });
         let placeholder = move || {
             if choices.read().is_empty() { "A possible cause" } else { "Or type a new one" }
         };
-        let choose = move |event: leptos::ev::Event| {
-            let value = event_target_value(&event);
-            self.chosen.set(value.parse().ok());
-            self.starts_new.set(value.is_empty() && is_unplaced.get_untracked());
-        };
-        // The list loses that option, and with it the choice, once the hypothesis has a default.
-        effect(move |_| {
-            if !is_unplaced.get() {
-                self.starts_new.set(false);
-            }
-        });
         let is_impact = move || self.kind.get() == "impact";
         view! {
             <label
                 class="field for-meaning"
-                class:is-asked=move || is_asked.get()
                 hidden=move || choices.read().is_empty()
             >
                 <b>"Hypothesis"</b>
@@ -218,14 +136,13 @@ impl MeaningFields {
                     class="input"
                     name="meaning[existing]"
                     disabled=is_impact
-                    on:change=choose
                 >
                     <option value=first_value>{first_label}</option>
                     <For each=ids key=|id| *id children=option/>
                     {new_option}
                 </select>
             </label>
-            <label class="field for-meaning" class:is-asked=move || is_asked.get()>
+            <label class="field for-meaning">
                 <b>"New hypothesis"</b>
                 <input
                     class="input"
@@ -233,7 +150,6 @@ impl MeaningFields {
                     disabled=is_impact
                     placeholder=placeholder
                     autocomplete="off"
-                    on:input=move |event| self.typed.set(event_target_value(&event))
                 />
             </label>
             <label class="field for-meaning for-step">
@@ -244,35 +160,40 @@ impl MeaningFields {
                     disabled=is_impact
                     placeholder="Optional"
                     autocomplete="off"
-                    on:input=move |event| self.time.set(event_target_value(&event))
                 />
             </label>
         }
         .into_any()
     }
+}
 
-    pub(super) fn render_cautions(self) -> AnyView {
-        let dismissals = Memo::new(move |_| {
-            let mut labels: Vec<_> =
-                self.choices.get().into_iter().filter_map(|choice| choice.dismissal).collect();
-            labels.sort();
-            labels.dedup();
-            labels
-        });
-        let warnings = move || dismissals.get().into_iter().map(render_warning).collect_view();
-        view! {
-            <div class="dismissal-warnings" aria-live="polite">{warnings}</div>
-            <p class="meta for-support">
-                "This is support, not a passed test. For that, first write down what would prove the \
-                hypothesis wrong, then look for it."
-            </p>
-        }
-        .into_any()
+/// The incident's hypotheses, following live updates.
+pub(super) fn watch_hypotheses() -> Memo<Vec<HypothesisChoice>> {
+    let claims = PageClaims::current();
+    Memo::new(move |_| claims.read(|claims| claims.hypotheses.clone()).unwrap_or_default())
+}
+
+pub(super) fn render_cautions(choices: Memo<Vec<HypothesisChoice>>) -> AnyView {
+    let dismissals = Memo::new(move |_| {
+        let mut labels: Vec<_> =
+            choices.get().into_iter().filter_map(|choice| choice.dismissal).collect();
+        labels.sort();
+        labels.dedup();
+        labels
+    });
+    let warnings = move || dismissals.get().into_iter().map(render_warning).collect_view();
+    view! {
+        <div class="dismissal-warnings" aria-live="polite">{warnings}</div>
+        <p class="meta for-support">
+            "This is support, not a passed test. For that, first write down what would prove the \
+            hypothesis wrong, then look for it."
+        </p>
     }
+    .into_any()
 }
 
 /// The option changes in place, so that it stays selected when its hypothesis is ruled out.
-fn render_choice(
+pub(super) fn render_choice(
     id: HypothesisId,
     choices: Memo<Vec<HypothesisChoice>>,
     repeated: Signal<Option<HypothesisId>>,

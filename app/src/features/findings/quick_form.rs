@@ -130,8 +130,12 @@ pub fn FindingForm(
 /// The unanswered ones come first.
 fn list_questions(mut rows: Vec<QuestionRow>) -> Vec<OpenQuestion> {
     rows.sort_by_key(|row| !is_unanswered(row));
-    let to_question =
-        |row: QuestionRow| OpenQuestion { id: row.id, text: row.text.0, tested: row.refutes };
+    let to_question = |row: QuestionRow| OpenQuestion {
+        is_unanswered: is_unanswered(&row),
+        id: row.id,
+        text: row.text.0,
+        tested: row.refutes,
+    };
     rows.into_iter().map(to_question).collect()
 }
 
