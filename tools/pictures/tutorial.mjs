@@ -3,11 +3,9 @@
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
 
 const FINDING = "What does this result show?";
-const STEPS = [
-  { role: "Cause", finding: "F-3" },
-  { role: "Effect", finding: "F-4" },
-  { role: "Effect", finding: "F-1" },
-  { role: "Impact", finding: "F-2" },
+const ADDED_STEPS = [
+  { number: 3, role: "Effect", finding: "F-1" },
+  { number: 4, role: "Impact", finding: "F-2" },
 ];
 
 /** @type {Record<string, (you: Visitor) => Promise<void>>} */
@@ -100,8 +98,10 @@ export const TUTORIAL = {
   async "Write the steps"(you) {
     await you.click("Hypotheses", you.sidebar);
     await you.click("Write steps");
-    for (const [index, { role, finding }] of STEPS.entries()) {
-      const row = you.dialog.getByRole("group", { name: `Step ${index + 1}`, exact: true });
+    const findStep = (/** @type {number} */ number) => you.dialog.getByRole("group", { name: `Step ${number}`, exact: true });
+    await you.choose("Role", "Cause", findStep(1));
+    for (const { number, role, finding } of ADDED_STEPS) {
+      const row = findStep(number);
       await you.choose("Role", role, row);
       await you.choose("Finding", finding, row);
     }

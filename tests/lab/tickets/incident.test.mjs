@@ -17,8 +17,9 @@ const [, truth] = JSON.parse(await sample("tickets/truth.json")).incidents;
 const alert = truth.alerts.find(({ name }) => name === "Ingress5xxRatioHigh");
 const findMetric = (text) => truth.figures.metrics.find(({ promql }) => promql.includes(text));
 const [checks, loop] = [findMetric("vouchers/check"), findMetric("eventloop")];
+// The longest stall shows in a single scrape, which falls between two steps of the plain query.
+const LOOP_PEAKS = `max_over_time(${loop.promql}[1m:10s])`;
 
-const CAUSE = "Voucher checks block the event loop of pricing";
 const CONCLUSION = "A release made each voucher check hash for seconds, which kept pricing from serving seat maps";
 const STEPS = {
   cause: "Pricing hashes the entered code against each voucher of its campaign",
@@ -90,11 +91,11 @@ async function investigate(page, act) {
   await open(CODE);
   const commit = await run(`show ${truth.culprit_commit}`);
   const cite = commit.getByRole("button", { name: /^Cite changes/ }).last();
-  const cause = await record(commit, STEPS.cause, { cite, verdict: "supports", hypothesis: CAUSE });
+  const cause = await record(commit, STEPS.cause, { cite });
 
   await open(METRICS);
   const trigger = await record(await run(checks.promql), STEPS.trigger);
-  const effect = await record(await run(loop.promql), STEPS.effect);
+  const effect = await record(await run(LOOP_PEAKS), STEPS.effect);
   for (const [hypothesis, reason, query] of ALTERNATIVES) await record(await run(query), reason, { verdict: "rules out", hypothesis });
 
   await open(LOGS);
@@ -111,19 +112,20 @@ async function investigate(page, act) {
   await submit("Measure");
 
   await open("Hypotheses");
+  await follow("New hypothesis");
+  await follow("State the cause", dialog(page));
+  await act(dialog(page).getByLabel("What caused it?"), "fill", CONCLUSION);
+  await submit("Mark as root cause");
   await follow("Write steps");
-  for (const [index, [role, finding]] of Object.entries({ trigger, cause, effect, impact }).entries()) {
+  for (const [index, [role, finding]] of Object.entries({ cause, trigger, effect, impact }).entries()) {
     const row = dialog(page).getByRole("group", { name: `Step ${index + 1}`, exact: true });
     const [roles, findings] = ["Role", "Finding"].map((name) => row.getByRole("combobox", { name }));
+    assert.equal(await findings.inputValue(), finding);
     if ((await roles.inputValue()) !== role) await act(roles, "selectOption", role);
-    if ((await findings.inputValue()) !== finding) await act(findings, "selectOption", finding);
   }
   await submit("Save");
   const explanation = main.getByRole("region", { name: "Explanation" });
   await explanation.locator(".is-added", { hasText: "pbkdf2Sync" }).waitFor();
-  await follow("Mark as root cause");
-  await act(dialog(page).getByLabel("How did the trigger cause the impact?"), "fill", CONCLUSION);
-  await submit("Mark as root cause");
 
   await open("Post-mortem");
   const menu = main.locator(".menu-anchor[aria-label=Export]");

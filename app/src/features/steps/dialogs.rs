@@ -8,10 +8,11 @@ use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
-use ledger::model::state::State;
+use ledger::model::state::{Hypothesis, State};
 use ledger::rules::steps::rows::draft_steps;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::text::headline;
+use ledger::view::hypothesis_review::review_hypothesis;
 use leptos::prelude::*;
 
 const MAX_CHOICE_CHARS: usize = 50;
@@ -20,7 +21,7 @@ const BLANK_ROWS: usize = 7;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: HypothesisId = request.parse("item").filter(|_| request.name == "steps")?;
-    let steps = draft_steps(request.state, request.state.hypotheses.get(&id)?);
+    let steps = list_initial_steps(request.state, request.state.hypotheses.get(&id)?);
     let findings = list_findings(request.state, &steps);
     let count = steps.len() + BLANK_ROWS;
     let rows = (0..count).map(|index| render_step(index, count, &steps, &findings));
@@ -33,6 +34,24 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         </DialogForm>
     };
     Some(Dialog::new(format!("Steps of {id}"), form).wide())
+}
+
+/// The written steps. Until there are some, the draft from the timeline is followed by each other
+/// finding that supports the hypothesis, oldest first. Those start as effects, which claim no cause.
+fn list_initial_steps(state: &State, hypothesis: &Hypothesis) -> Vec<Step> {
+    let mut steps = draft_steps(state, hypothesis);
+    if !state.steps(hypothesis.id).is_empty() {
+        return steps;
+    }
+    let mut linked = review_hypothesis(state, hypothesis).findings;
+    linked.retain(|finding| !finding.rules_out && !finding.is_retracted);
+    linked.sort_by_key(|finding| finding.id);
+    for finding in linked {
+        if steps.iter().all(|step| step.finding != Some(finding.id)) {
+            steps.push(Step::new(StepRole::Effect, None, Some(finding.id), ""));
+        }
+    }
+    steps
 }
 
 /// A retracted finding is offered only if a step still has it.
