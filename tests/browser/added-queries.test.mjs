@@ -134,14 +134,15 @@ test("the other queries run if the first is not sent", async (t) => {
   await runAll(page, ["sum(heap_bytes", "queue_length", "wait_seconds"]);
   await waitForOneAxis(page, 2);
   assert.deepEqual(await page.locator(".panel-query").allInnerTexts(), ["Query 2 queue_length", "Query 3 wait_seconds"]);
+  assert.deepEqual(await page.locator(".cm-content").allInnerTexts(), ["sum(heap_bytes", "queue_length", "wait_seconds"]);
 });
 
-test("a drag over the first chart runs all queries again, and Back sends none", async (t) => {
+test("a drag over any of the charts runs all queries again, and Back sends none", async (t) => {
   const page = await open(t, room.ada);
   await runAll(page, ["queue_length", "wait_seconds"]);
   await waitForOneAxis(page, 2);
   const [results, requests] = [listResults(page), received.length];
-  const chart = findStack(page).locator(".chart-host").first();
+  const chart = findStack(page).locator(".chart-host").last();
   await chart.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await chart.boundingBox();
   await page.mouse.move(x + width * 0.4, y + height / 2);

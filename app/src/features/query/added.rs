@@ -80,6 +80,8 @@ pub(crate) struct AddedQueries {
     boxes: [RwSignal<String>; MAX_ADDED],
     count: RwSignal<usize>,
     round: RwSignal<Round>,
+    /// The texts in the URL, which are those of the results that are shown.
+    linked: Memo<Vec<String>>,
 }
 
 impl AddedQueries {
@@ -93,6 +95,7 @@ impl AddedQueries {
             boxes: std::array::from_fn(|_| RwSignal::new(String::new())),
             count: RwSignal::new(0),
             round: RwSignal::new(Round::default()),
+            linked,
         };
         added.put(&linked.get_untracked());
         let follow_link = move |texts: &Vec<String>, _: Option<&Vec<String>>, _| {
@@ -144,6 +147,12 @@ impl AddedQueries {
         self.read_texts().iter().any(|text| !text.trim().is_empty())
     }
 
+    /// Whether the boxes differ from the added queries whose results are shown.
+    pub(super) fn is_edited(self) -> bool {
+        let texts = self.read_texts().into_iter().filter(|text| !text.trim().is_empty());
+        !texts.eq(self.linked.get_untracked())
+    }
+
     /// The response to an added query. An error that the first query also got, such as a wrong time
     /// range, is shown only there.
     pub(super) fn find_response(self, index: usize) -> Option<Response> {
@@ -171,11 +180,11 @@ impl AddedQueries {
         let texts = TEXT_PARAMS.iter().zip(&round.added);
         let mut params: Vec<_> =
             texts.map(|(name, text)| format!("&{name}={}", Url::escape(text))).collect();
-        if let Some(lead) = round.find_lead() {
+        if round.find_lead().is_some() {
             let ids: Vec<_> = (round.list_results().into_iter())
                 .map(|id| id.map(|id| id.to_string()).unwrap_or_default())
                 .collect();
-            params.push(format!("&e={lead}&{RESULTS_PARAM}={}", ids.join(",")));
+            params.push(format!("&{RESULTS_PARAM}={}", ids.join(",")));
         }
         params.concat()
     }

@@ -3,6 +3,7 @@
 //! A drag or a choice of range is too slight a gesture to take over a stream, or to reach a source
 //! that is protected. In those cases it only sets the range, and Run sends the query.
 
+use super::added::AddedQueries;
 use super::examples::submit_editor;
 use crate::api::codec::from_json;
 use crate::api::streams::StreamData;
@@ -47,6 +48,7 @@ pub(crate) struct Reruns {
     source: Memo<SourceDescription>,
     shown: Memo<Option<Shown>>,
     is_allowed: Memo<bool>,
+    added: AddedQueries,
 }
 
 impl Reruns {
@@ -67,7 +69,7 @@ impl Reruns {
             let is_normal = restriction.read().mode == SourceMode::Normal;
             is_open && is_normal && stream.owns() && stream.can_query()
         });
-        provide_context(Self { source, shown, is_allowed });
+        provide_context(Self { source, shown, is_allowed, added: expect_context() });
     }
 
     /// Whether a change of range sends a query.
@@ -94,7 +96,8 @@ impl Reruns {
         link_current_entry(shown.id, Some(&fields));
         let typed = draft.text.get();
         // An unfinished query must neither be sent nor be overwritten.
-        let is_unedited = ["", sent_text.trim(), fields.text.trim()].contains(&typed.trim());
+        let is_unedited = ["", sent_text.trim(), fields.text.trim()].contains(&typed.trim())
+            && !self.added.is_edited();
         let has_finer_points = find_step(&shown.query)
             .is_some_and(|secs| choose_automatic_step(window, &self.source.read()) < secs);
         if self.is_allowed() && is_unedited && has_finer_points {
@@ -141,9 +144,11 @@ impl Reruns {
     }
 }
 
-/// `None` unless the event comes from the page's own chart of `evidence`, rather than a drawer's.
+/// `None` unless the event comes from the page's own chart of `evidence`, or one that is stacked
+/// with it, rather than a drawer's.
 fn read_dragged_window(event: &Event, evidence: EvidenceId) -> Option<Window> {
-    let chart = closest(event, &format!("#main .chart[data-spec*='/{evidence}/chart.json']"))?;
+    let own = format!("#main .chart[data-spec*='/{evidence}/chart.json']");
+    let chart = closest(event, &format!("{own}, .results-together .chart"))?;
     let VisibleRange { from, to } = from_json(&chart.get_attribute("data-view")?).ok()?;
     Some(Window { start: from, end: to })
 }

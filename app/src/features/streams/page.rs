@@ -208,7 +208,8 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     });
     let search = use_location().search;
     let together = Memo::new(move |_| {
-        let (results, lead) = (parse_results(&search.read()), expanded.get()?);
+        let results = parse_results(&search.read());
+        let lead = selected.get().filter(|_| !linked_run.is_awaited())?;
         results.contains(&Some(lead)).then_some((lead, results))
     });
     let alone = move || expanded.get().filter(|_| together.read().is_none());
@@ -248,7 +249,11 @@ fn follow_stream(
     let (live, query) = (use_context::<Live>().unwrap_or_default(), use_query_map());
     let key = initial.workspace.card.key.clone();
     let selection = Memo::new(move |_| parse_selection(key.clone(), &query.read()));
-    let linked = Memo::new(move |_| selection.read().evidence);
+    let search = use_location().search;
+    let linked = Memo::new(move |_| {
+        let lead = parse_results(&search.read()).into_iter().flatten().next();
+        selection.read().evidence.or(lead)
+    });
     let selected = RwSignal::new(linked.get_untracked());
     let (slug, viewer) = (page.slug(), page.me());
     let data = Memo::new(move |previous: Option<&StreamData>| {
