@@ -81,7 +81,7 @@ const searches = {
 };
 for (const [name, search] of Object.entries(searches)) {
   test(`Lucene that is typed as KQL gets a hint in ${name}`, async () => {
-    for (const text of ["status:[500 TO 504]", "status:>=500", "a:1 && b:2", "-level:INFO", "_exists_:error", "message:/time.*out/", "refused~2", '"timed out"~3']) {
+    for (const text of ["status:[500 TO 504]", "numeric:[1 TO 5]", "took:{1 TO *}", "status:>=500", "a:1 && b:2", "-level:INFO", "_exists_:error", "message:/time.*out/", "refused~2", '"timed out"~3']) {
       assert.match(await search(text), /is Lucene syntax, but this search is KQL/, text);
     }
     for (const text of ["host:$host", 'host:"$host"', "host:${host}"]) assert.match(await search(text), /looks like a dashboard variable/, text);
@@ -95,7 +95,3 @@ for (const [name, search] of Object.entries(searches)) {
     }
   });
 }
-
-test("a query that the source refuses gets the hint too", async () => {
-  assert.match(await searches["a query"]("numeric:[1 TO 5]"), /is Lucene syntax, but this search is KQL/);
-});

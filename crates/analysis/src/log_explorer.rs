@@ -53,7 +53,7 @@ pub(crate) use counts::load_gap_counts;
 pub use differences::compare_windows;
 pub use field_use::{FieldUse, RoleUse, describe_fields};
 pub use file::{FileExplorer, FileRequest, find_entry, find_span};
-pub use filter::passes;
+pub use filter::{find_hint, passes};
 pub(crate) use lead_in::{LeadIn, load_lead_in};
 pub use lines::build_lines_view;
 pub(crate) use members::{Members, RECORD_MARK, describe_members};

@@ -36,10 +36,18 @@ pub(super) fn build_query(search: &LogSearch, schema: &Schema) -> Result<Value, 
 }
 
 /// Points out a dashboard's variable in the search, or Lucene that was typed as KQL.
-pub(super) fn find_hint(search: &LogSearch) -> Option<String> {
+pub fn find_hint(search: &LogSearch) -> Option<String> {
     match search.language {
         Language::Kql => find_kql_hint(&search.text),
         _ => find_lucene_hint(&search.text),
+    }
+}
+
+/// Leaves the last sentence open, as a cause does.
+pub(super) fn append_hint(cause: String, hint: Option<String>) -> String {
+    match hint {
+        Some(hint) => format!("{cause}. {}", hint.trim_end_matches('.')),
+        None => cause,
     }
 }
 

@@ -8,7 +8,7 @@ mod lines;
 mod patterns;
 
 use super::annotation::{Annotation, Part};
-use super::filter::find_hint;
+use super::filter::{append_hint, find_hint};
 use super::sample::Sample;
 use super::scope::LogScope;
 use super::stored::{Loaded, find_annotation, find_part, list_supporting, load, load_sample};
@@ -130,10 +130,7 @@ impl<'a> Reader<'a> {
             Ok(content) => (self.status, content),
             // A failure is shown in the place of the notices.
             Err(Status::Failed(why)) => {
-                let why = match find_hint(&self.annotation.search) {
-                    Some(hint) => format!("{why}. {}", hint.trim_end_matches('.')),
-                    None => why,
-                };
+                let why = append_hint(why, find_hint(&self.annotation.search));
                 (Status::Failed(why), Content::Nothing)
             }
             Err(status) => (status, Content::Nothing),

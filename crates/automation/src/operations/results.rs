@@ -200,6 +200,7 @@ async fn describe_selection(
     result.diagnosis = state.find_diagnosis(id).map(Diagnosis::from);
     result.hints.extend(explain_absence(state, run.control_of.unwrap_or(id)));
     if result.error.is_some() {
+        result.hints.extend(logs::find_search_hint(run));
         return Ok(result);
     }
     // Models that must fill in every field send 0.

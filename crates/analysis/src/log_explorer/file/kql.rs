@@ -6,8 +6,9 @@
 //! For example, `message:time*` finds `Request timed out`, but not `runtime error`. `service:cart`
 //! finds `Cart`, but not `cart-db`.
 
+use crate::log_explorer::filter::append_hint;
 use api::explore::LogLine;
-use evidence::import::paste::translate_kql;
+use evidence::import::paste::{find_kql_hint, translate_kql};
 use evidence::telemetry::FieldRole;
 use evidence::time::{Micros, parse_timestamp};
 use serde_json::Value;
@@ -47,6 +48,7 @@ impl Matcher {
             return Ok(Self::All(Vec::new()));
         }
         Self::compile(&translate_kql(text, TIME_FIELD)?, now)
+            .map_err(|cause| append_hint(cause, find_kql_hint(text)))
     }
 
     /// Understands only the clauses that [`translate_kql`] writes.

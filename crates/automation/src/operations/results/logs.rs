@@ -7,7 +7,7 @@ use crate::context::{Context, non_empty};
 use crate::paging::Pager;
 use crate::problem::Problem;
 use crate::share::round_share;
-use analysis::log_explorer::{LogScope, QueryWriter, Schema};
+use analysis::log_explorer::{LogScope, QueryWriter, Schema, find_hint, find_search};
 use api::explore::{
     Change, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView, PatternRow,
     PatternsView, SampleSize, Severity, Status, ValueCount, ValuesView,
@@ -121,6 +121,12 @@ pub(in crate::operations) fn number_differences(
         *next = number.saturating_add(u32::try_from(rows).ok()?);
         Some((number, difference))
     })
+}
+
+/// For a failed search of the explorer, whose notices are not read.
+pub(super) fn find_search_hint(run: &Run) -> Option<String> {
+    let (search, _) = run.query.ask.exploration().and(find_search(&run.query))?;
+    find_hint(&search)
 }
 
 pub(super) fn is_summary(run: &Run) -> bool {
