@@ -63,6 +63,7 @@ test("a form whose last part is refused saves nothing", async () => {
     ["record-action", { text, outcome: "splendid" }],
     ["log-action", { action: "A-1", outcome: "splendid" }],
     ["rule-out", { hypothesis: "H-1", text: "The cache is warm.", evidence: "E-1, E-99" }],
+    ["record-finding-with-meaning", { stream, text, evidence: "E-1", "meaning[kind]": "supports", "meaning[hypothesis]": "H-99" }],
     ["save-follow-up", { "form[text]": "Add an alert.", "form[priority]": tooLong }],
   ]) {
     await assert.rejects(send(endpoint, fields), /: (404|422) /, endpoint);

@@ -69,12 +69,13 @@ test("a page saves a finding whose link alone is refused, and the API saves noth
   const fields = { slug, stream, text: "The queue is short.", evidence: "E-1", "meaning[kind]": "supports", "meaning[hypothesis]": "H-99" };
   await assert.rejects(call("/findings", { stream, text: fields.text, evidence: ["E-1"], meaning: "supports", hypothesis: "H-99" }), /H-99/);
   await assert.rejects(ada.send("record-finding-with-meaning", { ...fields, evidence: "E-99" }), /E-99/);
+  await assert.rejects(ada.send("record-finding-with-meaning", fields), /H-99/);
   assert.equal(await countFindings(), before);
 
   for (const endpoint of ["record-finding-with-meaning", "record-drafted-finding"]) {
-    const { ids, hint } = await ada.send(endpoint, fields);
+    const { ids, hint } = await ada.send(endpoint, { ...fields, "meaning[optional]": "true" });
     assert.equal(ids.length, 1);
-    assert.match(hint, new RegExp(`^${ids[0]} saved, but not linked: .*H-99`));
+    assert.match(hint, new RegExp(`^${ids[0]} saved, but not linked: .*try again with “H-99”`));
   }
   assert.equal(await countFindings(), before + 2);
 });

@@ -114,18 +114,16 @@ test("a trigger's bare time is the one nearest the onset, and is shown with its 
 test("a trigger's time that is still to come is refused, and not moved to yesterday", async () => {
   const { record } = await open("Just now", "now");
   const inTwoHours = new Date(Date.now() + 7_200_000).toISOString().slice(11, 16);
-  const { ids, hint } = await record("trigger", "A flag was set.", { "meaning[at]": inTwoHours });
-  assert.deepEqual(ids, ["F-1"]);
-  assert.match(hint, /not linked: .*is in the future/);
+  await assert.rejects(record("trigger", "A flag was set.", { "meaning[at]": inTwoHours }), /is in the future/);
 });
 
 test("a step waits for the choice of its hypothesis, which an impact does not need", async () => {
   const { record } = await open("Unchosen");
   const unchosen = { "meaning[existing]": "unchosen" };
-  assert.match((await record("cause", "The pool is empty.", unchosen)).hint, /^F-1 saved, but not linked: no hypothesis is chosen/);
-  assert.deepEqual((await record("impact", IMPACT, unchosen)).ids, ["F-2"]);
+  await assert.rejects(record("cause", "The pool is empty.", unchosen), /no hypothesis is chosen/);
+  assert.deepEqual((await record("impact", IMPACT, unchosen)).ids, ["F-1"]);
   const { ids } = await record("cause", "The pool is empty.", { ...unchosen, "meaning[hypothesis]": "A leak" });
-  assert.deepEqual(ids, ["F-3", "H-1", "H-1"], "one hypothesis is noted and then proposed");
+  assert.deepEqual(ids, ["F-2", "H-1", "H-1"], "one hypothesis is noted and then proposed");
 });
 
 test("the conclusion offers the time in the cause's text, and saves it beside a chosen trigger", async () => {

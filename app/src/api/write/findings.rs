@@ -46,6 +46,8 @@ pub struct MeaningForm {
     observed: String,
     /// The JSON of the [`ProofView`](ledger::proof::ProofView) that the author of a new finding saw.
     proof: String,
+    /// Whether a new finding is saved even if its meaning is refused. The pages ask for that.
+    optional: bool,
 }
 
 #[cfg(feature = "ssr")]
@@ -65,8 +67,8 @@ impl MeaningForm {
         }
     }
 
-    /// Saves the finding with this `text` that `record` describes. If only its meaning is refused,
-    /// the finding is saved without it, and the result's hint says so.
+    /// Saves the finding with this `text` that `record` describes. If only an optional meaning is
+    /// refused, the finding is saved without it, and the result's hint says so.
     async fn save_with(
         &self,
         record: impl Fn() -> Batch + Send + Sync,
@@ -81,7 +83,7 @@ impl MeaningForm {
         let refusal = match linked {
             // An outage says nothing about the link, and the write may have succeeded.
             Err(ApiError::Refused { refusal })
-                if !self.kind.is_empty() && refusal.kind != RefusalKind::ReadOnly =>
+                if self.optional && !self.kind.is_empty() && refusal.kind != RefusalKind::ReadOnly =>
             {
                 refusal
             }
@@ -91,9 +93,14 @@ impl MeaningForm {
         let mut saved = execute(slug, command_id, unlinked).await?;
         let finding = saved.ids.first().map_or_else(|| "Finding".to_owned(), ToString::to_string);
         let why = refusal.why;
+        // The form is cleared, so the notice keeps what was typed.
+        let typed = match self.hypothesis.trim() {
+            "" => String::new(),
+            text => format!(" with “{text}”"),
+        };
         let notice = format!(
             "{finding} saved, but not linked: {why}. Select “Link to a hypothesis” on the finding to \
-             try again."
+             try again{typed}."
         );
         saved.hint =
             Some([notice].into_iter().chain(saved.hint.take()).collect::<Vec<_>>().join(" "));

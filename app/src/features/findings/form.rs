@@ -4,6 +4,7 @@
 
 use super::test_result::render_test_result;
 use super::verdict::VerdictFields;
+use crate::ui::field::hidden;
 use crate::ui::numbers::number_hints;
 use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::raw_text::TextArea;
@@ -110,7 +111,7 @@ impl FindingFields {
         };
         view! {
             <div class="finding-form meaning" class:is-folded=move || !is_unfolded.get()>
-                <div class="cluster">{sentence}</div>
+                <div class="cluster">{sentence} {hidden("meaning[optional]", "true")}</div>
                 {verdict.render()} {offer}
                 <p class="finding-defaults needs-script" hidden=move || !has_options()>
                     <span aria-live="polite">{move || defaults.get()}</span> " "
