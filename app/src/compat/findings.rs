@@ -22,11 +22,21 @@ pub mod panels {
         }
     }
     pub mod finding_line {
-        pub use crate::features::findings::quick_form::{
-            FindingForm as FindingLine, FindingFormProps as FindingLineProps,
-        };
+        use crate::features::findings::quick_form::FindingForm;
         use ledger::id::{EvidenceId, QuestionId};
+        use ledger::view::question::QuestionRow;
         use leptos::prelude::*;
+
+        #[component]
+        pub fn FindingLine(
+            evidence: EvidenceId,
+            #[prop(into)] question: Signal<Option<QuestionId>>,
+            #[prop(into)] open: Signal<Vec<QuestionRow>>,
+            #[prop(into)] cited: Signal<Option<String>>,
+            #[prop(optional)] ranks: bool,
+        ) -> impl IntoView {
+            view! { <FindingForm evidence question open cited ranks/> }
+        }
 
         #[component]
         pub fn AnswerLine(evidence: EvidenceId, question: QuestionId) -> impl IntoView {
