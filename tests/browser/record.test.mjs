@@ -85,7 +85,7 @@ test("a finding shows its query and a sparkline of its result", async (context) 
 test("queries without a finding fold into one line, and so do the runs of one query", async (context) => {
   const { page } = await open(context, ben);
   const folded = page.locator("#unused-queries");
-  assert.match(await folded.innerText(), /Nobody drew a finding from this query or from 1 other\./);
+  assert.match(await folded.innerText(), /No finding cites this query or 1 other\./);
   await folded.getByRole("link", { name: "Show all queries" }).click();
   await expectEntries(page, ["E-6", "E-5", "E-2", "E-1"]);
   await page.getByRole("link", { name: "Show 2 earlier runs" }).click();

@@ -83,7 +83,9 @@ impl MeaningForm {
         let refusal = match linked {
             // An outage says nothing about the link, and the write may have succeeded.
             Err(ApiError::Refused { refusal })
-                if self.optional && !self.kind.is_empty() && refusal.kind != RefusalKind::ReadOnly =>
+                if self.optional
+                    && !self.kind.is_empty()
+                    && refusal.kind != RefusalKind::ReadOnly =>
             {
                 refusal
             }

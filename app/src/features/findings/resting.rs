@@ -34,7 +34,7 @@ pub(super) fn render_resting_items(slug: Slug, claim: AnyId) -> AnyView {
 
 fn render_list(mut items: Vec<RestingItem>) -> AnyView {
     if items.is_empty() {
-        return view! { <p class="meta">"Nothing else will be flagged."</p> }.into_any();
+        return view! { <p class="meta">"The retraction flags nothing else."</p> }.into_any();
     }
     let rest = items.split_off(items.len().min(MAX_OPEN_ROWS));
     let folded = (!rest.is_empty()).then(|| {

@@ -111,9 +111,9 @@ fn render_body(
         EntryContent::UnusedQueries { latest, others } => {
             let rest = match others {
                 0 => String::new(),
-                _ => format!(" or from {}", count(others, "other", "others")),
+                _ => format!(" or {}", count(others, "other", "others")),
             };
-            let sentence = format!("Nobody drew a finding from this query{rest}. ");
+            let sentence = format!("No finding cites this query{rest}. ");
             let link = link_list(RecordFilter::Queries, "Show all queries".to_owned());
             render_run(*latest, view! { <p class="meta">{sentence} {link}</p> }.into_any(), context)
         }
