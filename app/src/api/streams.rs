@@ -31,6 +31,8 @@ use super::request::{parse_any_ids, request_context};
 
 const PREVIEW_ROWS: usize = 6;
 const PAGE_ROWS: usize = 25;
+/// An entry has several lines, so more would make the page over three screens tall.
+const PAGE_ENTRIES: usize = 20;
 
 const FILTER_NAMES: [(&str, RecordFilter); 7] = [
     ("all", RecordFilter::Everything),
@@ -101,7 +103,7 @@ impl StreamData {
                 title.clone_into(&mut row.title);
             }
         }
-        let page = PageRequest::new(selection.entries.unwrap_or(1), PAGE_ROWS);
+        let page = PageRequest::new(selection.entries.unwrap_or(1), PAGE_ENTRIES);
         let mut record =
             build_record(state, names, viewer, &selection.stream, selection.filter, page);
         workspace.chips.append(&mut record.chips);
