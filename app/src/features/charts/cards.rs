@@ -4,7 +4,7 @@ use super::inline::inline_chart;
 use super::menu::chart_menu;
 use super::refresh::{keep_current, memoize_cards};
 use super::run_status::{prepare_run, run_status};
-use super::time_range::default_range;
+use super::time_range::range_around_onset;
 use crate::api::charts::{chart_cards, find_kafka_stream};
 use crate::api::leadership::TakeLeadership;
 use crate::ui::appearance;
@@ -175,7 +175,7 @@ pub(crate) fn offer_leadership(page: PageContext) -> AnyView {
 
 fn query_form(page: PageContext, stream: StreamKey) -> AnyView {
     let action = prepare_run::<TakeLeadership>();
-    let (from, to) = default_range(page);
+    let (from, to) = range_around_onset(page);
     view! {
         <CommandForm action name="chart-leadership">
             {hidden("stream", stream.0)} {hidden("what", "overview")}

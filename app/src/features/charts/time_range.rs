@@ -135,8 +135,14 @@ fn remembered_range(page: PageContext) -> Option<Range> {
 }
 
 /// The current episode with a baseline before it, or the last hour if the onset is unknown.
-pub(crate) fn default_range(page: PageContext) -> Range {
+fn default_range(page: PageContext) -> Range {
     choose_default(page, watch_episode(page).get_untracked())
+}
+
+/// The default range for the overview. Finding the episode would add the rules of episodes and the
+/// Markdown parser to its download.
+pub(crate) fn range_around_onset(page: PageContext) -> Range {
+    choose_default(page, None)
 }
 
 fn choose_default(page: PageContext, episode: Option<CurrentEpisode>) -> Range {
