@@ -169,7 +169,7 @@ async function recordFinding(person, card, finding) {
 /** Makes a finding in the person's stream a step. The dialog must show the `warning` before it is saved. */
 function linkStep(person, id, { warning, ...step }) {
   return act(person, async (page) => {
-    await chooseFromMenu(page.getByRole("list", { name: "Findings" }), `Actions for ${id}`, "Link to a hypothesis");
+    await chooseFromMenu(page.getByRole("region", { name: "Record" }), `Actions for ${id}`, "Link to a hypothesis");
     const opened = await chooseStep(page, step);
     if (warning) await opened.getByText(warning).waitFor();
     await submitDialog(opened, "Save");
