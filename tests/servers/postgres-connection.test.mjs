@@ -1,14 +1,15 @@
 // Connecting to a real PostgreSQL server: TLS, passwords and outages.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { chownSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { promisify } from "node:util";
 import { retry } from "../support/cluster.mjs";
 import { openIncident } from "../support/operator.mjs";
-import { psql, startPostgres } from "../support/postgres.mjs";
+import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
 
 const postgres = await startPostgres();
@@ -95,6 +96,23 @@ test("a failing database", async (t) => {
     administer("alter database failing reset default_transaction_read_only");
     await retry("readiness", async () => (await request("/readyz")).ok);
     await openIncident(ada, "Recovered");
+  });
+
+  await t.test("once it is ready again, a write succeeds although a reader kept a read-only connection busy", async () => {
+    // Unlike `administer`, this lets the reader go on.
+    const administerMeanwhile = (sql) => promisify(execFile)(findProgram("psql"), ["--no-psqlrc", "--command", sql, `${postgres.url}/postgres`]);
+    // The reader's connection must still be busy when the write arrives, which is likely but not certain in one round.
+    for (let round = 0; round < 5; round += 1) {
+      administer(`alter database failing set default_transaction_read_only = on;
+        select pg_terminate_backend(pid, 10000) from pg_stat_activity where datname = 'failing'`);
+      await retry("a page", () => ada.get(`/i/${slug}`));
+      let isReset = false;
+      const reset = administerMeanwhile("alter database failing reset default_transaction_read_only").finally(() => (isReset = true));
+      while (!isReset) await (await request("/rpc/incidents")).text();
+      await reset;
+      await retry("readiness", async () => (await request("/readyz")).ok);
+      await openIncident(ada, `Recovered ${round}`);
+    }
   });
 
   await t.test("another evidence store is refused", async () => {

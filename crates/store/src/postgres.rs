@@ -133,7 +133,13 @@ impl Dialect for PostgresStore {
         // A real commit also detects a full disk and a missing synchronous standby.
         let write = self.pool.execute("update settings set value = value where name = 'id'");
         let written = within(ACQUIRE_TIMEOUT, write).await;
-        written.map(drop).map_err(StoreError::database("write to the database"))
+        written.map_err(StoreError::database("write to the database"))?;
+        // The spare connection may date from a time when the database was read-only, and would
+        // fail the first write after this check has passed.
+        if let Database::Postgres(pool) = &self.database {
+            pool.retire_spare();
+        }
+        Ok(())
     }
 
     async fn read_version(&self) -> Result<i64, StoreError> {

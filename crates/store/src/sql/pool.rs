@@ -2,7 +2,8 @@
 //!
 //! Returning a connection to sqlx's pool costs two round trips of checks, and the pool then hands
 //! out the one that has been idle longest, whose caches are cold. A connection that has just
-//! completed a statement outside a transaction needs no check, so it is set aside.
+//! completed a statement outside a transaction is known to work, so it is set aside. It may be
+//! read-only, which only the pool's checks detect.
 
 use super::value::PostgresQuery;
 use sqlx::pool::PoolConnection;
@@ -51,6 +52,12 @@ impl PostgresPool {
         let rows = query.fetch_all(&mut *connection).await?;
         set_aside(&slot, connection);
         Ok(rows)
+    }
+
+    /// Sends the spare connection through the pool's checks, and also those of the statements that
+    /// are running, since they hold the old slot.
+    pub fn retire_spare(&self) {
+        *lock(&self.slot) = Weak::new();
     }
 
     async fn acquire(&self) -> sqlx::Result<(Weak<Slot>, Connection)> {
