@@ -113,7 +113,12 @@ test("the box holds the query of the result that is shown, unless it has unsent 
 
   await page.locator("#F-2").getByRole("link", { name: "disk_busy" }).click();
   await page.getByRole("article", { name: "Evidence E-2" }).waitFor();
+  const difference = page.locator(".shown-query");
+  await difference.getByText("disk_busy").waitFor();
+  assert.equal(await box.innerText(), "unsent");
+  await difference.getByRole("button", { name: "Put it in the box" }).click();
   await expectQuery("disk_busy");
+  await difference.waitFor({ state: "detached" });
   await page.locator("#plan").getByText("13:00:00 to 13:10:00").waitFor();
   await page.reload();
   await expectQuery("disk_busy");

@@ -18,6 +18,7 @@ pub(crate) mod purpose;
 pub(crate) mod refusal;
 pub(crate) mod requested;
 pub(crate) mod rerun;
+mod sending;
 pub(crate) mod tool_editor;
 mod tool_fields;
 pub(crate) mod warnings;

@@ -1,16 +1,14 @@
 //! The queries that **Add query** puts beneath the first. Whenever the first has been sent, they
 //! follow it over the same time range.
 
+use super::sending::prepare_sending;
 use crate::api::write::RunQuery;
-use crate::glue;
-use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
-use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::error::ApiError;
 use api::records::RunStarted;
-use ledger::id::{EvidenceId, QuestionId, Slug};
+use ledger::id::{EvidenceId, QuestionId};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 use leptos_router::location::Url;
@@ -199,7 +197,7 @@ impl AddedQueries {
         on_sent: Callback<Fields>,
     ) {
         let run = Submission::to::<RunQuery>();
-        let send = prepare_sending(run);
+        let send = prepare_sending(run, "added");
         let proceed = move |response: Option<Response>| {
             self.round.update(|round| round.responses.extend(response));
             let round = self.round.get_untracked();
@@ -230,26 +228,4 @@ impl AddedQueries {
         Effect::watch(move || first.version.get(), move |_, _, _| untrack(start), false);
         Effect::watch(move || run.version.get(), move |_, _, _| untrack(resume), false);
     }
-}
-
-fn prepare_sending(run: Submission<RunStarted>) -> Callback<(Fields, Option<QuestionId>)> {
-    let slug = expect_context::<Slug>();
-    let stream = expect_context::<StreamContext>().stream.get_value();
-    let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
-    let last_version = StoredValue::new(0_u64);
-    Callback::new(move |(fields, question): (Fields, Option<QuestionId>)| {
-        // A browser's clock can be too coarse to tell two queries apart.
-        let version = glue::now_us().unsigned_abs().max(last_version.get_value() + 1);
-        last_version.set_value(version);
-        let command = command_id(&seed, "added", version);
-        let question = question.map(|id| id.to_string()).unwrap_or_default();
-        let mut form = Vec::from(fields.named());
-        form.extend([
-            ("slug", slug.0.as_str()),
-            ("stream", stream.0.as_str()),
-            ("command_id", command.0.as_str()),
-            ("question", question.as_str()),
-        ]);
-        run.send(&form);
-    })
 }

@@ -12,6 +12,7 @@ use super::purpose::Purpose;
 use super::refusal::NotSent;
 use super::requested::{LinkedRun, take_run_request};
 use super::rerun::Reruns;
+use super::sending::prepare_sending;
 use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
 use crate::glue;
@@ -168,23 +169,12 @@ fn run_if_requested(
     draft: Draft,
     question: Signal<Option<QuestionId>>,
 ) {
-    let slug = expect_context::<Slug>();
-    let stream = expect_context::<StreamContext>().stream.get_value();
-    let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
+    let send = prepare_sending(run, "link");
     let linked_run = use_context::<LinkedRun>();
     effect(move |_| {
         let fields = draft.fields();
         if take_run_request(&fields.text) {
-            let command = command_id(&seed, "link", glue::now_us().unsigned_abs());
-            let question = question.get_untracked().map(|id| id.to_string()).unwrap_or_default();
-            let mut form = Vec::from(fields.named());
-            form.extend([
-                ("slug", slug.0.as_str()),
-                ("stream", stream.0.as_str()),
-                ("command_id", command.0.as_str()),
-                ("question", question.as_str()),
-            ]);
-            run.send(&form);
+            send.run((fields, question.get_untracked()));
             if let Some(linked_run) = linked_run {
                 linked_run.wait_for(run);
             }

@@ -1,7 +1,7 @@
 //! The layout and keys that all query forms share.
 //!
-//! The query comes first, with Run beside it. The row below has the time range, the menu of options,
-//! the form's own tools and the keys.
+//! The query comes first, with the time range and Run beside it. The row below has the menu of
+//! options, the form's own tools and the keys.
 
 use crate::features::charts::time_range::TimeRangePicker;
 use crate::glue;
@@ -35,11 +35,11 @@ pub(crate) fn QueryControls(
     view! {
         <div class="query-row">
             {text}
+            {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to on_choose=on_range/> })}
             <button type="submit" class="button primary" node_ref=run_button>{icon(Icon::Play)} "Run"</button>
         </div>
         {added_boxes}
         <div class="cluster query-tools">
-            {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to on_choose=on_range/> })}
             {children()}
             <span class="meta push query-keys wide-only needs-script">"Enter runs · Shift+Enter new line"</span>
         </div>

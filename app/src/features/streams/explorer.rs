@@ -107,9 +107,14 @@ impl Explorer {
             extend(&fields.from, &mut fields.to);
         }
         let is_default = last_typed.is_none();
-        let is_chosen = Memo::new(move |_| {
+        let is_chosen = Memo::new(move |previous: Option<&bool>| {
             let has = |name: &str| find_param(&url.read(), name).is_some();
-            has("explore") || (is_default && !EDITOR_PARAMS.into_iter().any(has))
+            // The choice stays while the URL catches up with a new result.
+            is_named_result_a_search(&data.read(), &url.read())
+                .or(previous.copied().filter(|_| has("e")))
+                .unwrap_or_else(|| {
+                    has("explore") || (is_default && !EDITOR_PARAMS.into_iter().any(has))
+                })
         });
         Self { is_chosen, search, last_editor_fields: StoredValue::new(last_typed) }
     }
@@ -194,6 +199,16 @@ struct ExpandedSearch {
     id: EvidenceId,
     query: LogQuery,
     is_scoped: bool,
+}
+
+/// `None` unless the URL names the expanded result, and either the explorer or the editor can
+/// repeat its query.
+fn is_named_result_a_search(data: &StreamData, url: &str) -> Option<bool> {
+    let (record, _) = data.expanded.as_ref()?;
+    let EvidenceBody::Run(run) = &record.body else { return None };
+    let is_search = find_search(&run.query).is_some();
+    let is_named = find_param(url, "e") == Some(record.id.to_string());
+    (is_named && (is_search || run.query.ask.exploration().is_none())).then_some(is_search)
 }
 
 fn find_expanded_search(data: &StreamData) -> Option<ExpandedSearch> {

@@ -5,7 +5,7 @@ use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
 use super::record::{FILTER_PARAM, LIST_PAGE_PARAMS, PAGE_PARAM, StreamRecord};
 use super::restriction::{follow_restriction, render_restriction};
-use super::shown_query::ShownQuery;
+use super::shown_query::{ShownQuery, render_difference};
 use super::together::render_together;
 use crate::api::explore::{ScopeOffer, read_scope_offer};
 use crate::api::read::read_paste;
@@ -29,6 +29,7 @@ use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::as_of::{NotYet, fetched_time};
+use crate::ui::dom::find;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
@@ -46,6 +47,8 @@ use ledger::view::question::QuestionRow;
 use ledger::view::stream::StreamCard;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
+use leptos::wasm_bindgen::JsCast;
+use leptos::web_sys::HtmlElement;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_location, use_navigate, use_params_map, use_query_map};
 use leptos_router::location::Url;
@@ -223,7 +226,8 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
         <main id="main" class="page stack" tabindex="-1">
             <StreamHeader page card source shows_lines/>
             <div class="stack">
-                    {restriction}
+                {restriction}
+                <div class="stack console">
                     {editor}
                     <p class="meta" hidden=move || !linked_run.is_awaited()>"Running the query…"</p>
                     <For each=move || together.get() key=|shown| shown.clone() let:shown>
@@ -232,7 +236,8 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
                     <For each=alone key=|id| *id let:id>
                         {render_expanded(id, data, selected)}
                     </For>
-                    <StreamRecord page data expanded selected/>
+                </div>
+                <StreamRecord page data expanded selected/>
             </div>
         </main>
     }
@@ -371,12 +376,14 @@ fn Editor(
     let first = pasted.or(example).or(chosen).or(last_used).or(latest);
     let draft = Draft::new(first.unwrap_or_else(|| linked.get_untracked()));
     let sent = StoredValue::new(Fields::default());
+    let sent_text = StoredValue::new(String::new());
     let tool_form = expect_context::<LoadedToolForm>();
     let (slug, context) = (expect_context::<Slug>(), expect_context::<StreamContext>());
     let own_slug = slug.clone();
     let follow_result = move |shown: &Option<ShownQuery>, previous: Option<&Option<_>>, _| {
         let previous = previous.and_then(Option::as_ref);
-        if shown.as_ref().is_some_and(|shown| shown.put(draft, previous)) && has_tools {
+        let put = |shown: &ShownQuery| shown.put(draft, previous, &sent_text.get_value());
+        if shown.as_ref().is_some_and(put) && has_tools {
             tool_form.load(own_slug.clone(), context, draft.text.get_untracked());
         }
     };
@@ -399,6 +406,7 @@ fn Editor(
         });
         let mut url = fields.to_url(None) + &added.write_params();
         url.extend(kept.into_iter().flatten());
+        sent_text.set_value(fields.text.clone());
         sent.set_value(fields);
         let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
         navigate(&url, options);
@@ -407,11 +415,19 @@ fn Editor(
         return view! { <ToolEditor source draft purpose windows on_sent/> }.into_any();
     }
     let on_run = Callback::new(move |query: Query| run_in_editor(draft, &query));
+    let on_use = Callback::new(move |fields: Fields| {
+        draft.put(fields);
+        if let Some(label) = find("label[for=query-text]") {
+            // The label leads to the text area, or to the editor that has replaced it.
+            label.unchecked_ref::<HtmlElement>().click();
+        }
+    });
     view! {
         <QueryEditor source draft purpose windows on_sent>
             {explorer.map(|_| Explorer::render_link())}
         </QueryEditor>
         <Examples queries=examples on_run/>
+        {render_difference(shown, draft, on_use)}
     }
     .into_any()
 }

@@ -43,21 +43,51 @@ impl ShownQuery {
         self.fields
     }
 
-    /// Fills the box, and returns whether it did. A result that nobody chose leaves the range as it
-    /// is, and never replaces unsent text.
-    pub(super) fn put(&self, draft: Draft, previous: Option<&Self>) -> bool {
+    /// Fills the box unless it has unsent text, and returns whether it did. A result that nobody
+    /// chose leaves the range as it is. `sent_text` is what the box last sent.
+    pub(super) fn put(&self, draft: Draft, previous: Option<&Self>, sent_text: &str) -> bool {
         let typed = untrack(|| draft.fields());
+        let is_untouched = typed.text.trim().is_empty()
+            || previous.is_some_and(|previous| previous.has_text(&typed.text));
         if self.is_chosen {
-            draft.put(self.fields.clone());
-            return true;
+            let is_safe = is_untouched || typed.text == sent_text || self.has_text(&typed.text);
+            if is_safe {
+                draft.put(self.fields.clone());
+            }
+            return is_safe;
         }
-        let is_untouched = typed.text.is_empty()
-            || previous.is_some_and(|previous| previous.fields.text == typed.text);
-        let is_stale = is_untouched && typed.text != self.fields.text;
+        let is_stale = is_untouched && !self.has_text(&typed.text);
         if is_stale {
             let Fields { from, to, step, .. } = typed;
             draft.put(Fields { from, to, step, ..self.fields.clone() });
         }
         is_stale
     }
+
+    fn has_text(&self, text: &str) -> bool {
+        self.fields.text.trim() == text.trim()
+    }
+}
+
+/// While the box holds other text, shows the query that the result does answer. `on_use` gets the
+/// fields that repeat it.
+pub(super) fn render_difference(
+    shown: Memo<Option<ShownQuery>>,
+    draft: Draft,
+    on_use: Callback<Fields>,
+) -> AnyView {
+    let other = Memo::new(move |_| shown.get().filter(|shown| !shown.has_text(&draft.text.get())));
+    let render = move || {
+        let fields = other.get()?.into_fields();
+        let text = fields.text.clone();
+        Some(view! {
+            <p class="meta shown-query">
+                <b>"The result below is for"</b> <code class="truncate">{text}</code>
+                <button type="button" class="link needs-script" on:click=move |_| on_use.run(fields.clone())>
+                    "Put it in the box"
+                </button>
+            </p>
+        })
+    };
+    render.into_any()
 }
