@@ -92,7 +92,7 @@ function measure(form) {
   return {
     query: locate(".query-text", "left"),
     run: locate("[type=submit]", "right"),
-    firstMenu: locate(".menu-anchor > .button", "left"),
+    firstMenu: locate(".query-options > .button", "left"),
     label: form.querySelector("[type=submit]").innerText.trim(),
     hints: [...form.querySelectorAll(".query-keys, kbd")].map((hint) => hint.innerText),
     nativeLists: [...form.querySelectorAll("select")].filter((list) => list.checkVisibility()).length,
@@ -112,6 +112,10 @@ test("every form has the same layout", async (t) => {
     const menus = await form.locator(".menu-anchor").evaluateAll((all) => all.map((menu) => menu.ariaLabel));
     const first = isCalculation ? ["Options"] : ["Time range", "Options"];
     assert.deepEqual(menus.slice(0, first.length), first, name);
+    if (!isCalculation) {
+      const [range, button] = await Promise.all([".time-range", ".query-row > [type=submit]"].map((selector) => form.locator(selector).boundingBox()));
+      assert.equal(range.y, button.y, name);
+    }
     await form.locator(".query-options > summary").click();
     assert.deepEqual(await findBarriers(page), [], name);
     await page.setViewportSize({ width: 390, height: 800 });

@@ -145,12 +145,22 @@ impl Search {
     }
 
     /// Shows the search of a result that was just expanded. After a search from the bar, the bar
-    /// keeps its relative times and whatever has been typed since.
-    pub(crate) fn follow(self, result: EvidenceId, query: LogQuery, is_scoped: bool) {
+    /// keeps its relative times and whatever has been typed since. It also keeps unsent text, which
+    /// is any but the `previous` result's.
+    pub(crate) fn follow(
+        self,
+        result: EvidenceId,
+        query: LogQuery,
+        is_scoped: bool,
+        previous: &str,
+    ) {
         if self.tab.get_untracked() == Tab::Count {
             self.tab.set(Tab::Lines);
         }
-        if untrack(|| self.started()) != Some(result) && !self.run.pending.get_untracked() {
+        let typed = self.draft.text.get_untracked();
+        let is_unsent = !["", previous.trim(), query.search.text.trim()].contains(&typed.trim());
+        let is_own = untrack(|| self.started()) == Some(result) || self.run.pending.get_untracked();
+        if !is_own && !is_unsent {
             self.put(query);
             self.is_scoped.set(is_scoped);
         }
@@ -169,7 +179,11 @@ impl Search {
         }
     }
 
-    fn put(self, query: LogQuery) {
+    pub(crate) fn typed_text(self) -> RwSignal<String> {
+        self.draft.text
+    }
+
+    pub(crate) fn put(self, query: LogQuery) {
         self.draft.put(to_fields(&query));
         self.filters.set(query.search.filters);
         self.sort.set(query.search.sort);

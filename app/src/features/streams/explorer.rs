@@ -1,5 +1,6 @@
 //! Chooses between the log explorer and the query editor, and restores the last search.
 
+use super::shown_query::render_difference;
 use crate::api::codec::from_json;
 use crate::api::explore::ScopeOffer;
 use crate::api::streams::StreamData;
@@ -37,6 +38,7 @@ pub(super) struct Explorer {
     /// False while the user works in the query editor.
     pub(super) is_chosen: Memo<bool>,
     search: Search,
+    expanded: Memo<Option<ExpandedSearch>>,
     last_editor_fields: StoredValue<Option<Fields>>,
 }
 
@@ -82,10 +84,16 @@ impl Explorer {
             });
         search.is_scoped.set(is_scoped.unwrap_or(scope.is_offered));
         provide_context(search);
-        effect(move |has_run: Option<()>| {
-            if let (Some(shown), Some(())) = (expanded.get(), has_run) {
-                search.follow(shown.id, resume(shown.query), shown.is_scoped);
+        let opening_text = search.typed_text().get_untracked();
+        effect(move |previous_text: Option<String>| {
+            let Some(shown) = expanded.get() else {
+                return previous_text.unwrap_or_else(|| opening_text.clone());
+            };
+            let text = shown.query.search.text.clone();
+            if let Some(previous) = previous_text {
+                search.follow(shown.id, resume(shown.query), shown.is_scoped, &previous);
             }
+            text
         });
         let stream = expect_context::<StreamContext>();
         effect(move |has_run: Option<()>| {
@@ -116,7 +124,7 @@ impl Explorer {
                     has("explore") || (is_default && !EDITOR_PARAMS.into_iter().any(has))
                 })
         });
-        Self { is_chosen, search, last_editor_fields: StoredValue::new(last_typed) }
+        Self { is_chosen, search, expanded, last_editor_fields: StoredValue::new(last_typed) }
     }
 
     /// The user's last query, if it was in a language that only the editor has.
@@ -130,7 +138,14 @@ impl Explorer {
         windows: Signal<NamedWindows>,
         examples: Vec<Query>,
     ) -> AnyView {
-        let search = self.search;
+        let Self { search, expanded, .. } = self;
+        let shown_text = Signal::derive(move || Some(expanded.get()?.query.search.text));
+        let on_use = Callback::new(move |()| {
+            if let Some(shown) = expanded.get_untracked() {
+                search.put(shown.query);
+                search.is_scoped.set(shown.is_scoped);
+            }
+        });
         let on_run = Callback::new(move |query: Query| {
             if let Some(query) = find_search(&query) {
                 search.start(query);
@@ -139,6 +154,7 @@ impl Explorer {
         view! {
             <SearchBar search source windows/>
             <Examples queries=examples on_run/>
+            {render_difference(shown_text, search.typed_text(), on_use)}
         }
         .into_any()
     }

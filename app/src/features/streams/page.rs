@@ -29,7 +29,6 @@ use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::as_of::{NotYet, fetched_time};
-use crate::ui::dom::find;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
@@ -47,8 +46,6 @@ use ledger::view::question::QuestionRow;
 use ledger::view::stream::StreamCard;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
-use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::HtmlElement;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_location, use_navigate, use_params_map, use_query_map};
 use leptos_router::location::Url;
@@ -415,11 +412,10 @@ fn Editor(
         return view! { <ToolEditor source draft purpose windows on_sent/> }.into_any();
     }
     let on_run = Callback::new(move |query: Query| run_in_editor(draft, &query));
-    let on_use = Callback::new(move |fields: Fields| {
-        draft.put(fields);
-        if let Some(label) = find("label[for=query-text]") {
-            // The label leads to the text area, or to the editor that has replaced it.
-            label.unchecked_ref::<HtmlElement>().click();
+    let shown_text = Signal::derive(move || Some(shown.get()?.into_fields().text));
+    let on_use = Callback::new(move |()| {
+        if let Some(shown) = shown.get_untracked() {
+            draft.put(shown.into_fields());
         }
     });
     view! {
@@ -427,7 +423,7 @@ fn Editor(
             {explorer.map(|_| Explorer::render_link())}
         </QueryEditor>
         <Examples queries=examples on_run/>
-        {render_difference(shown, draft, on_use)}
+        {render_difference(shown_text, draft.text, on_use)}
     }
     .into_any()
 }

@@ -1,11 +1,14 @@
 //! Keeps the query of the result that is shown in the query box.
 
 use crate::api::streams::StreamData;
+use crate::ui::dom::find;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
 use api::records::SourceDescription;
 use ledger::view::evidence::EvidenceBody;
 use leptos::prelude::*;
+use leptos::wasm_bindgen::JsCast;
+use leptos::web_sys::HtmlElement;
 use leptos_router::hooks::use_location;
 
 #[derive(Clone, PartialEq)]
@@ -69,23 +72,29 @@ impl ShownQuery {
     }
 }
 
-/// While the box holds other text, shows the query that the result does answer. `on_use` gets the
-/// fields that repeat it.
+/// While the box holds other text, shows the query that the result does answer. `on_use` puts that
+/// query in the box.
 pub(super) fn render_difference(
-    shown: Memo<Option<ShownQuery>>,
-    draft: Draft,
-    on_use: Callback<Fields>,
+    shown_text: Signal<Option<String>>,
+    typed: RwSignal<String>,
+    on_use: Callback<()>,
 ) -> AnyView {
-    let other = Memo::new(move |_| shown.get().filter(|shown| !shown.has_text(&draft.text.get())));
+    let other =
+        Memo::new(move |_| shown_text.get().filter(|text| text.trim() != typed.read().trim()));
+    let use_query = move |_| {
+        on_use.run(());
+        // The label leads to the text area, or to the editor that has replaced it.
+        if let Some(label) = find(".console .query-text > label") {
+            label.unchecked_ref::<HtmlElement>().click();
+        }
+    };
     let render = move || {
-        let fields = other.get()?.into_fields();
-        let text = fields.text.clone();
+        let text = other.get()?;
+        let text = if text.trim().is_empty() { "an empty query".to_owned() } else { text };
         Some(view! {
             <p class="meta shown-query">
                 <b>"The result below is for"</b> <code class="truncate">{text}</code>
-                <button type="button" class="link needs-script" on:click=move |_| on_use.run(fields.clone())>
-                    "Put it in the box"
-                </button>
+                <button type="button" class="link needs-script" on:click=use_query>"Put it in the box"</button>
             </p>
         })
     };
