@@ -114,3 +114,38 @@ test("a visitor queries the cluster, retracts a finding, tries a useless action,
   assert.match(report, /Stop the replication job[^]*recovered/i);
   assert.deepEqual([...you.complaints, ...engineer.complaints], []);
 });
+
+test("a new user rules out a hypothesis in five clicks or fields, and finds a stream's retractions in two", async (context) => {
+  const browser = await launchBrowser();
+  context.after(() => browser.close());
+  const server = await startDrillServer(context);
+  const drill = await server.enter();
+  const { ids } = await drill.write("propose-hypothesis", { text: "A broker is down.", observation: "All brokers are up.", stream: "metrics" });
+  const hypothesis = ids.find((id) => id.startsWith("H-"));
+  const you = await arrive(browser, server);
+  const { page } = you;
+  await page.getByRole("button", { name: "Start the drill" }).click();
+  await waitForDrill(you);
+  await openStream(you, "Metrics");
+  await replaceQuery(page, "up");
+
+  // Each of the next five statements is one click or field.
+  const [response] = await Promise.all([page.waitForResponse(/rpc\/run-query$/), page.getByRole("button", { name: "Run", exact: true }).click()]);
+  const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
+  await card.getByPlaceholder("What does this result show?").fill("Every broker answers.");
+  await card.getByRole("radio", { name: "rules out" }).check();
+  await card.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
+  await card.getByRole("button", { name: "Record finding" }).click();
+  await page.locator(`.record-entry#ruled-out-${hypothesis}`).getByText("A broker is down.").waitFor();
+
+  await you.click("Overview", you.sidebar);
+  await chooseFromMenu(page, "Actions for F-1", "Retract");
+  await you.fill("Reason", RETRACTION, you.dialog);
+  await you.submit("Retract");
+  const { stream } = Object.values((await drill.loadState()).findings)[0];
+
+  await you.sidebar.locator(`a[href$="/s/${stream}"]`).click();
+  await page.getByRole("tab", { name: "Retractions 1" }).click();
+  await you.see(RETRACTION, page.getByRole("tabpanel", { name: "Retractions" }));
+  assert.deepEqual(you.complaints, []);
+});

@@ -6,7 +6,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { recordFinding, resolveIncident } from "./recording.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { dialog, openDialog, replaceQuery, submitDialog } from "./ui.mjs";
+import { dialog, openDialog, submitDialog } from "./ui.mjs";
 
 const room = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
@@ -90,24 +90,6 @@ async function propose(text, observation) {
   const { ids } = await room.ada.send("propose-hypothesis", { slug: room.slug, text, observation, stream: "prometheus" });
   return { hypothesis: ids.find((id) => id.startsWith("H-")), question: ids.find((id) => id.startsWith("Q-")) };
 }
-
-test("a typed query becomes a finding that rules out a hypothesis in at most five clicks or fields", async (context) => {
-  const { hypothesis } = await propose("A broker is down.", "All brokers are up.");
-  const { page, complaints } = await open(context, "/s/prometheus");
-  await replaceQuery(page, "up");
-  let actions = 0;
-  const act = (control, verb, ...values) => (actions++, control[verb](...values));
-  const [response] = await Promise.all([page.waitForResponse(/rpc\/run-query/), act(page.getByRole("button", { name: "Run", exact: true }), "click")]);
-  const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
-  await act(card.getByPlaceholder("What does this result show?"), "fill", "Every broker answers.");
-  await act(card.getByRole("radio", { name: "rules out" }), "check");
-  await act(card.getByRole("combobox", { name: "Hypothesis" }), "selectOption", hypothesis);
-  await act(card.getByRole("button", { name: "Record finding" }), "click");
-  await page.getByText(/saved: Rules out “A broker is down/).waitFor();
-  assert.ok(actions <= 5, `${actions} actions`);
-  assert.equal((await api.call(`/items/${hypothesis}`)).status, "refuted");
-  assert.deepEqual(complaints, []);
-});
 
 test("a finding offers to answer the open test of its hypothesis", async (context) => {
   const { hypothesis, question } = await propose("A disk is full.", "The disks have room.");
