@@ -24,6 +24,7 @@ pub mod header;
 pub mod hypothesis;
 pub mod hypothesis_board;
 pub mod hypothesis_review;
+pub mod hypothesis_standing;
 pub mod inbox;
 pub mod incident_row;
 pub mod investigation;
