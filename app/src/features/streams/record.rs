@@ -110,10 +110,24 @@ fn count_items(data: &StreamData, filter: RecordFilter) -> usize {
     }
 }
 
+/// The days of the listed entries, newest first.
+fn list_days(data: &StreamData) -> Vec<String> {
+    let mut days = Vec::new();
+    for day in data.record.entries.iter().map(|entry| entry.recorded.at.day()) {
+        if !days.contains(&day) {
+            days.push(day);
+        }
+    }
+    days
+}
+
+fn list_keys(data: &StreamData, day: &str) -> Vec<String> {
+    let entries = data.record.entries.iter().filter(|entry| entry.recorded.at.day() == day);
+    entries.map(|entry| entry.key.clone()).collect()
+}
+
 fn render_entries(data: Memo<StreamData>, tab: RecordFilter, context: EntryContext) -> AnyView {
-    let keys = move || {
-        data.read().record.entries.iter().map(|entry| entry.key.clone()).collect::<Vec<_>>()
-    };
+    let days = move || list_days(&data.read());
     // An entry is drawn again only when it changes, so that its open menu survives other news.
     let row = move |key: String| {
         let entry = Memo::new(move |_| {
@@ -121,10 +135,18 @@ fn render_entries(data: Memo<StreamData>, tab: RecordFilter, context: EntryConte
         });
         move || entry.get().map(|entry| render_entry(entry, context))
     };
+    let group = move |day: String| {
+        let heading = day.clone();
+        let keys = move || list_keys(&data.read(), &day);
+        view! {
+            <h3 class="group-header">{heading}</h3>
+            <ul aria-label=label(tab)><For each=keys key=String::clone children=row/></ul>
+        }
+    };
     let paging = Memo::new(move |_| data.read().record.paging.clone());
     let is_paged = move || paging.with(|paging| paging.range.len() < paging.total);
     view! {
-        <ul aria-label=label(tab)><For each=keys key=String::clone children=row/></ul>
+        <For each=days key=String::clone children=group/>
         <Show when=move || paging.read().total == 0>{render_empty(tab)}</Show>
         <Show when=is_paged>
             <div class="card-footer"><Pager paging items=PAGE_PARAM anchor="record"/></div>

@@ -4,6 +4,7 @@
 
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use crate::model::actor::Names;
+use crate::model::linked_runs::RunLink;
 use crate::model::state::{
     Evidence, Finding, Hypothesis, Question, Retraction, Stamp, State, UnsentQuery,
 };
@@ -222,10 +223,17 @@ impl<'a> Contents<'a> {
         }
     }
 
-    /// A query counts as used once a finding of any stream cites one of its runs.
+    /// A query counts as used once a finding of any stream cites one of its runs, or a request that
+    /// Inquest made in support of one.
     fn fold_unused_queries(&self) -> Option<Item<'a>> {
         let cites = self.state.findings.values().flat_map(|finding| &finding.cites);
-        let cited: BTreeSet<AnyId> = cites.map(|cite| cite.id).collect();
+        let find_parent = |id: AnyId| {
+            let AnyId::EvidenceId(id) = id else { return None };
+            let RunLink::ProbeOf(parent) = self.state.find_link(id)? else { return None };
+            Some(AnyId::from(parent))
+        };
+        let cited: BTreeSet<AnyId> =
+            cites.flat_map(|cite| [Some(cite.id), find_parent(cite.id)]).flatten().collect();
         let is_cited = |run: &Attempt<'_>| run.id().is_some_and(|id| cited.contains(&id.into()));
         let unused: Vec<Attempt<'a>> = (self.queries.iter())
             .filter(|runs| !runs.iter().any(is_cited))
