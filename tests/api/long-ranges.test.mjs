@@ -93,7 +93,7 @@ test("long ranges", async (context) => {
     assert.deepEqual(results.map(({ warnings }) => String(warnings).match(WARNING)?.[1]), ["2h", "2h"]);
   });
 
-  await context.test("charts shade the episodes, and follow a new one", async () => {
+  await context.test("charts mark the episodes, and follow a new one", async () => {
     async function reportStall(started) {
       const group = buildGroup("Stall", { started });
       delete group.alerts[0].generatorURL;
@@ -105,10 +105,10 @@ test("long ranges", async (context) => {
     await site.waitForEnd(slug);
     const { id } = await run("queue", {}, slug);
     const loadCards = () => loadText(`/rpc/chart-cards?slug=${slug}`);
-    assert.match(await loadCards(), /Shaded: episode 1\b/);
+    assert.match(await loadCards(), /Red strip: episode 1\b/);
 
     await reportStall(STALLS[1]);
-    assert.match(await loadCards(), /Shaded: episodes 1 and 2\b/);
+    assert.match(await loadCards(), /Red strip: episodes 1 and 2\b/);
     const { series, caption } = await loadChart(slug, id);
     const shades = series[0].markArea.data.map((ends) => ends.map(({ xAxis }) => xAxis / 1000));
     assert.deepEqual(shades, STALLS.slice(0, 2).map((start) => [start, start + STALL_SECS]));

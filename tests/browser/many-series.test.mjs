@@ -7,6 +7,7 @@ import { findFaultsInAllLayouts } from "./legibility.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { findBarriers } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
 const PEER = "var(--series-peer)";
 
@@ -52,6 +53,16 @@ test("many series", async (t) => {
     const listNames = async (query) => (await loadSeries(query)).map(({ name, displayName }) => [name, displayName]).sort();
     assert.deepEqual(await listNames("statuses"), [["200, /cart", "code 200, /cart"], ["500, /pay", "code 500, /pay"]]);
     assert.deepEqual(await listNames("equal_values"), [["1", "broker 1, partition 1"], ["2", "broker 2, partition 2"]]);
+  });
+
+  await t.test("cards and the table of samples show a number with its label too", async () => {
+    const { cards } = await (await server.ada.get(`/rpc/chart-cards?slug=${server.slug}`)).json();
+    assert.match(cards[0].detail, /^latest, partition 3,/);
+    assert.match(cards[0].html, /data-name="partition 11"/);
+    const { page, context } = await server.open(browser, server.ada, pathOf("few"));
+    await chooseFromMenu(page, "Chart options for E-3", "Show samples");
+    await page.getByRole("columnheader", { name: "partition 3" }).waitFor();
+    await context.close();
   });
 
   await t.test("only series that leave many others are outliers", async () => {

@@ -8,6 +8,9 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { replaceQuery } from "./ui.mjs";
 
+const MISSPELT = 'up{job="kafak"}';
+const NO_SERIES = JSON.stringify({ status: "success", data: { resultType: "matrix", result: [] } });
+
 /** A ramp over the range that was asked for. */
 function answerRange(fields) {
   const [start, step] = [Number(fields.get("start")), parseFloat(fields.get("step"))];
@@ -20,6 +23,7 @@ const [browser, server] = await Promise.all([
   startPrometheusRoom(async (request, response, body) => {
     const url = new URL(request.url, "http://source");
     const fields = new URLSearchParams(url.search || body);
+    if (fields.get("query") === MISSPELT) return response.setHeader("content-type", "application/json").end(NO_SERIES);
     response.setHeader("content-type", "application/json").end(fields.has("step") ? answerRange(fields) : await sample("prometheus2/09-up.json"));
   }),
 ]);
@@ -123,4 +127,21 @@ test("the box holds the query of the result that is shown, unless it has unsent 
   await page.reload();
   await expectQuery("disk_busy");
   assert.deepEqual(complaints, []);
+});
+
+test("a query counts as used once a finding cites a request that was made in support of it", async (context) => {
+  const { id } = await run(MISSPELT, 13);
+  const { probes } = await call(`/evidence/${id}/diagnosis`, {});
+  const { page } = await open(context, ben);
+  const folded = page.locator("#unused-queries");
+  await folded.getByText(id).first().waitFor();
+  await record("The metric exists under other labels.", probes.at(-1));
+  await folded.getByText("sockets").waitFor();
+});
+
+test("the entries stand beneath their day", async (context) => {
+  const { page } = await open(context, ben);
+  const days = await page.getByRole("region", { name: "Record" }).getByRole("heading", { level: 3 }).allInnerTexts();
+  assert.match(days[0], /^\d{1,2} \w{3} \d{4}$/);
+  assert.equal(await page.locator("#record h3 + ul > .record-entry").count(), (await listEntries(page)).length);
 });

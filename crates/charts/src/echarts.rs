@@ -98,10 +98,8 @@ impl Chart {
     }
 
     fn write_bar_axes(&self, plot: &BarPlot) -> Value {
-        let label = |row: &Row| {
-            let name = row.display_name.as_ref().unwrap_or(&row.name);
-            format!("{name}{}", if row.is_missing { NO_DATA } else { "" })
-        };
+        let label =
+            |row: &Row| format!("{}{}", row.label(), if row.is_missing { NO_DATA } else { "" });
         let names: Vec<String> = plot.rows.iter().map(label).collect();
         let rows =
             merge([write_axis(""), json!({ "type": "category", "inverse": true, "data": names })]);

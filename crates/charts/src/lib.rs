@@ -37,7 +37,7 @@ pub use effect::{EffectChart, Side};
 pub use history::{HistoryChart, HistoryLine};
 pub use markers::{Annotation, Marker};
 pub use model::Chart;
-pub use names::{distinguishing_names, name_only_series};
+pub use names::{distinguishing_names, list_display_names, name_only_series};
 pub use palette::Palette;
 pub use ranking::{BrokerChart, Mark, RankingRow};
 

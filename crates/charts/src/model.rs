@@ -122,7 +122,7 @@ pub(crate) enum Scale {
 pub(crate) struct Line {
     /// Stored views and timeline entries refer to the line by this.
     pub name: String,
-    /// What an interactive chart shows in place of the name, such as `partition 3` for `3`.
+    /// What a reader sees in place of the name, such as `partition 3` for `3`.
     pub display_name: Option<String>,
     pub emphasis: Emphasis,
     pub colour: String,
@@ -148,6 +148,10 @@ impl Line {
     pub fn new_reference(name: &str, points: Vec<Point>) -> Self {
         let colour = "var(--text-muted)".to_owned();
         Self { colour, kind: LineKind::Reference, ..Self::new(name, 0, points) }
+    }
+
+    pub fn label(&self) -> &str {
+        self.display_name.as_deref().unwrap_or(&self.name)
     }
 
     pub fn samples(&self) -> impl DoubleEndedIterator<Item = Sample> {
@@ -271,6 +275,12 @@ pub(crate) struct Row {
     /// It is labelled, so that it does not look like zero.
     pub is_missing: bool,
     pub colour: Option<&'static str>,
+}
+
+impl Row {
+    pub fn label(&self) -> &str {
+        self.display_name.as_deref().unwrap_or(&self.name)
+    }
 }
 
 #[derive(Clone, Debug)]

@@ -9,7 +9,7 @@ const MAX_NAME_CHARS: usize = 48;
 
 /// How a name writes a label.
 #[derive(Clone, Copy)]
-enum Spelling {
+pub(crate) enum Spelling {
     /// `3`
     Value,
     /// `partition 3`, but `web-1` for a value that says what it is.
@@ -19,7 +19,7 @@ enum Spelling {
 }
 
 impl Spelling {
-    fn write(self, key: &str, value: &str) -> String {
+    pub(crate) fn write(self, key: &str, value: &str) -> String {
         match self {
             Self::Pair => format!("{key}={value}"),
             Self::Readable if needs_key(value) => format!("{key} {value}"),
@@ -46,7 +46,7 @@ pub fn distinguishing_names<'a>(
 
 /// Like [`distinguishing_names`], but a value that means nothing alone follows its label's name, as in
 /// `partition 3`. These names are only shown, and never stored.
-pub(crate) fn list_display_names<'a>(series: impl IntoIterator<Item = &'a Series>) -> Vec<String> {
+pub fn list_display_names<'a>(series: impl IntoIterator<Item = &'a Series>) -> Vec<String> {
     name_by_differences(series, Spelling::Readable)
 }
 

@@ -1,4 +1,4 @@
-//! Shades an incident's episodes on time charts.
+//! Marks an incident's episodes on time charts, each as a strip above the plot.
 
 use crate::model::{Chart, Plot};
 use evidence::time::Window;
@@ -18,7 +18,7 @@ pub(crate) struct EpisodeShade {
 }
 
 impl Chart {
-    /// Shades the episodes, which are in time order. Charts without a time axis are unchanged.
+    /// Marks the episodes, which are in time order. Charts without a time axis are unchanged.
     #[must_use]
     pub fn with_episodes(mut self, episodes: Vec<Episode>) -> Self {
         if let Plot::Time(plot) = &mut self.plot {

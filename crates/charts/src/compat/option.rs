@@ -91,6 +91,7 @@ fn read_line(series: &Value) -> Line {
     let points = list(series, "/data").iter().map(|point| read_point(point).unwrap_or_default());
     let marks = list(series, "/markPoint/data").iter();
     Line {
+        display_name: series.get("displayName").and_then(Value::as_str).map(str::to_owned),
         colour: text(series, "/itemStyle/color").to_owned(),
         kind: match (text(series, "/type"), text(series, "/lineStyle/type")) {
             ("bar", _) => LineKind::Bars,

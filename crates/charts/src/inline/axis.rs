@@ -2,7 +2,7 @@
 
 use super::escape;
 use crate::model::{MarkerKind, TimeMarker};
-use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades};
+use crate::shading::{EpisodeShade, list_shades};
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
 use ledger::rules::episodes::Episode;
@@ -12,6 +12,8 @@ use std::collections::BTreeSet;
 const TICK_SPACING: f64 = 60.0;
 /// How far a time may reach beyond the plot, in pixels.
 const OVERHANG: f64 = 8.0;
+/// The height of an episode's strip in pixels, as in the interactive chart.
+const STRIP_HEIGHT: f64 = 4.0;
 
 /// Labels are laid out for each of these plot widths, in pixels. The style sheet shows the widest
 /// layout that fits.
@@ -20,6 +22,9 @@ pub(super) const LAYOUT_WIDTHS: [u16; 4] = [200, 310, 480, 760];
 pub(super) const CHAR_WIDTH: f64 = 6.8;
 /// What the narrowest card leaves for the name of a row, in pixels.
 pub(super) const NAME_WIDTH: f64 = 85.0;
+/// A longer name would lose its number at the edge of a card. The estimate of a text's width is
+/// generous, so one more character fits, as in `partition 100`.
+const MAX_NUMBERED_WIDTH: f64 = NAME_WIDTH + CHAR_WIDTH;
 /// The plot is divided into columns at least this wide, and the markers in one share a label.
 const MIN_LABEL_WIDTH: f64 = 140.0;
 const LABEL_GAP: f64 = 10.0;
@@ -108,19 +113,18 @@ impl TimeAxis {
         list_ticks(self.to_window(), width, TICK_SPACING, fits).into_iter().map(draw).collect()
     }
 
-    /// Shades the episodes within the axis. `top` and `bottom` are in pixels.
-    pub fn draw_episodes(self, episodes: &[Episode], top: f64, bottom: f64) -> String {
-        /// In percent. A rectangle without a width has no outline either.
+    /// Draws a strip for each episode within the axis. `bottom` is its lower edge, in pixels.
+    pub fn draw_episodes(self, episodes: &[Episode], bottom: f64) -> String {
+        /// In percent. Some viewers draw no ends for a line without a length.
         const MIN_WIDTH: f64 = 0.01;
-        let outline = f64::from(EPISODE_OUTLINE);
+        let y = bottom - STRIP_HEIGHT / 2.0;
+        // The square ends keep ten minutes visible among two weeks.
         let draw = |EpisodeShade { window, .. }| {
             let left = self.x(window.start.millis());
+            let right = self.x(window.end.millis()).max(left + MIN_WIDTH);
             format!(
-                "<rect x=\"{left:.2}%\" width=\"{:.2}%\" y=\"{}\" height=\"{}\" fill=\"{EPISODE_FILL}\" \
-                 stroke=\"{EPISODE_FILL}\" stroke-width=\"{outline}\"/>",
-                (self.x(window.end.millis()) - left).max(MIN_WIDTH),
-                top + outline / 2.0,
-                bottom - top - outline,
+                "<line x1=\"{left:.2}%\" x2=\"{right:.2}%\" y1=\"{y}\" y2=\"{y}\" \
+                 stroke=\"var(--danger)\" stroke-width=\"{STRIP_HEIGHT}\" stroke-linecap=\"square\"/>"
             )
         };
         list_shades(episodes, self.to_window()).into_iter().map(draw).collect()
@@ -271,4 +275,33 @@ pub(super) fn strip_shared_words(mut names: Vec<&str>, width: f64) -> Vec<&str> 
         names = shorter;
     }
     names
+}
+
+/// Shortens names to a width in pixels, like [`strip_shared_words`].
+pub(super) type NameFitter = for<'a> fn(Vec<&'a str>, f64) -> Vec<&'a str>;
+
+/// Like [`strip_shared_words`], but `partition 3` never becomes `3`.
+pub(super) fn strip_series_names(names: Vec<&str>, width: f64) -> Vec<&str> {
+    let are_numbered = |names: &[&str]| names.iter().all(|name| split_numbered(name).is_some());
+    let shortest_numbered = strip_shared_words(names.clone(), MAX_NUMBERED_WIDTH.max(width));
+    if are_numbered(&shortest_numbered) {
+        shortest_numbered
+    } else {
+        strip_shared_words(names, width)
+    }
+}
+
+/// Like [`shorten`], but `partition 3` keeps its number.
+pub(super) fn shorten_series_name(name: &str, width: f64) -> String {
+    match split_numbered(name) {
+        Some((word, number)) => {
+            format!("{} {number}", shorten(word, width - CHAR_WIDTH - measure(number)))
+        }
+        None => shorten(name, width),
+    }
+}
+
+/// The two parts of a name such as `partition 3`.
+fn split_numbered(name: &str) -> Option<(&str, &str)> {
+    name.split_once(' ').filter(|(_, number)| number.parse::<u64>().is_ok())
 }

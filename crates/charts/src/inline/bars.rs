@@ -1,6 +1,6 @@
 //! Bars with direct labels.
 
-use super::axis::{NAME_WIDTH, measure, strip_shared_words};
+use super::axis::{NAME_WIDTH, NameFitter, measure, strip_shared_words};
 use super::shapes::draw_horizontal_line;
 use super::{escape, wrap_legend, wrap_svg};
 use evidence::display::format_value;
@@ -108,10 +108,14 @@ impl BarChart {
 
     /// Draws columns if their labels fit a card, and otherwise as many rows as do.
     pub fn to_compact(&self) -> String {
+        self.to_compact_with(strip_shared_words)
+    }
+
+    pub(super) fn to_compact_with(&self, fit_names: NameFitter) -> String {
         let names = || self.bars.iter().map(|bar| bar.name.as_str()).collect();
         let width = CARD_WIDTH / self.bars.len() as f64 - LABEL_GAP;
         let name_width = width - measure("■ ");
-        let labels = strip_shared_words(names(), name_width);
+        let labels = fit_names(names(), name_width);
         let value_fits = |bar: &Bar| bar.value.is_none() || measure(&self.format(bar)) <= width;
         let fit = labels.iter().all(|label| measure(label) <= name_width)
             && self.bars.iter().all(value_fits);
@@ -120,7 +124,7 @@ impl BarChart {
         }
         let rename = |(bar, name): (&Bar, &str)| Bar { name: name.to_owned(), ..*bar };
         let mut bars: Vec<Bar> =
-            self.bars.iter().zip(strip_shared_words(names(), NAME_WIDTH)).map(rename).collect();
+            self.bars.iter().zip(fit_names(names(), NAME_WIDTH)).map(rename).collect();
         if bars.len() > MAX_COMPACT_ROWS {
             // A stalled broker must be shown, however little it leads.
             bars.sort_by(|one, other| {

@@ -1,6 +1,6 @@
 //! Series of 0 and 1 as lanes, with the markup and styles of the leadership lanes.
 
-use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_shared_words};
+use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_series_names};
 use super::lane_frame::LaneFrame;
 use super::shapes::{stretch_paths, trace_rectangle};
 use super::{draw_svg, escape, wrap_legend};
@@ -29,25 +29,30 @@ pub(super) fn draw_lanes(
     markers: &[TimeMarker],
     episodes: &[Episode],
 ) -> String {
-    let names = lines.iter().map(|line| line.name.as_str()).collect();
-    let names = strip_shared_words(names, NAME_WIDTH);
+    let names = lines.iter().map(Line::label).collect();
+    let names = strip_series_names(names, NAME_WIDTH);
     let name_width = names.iter().copied().map(measure).fold(0.0, f64::max) + NAME_PADDING;
     let rules: String = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
-    let shades = axis.draw_episodes(episodes, -3.0, HEIGHT);
-    let draw = |(line, name): (&Line, &str)| draw_lane(axis, line, name, &shades, &rules);
+    let strips = axis.draw_episodes(episodes, BAR_TOP - 1.0);
+    let draw = |(position, (line, name)): (usize, (&Line, &str))| {
+        draw_lane(axis, line, name, if position == 0 { &strips } else { "" }, &rules)
+    };
     let frame = LaneFrame {
         axis,
         class: "lanes binary",
         style: format!("--name:min({name_width:.0}px,40cqw)"),
         markers: axis.draw_marker_labels(markers),
         heading: String::new(),
-        lanes: format!("<ul>{}</ul>", lines.iter().zip(names).map(draw).collect::<String>()),
+        lanes: format!(
+            "<ul>{}</ul>",
+            lines.iter().zip(names).enumerate().map(draw).collect::<String>()
+        ),
         legend: wrap_legend(std::iter::once(KEY.to_owned())),
     };
     frame.to_html()
 }
 
-fn draw_lane(axis: TimeAxis, line: &Line, name: &str, shades: &str, rules: &str) -> String {
+fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &str, rules: &str) -> String {
     let stretches = list_stretches(axis, line);
     let mut strokes = String::new();
     let mut bars = String::new();
@@ -62,13 +67,13 @@ fn draw_lane(axis: TimeAxis, line: &Line, name: &str, shades: &str, rules: &str)
     }
     let paths =
         format!("<path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/>");
-    let shapes = format!("{shades}{}{rules}", stretch_paths(&paths, HEIGHT));
+    let shapes = format!("{strips}{}{rules}", stretch_paths(&paths, HEIGHT));
     format!(
         "<li class=\"lane\" style=\"--height:{HEIGHT}px;--fill:{}\">\
          <span class=\"lane-name truncate\" title=\"{}\">{}</span>\
          <div class=\"lane-plot chart\" data-counts=\"{}\">{}</div></li>",
         escape(&line.colour),
-        escape(&line.name),
+        escape(line.label()),
         escape(name),
         steps.join(";"),
         draw_svg(&shapes, HEIGHT, &describe(&stretches)),

@@ -61,7 +61,7 @@ pub struct FigureOptions {
     pub fixes: Vec<Micros>,
     /// Whether nobody has named the fix yet, which its mark then says.
     pub is_fix_presumed: bool,
-    /// The episodes to shade. Empty for a single one, which the marks already place, and for the key
+    /// The episodes that get a strip. Empty for a single one, which the marks already place, and for the key
     /// chart, which shades the impact.
     pub episodes: Vec<Episode>,
     /// When the incident began. A figure that shows another day names that day.

@@ -1,6 +1,6 @@
 //! Draws a chart compactly, with its key figure, for a card.
 
-use super::axis::TimeAxis;
+use super::axis::{TimeAxis, strip_series_names};
 use super::binary::draw_lanes;
 use super::time::TimeChart;
 use super::{Bar, BarChart, ChartSummary, escape};
@@ -26,7 +26,7 @@ impl Chart {
             Plot::Time(plot) if plot.is_binary => summarize_lanes(plot),
             Plot::Time(plot) => summarize_lines(plot, &self.unit, &self.description)?,
             Plot::Bars(plot) => match plot.panels.as_slice() {
-                [only] => summarize_bars(list_bars(plot, only), &self.unit)?,
+                [only] => summarize_bars(plot, only, &self.unit)?,
                 [_, _] => summarize_pairs(plot),
                 _ => return None,
             },
@@ -39,7 +39,7 @@ impl Chart {
         if let Plot::Time(plot) = &self.plot
             && let Some(names) = name_shades(&plot.episodes, plot.range)
         {
-            summary.html.push_str(&format!("<p class=\"meta\">Shaded: {names}</p>"));
+            summary.html.push_str(&format!("<p class=\"meta\">Red strip: {names}</p>"));
         }
         summary.html.push_str(&note_omitted(&self.omissions.describe(false)));
         Some(summary)
@@ -47,7 +47,8 @@ impl Chart {
 }
 
 fn list_bars(plot: &BarPlot, panel: &Panel) -> Vec<Bar> {
-    let to_bar = |(row, value): (&Row, _)| Bar { name: row.name.clone(), value, status: None };
+    let to_bar =
+        |(row, value): (&Row, _)| Bar { name: row.label().to_owned(), value, status: None };
     plot.rows.iter().zip(panel.values.iter().copied()).map(to_bar).collect()
 }
 
@@ -63,14 +64,18 @@ fn summarize_pairs(plot: &BarPlot) -> ChartSummary {
     ChartSummary { html, ..ChartSummary::default() }
 }
 
-fn summarize_bars(mut bars: Vec<Bar>, unit: &str) -> Option<ChartSummary> {
+fn summarize_bars(plot: &BarPlot, panel: &Panel, unit: &str) -> Option<ChartSummary> {
+    let mut bars = list_bars(plot, panel);
     let size = |bar: &Bar| bar.value.unwrap_or(f64::MIN);
     bars.sort_by(|one, other| size(other).total_cmp(&size(one)));
     let highest = bars.first()?;
     let (figure, detail) = (format_value(highest.value?, unit), format!("on {}", highest.name));
     let chart =
         BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned(), reference: None };
-    Some(ChartSummary { figure, detail, html: chart.to_compact() })
+    let are_series = plot.rows.iter().any(|row| row.display_name.is_some());
+    let html =
+        if are_series { chart.to_compact_with(strip_series_names) } else { chart.to_compact() };
+    Some(ChartSummary { figure, detail, html })
 }
 
 /// The figure counts the series that changed, since a last value of 0 or 1 says little.
@@ -130,7 +135,7 @@ fn describe_last_value(chart: &TimeChart<'_>) -> Option<(String, String)> {
     } else {
         format!("at {}", Micros::from_secs(at / 1_000).short())
     };
-    let name = if chart.lines.len() > 1 { format!(", {}", line.name) } else { String::new() };
+    let name = if chart.lines.len() > 1 { format!(", {}", line.label()) } else { String::new() };
     // After a dip the low is the news, and the peak is an ordinary value.
     let (peak, low, (_, first)) = (find_peak(line), find_low(line), line.samples().next()?);
     let has_dipped = first.min(value) - low > peak - first.max(value);

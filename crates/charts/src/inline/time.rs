@@ -1,6 +1,6 @@
 //! Lines and bars over time, for a card. Unlike a figure, it shows its values under the pointer.
 
-use super::axis::{LABEL_LINE_HEIGHT, NAME_WIDTH, TimeAxis, count_label_lines, strip_shared_words};
+use super::axis::{LABEL_LINE_HEIGHT, NAME_WIDTH, TimeAxis, count_label_lines, strip_series_names};
 use super::plot_area::PlotArea;
 use super::shapes::{stretch_paths, trace_bars};
 use super::values::list_values;
@@ -37,7 +37,7 @@ impl TimeChart<'_> {
         let top = TOP + LABEL_LINE_HEIGHT * f64::from(count_label_lines(&self.markers) - 1);
         let area = PlotArea::new(self.axis, ValueRange::with_zero(values), self.unit, top, BOTTOM);
         let lines: String = self.lines.iter().map(|line| self.draw_line(line, &area)).collect();
-        let shapes = self.axis.draw_episodes(self.episodes, top, BOTTOM)
+        let shapes = self.axis.draw_episodes(self.episodes, top - 1.0)
             + &self.axis.draw_ticks(BOTTOM)
             + &area.draw_grid()
             + &stretch_paths(&lines, BOTTOM)
@@ -66,7 +66,7 @@ impl TimeChart<'_> {
             "<g style=\"--fill:{}\" data-name=\"{}\"><path class=\"{}\" d=\"{fill}\"/>\
              <path class=\"line{}\" d=\"{stroke}\"/></g>",
             escape(&line.colour),
-            escape(&line.name),
+            escape(line.label()),
             if line.kind == LineKind::Bars { "mark" } else { "area" },
             if line.kind == LineKind::Reference { " dashed neutral" } else { "" },
         )
@@ -79,8 +79,8 @@ impl TimeChart<'_> {
     fn legend(&self) -> String {
         let mut items: Vec<String> = Vec::new();
         let lines = self.lines.iter().filter(|line| line.name != crate::UNNAMED);
-        let names = lines.clone().map(|line| line.name.as_str()).collect();
-        for (line, name) in lines.zip(strip_shared_words(names, NAME_WIDTH)) {
+        let names = lines.clone().map(|line| line.label()).collect();
+        for (line, name) in lines.zip(strip_series_names(names, NAME_WIDTH)) {
             let item = format!(
                 "<span class=\"swatch{}\" style=\"--fill:{}\"></span><span class=\"truncate\">{}</span>",
                 if line.kind == LineKind::Reference { " dashed" } else { "" },

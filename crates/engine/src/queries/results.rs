@@ -14,7 +14,7 @@ use analysis::framework::views::{Rows, View};
 use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
-use charts::{distinguishing_names, has_chart};
+use charts::{distinguishing_names, has_chart, list_display_names};
 use evidence::query::{Query, SCAN};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
 use evidence::responses::tool_reply::fit_query;
@@ -203,7 +203,11 @@ fn pivot_by_time(series: &[Series]) -> (Option<Table>, u64) {
     if series.len() > MAX_PIVOT_SERIES {
         return (None, 0);
     }
-    let (table, times) = align_series(series, MAX_PIVOT_ROWS);
+    let (mut table, times) = align_series(series, MAX_PIVOT_ROWS);
+    // Only pages show this table. Its first column is the time.
+    for (column, name) in table.columns.iter_mut().skip(1).zip(list_display_names(series)) {
+        column.name = name;
+    }
     if times < 2 { (None, 0) } else { (Some(table), times) }
 }
 
@@ -279,7 +283,7 @@ mod tests {
         let table = table.unwrap();
         let names: Vec<&str> = table.columns.iter().map(|column| column.name.as_str()).collect();
         // Every fourth of 100 minutes.
-        assert_eq!((names, table.rows.len(), times), (vec!["time", "a", "b"], 25, 100));
+        assert_eq!((names, table.rows.len(), times), (vec!["time", "pod a", "pod b"], 25, 100));
         let at = |minute: i64| Cell::Time(Micros::from_secs(60 * minute));
         assert_eq!(table.rows.first().unwrap(), &[at(4), Cell::count(Some(4)), Cell::None]);
         assert_eq!(

@@ -6,7 +6,7 @@ use super::rows::{ChosenRow, Entry, keep_first_and_named, rank_entries};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
 use crate::inline::shapes::escape_text;
-use crate::model::{BarPlot, Chart, Panel};
+use crate::model::{BarPlot, Chart, Panel, Row};
 use evidence::display::geometry::ValueRange;
 use evidence::display::{capitalize, format_value};
 use ledger::proof::ProofContent;
@@ -67,7 +67,7 @@ struct Bars<'a> {
 impl Bars<'_> {
     fn list_names(&self) -> Vec<&str> {
         let rows = self.rows.iter().filter_map(|row| self.plot.rows.get(row.position));
-        rows.map(|row| row.name.as_str()).collect()
+        rows.map(Row::label).collect()
     }
 
     fn format(&self, panel: &Panel, row: &ChosenRow) -> String {

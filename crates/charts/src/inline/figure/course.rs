@@ -8,7 +8,7 @@ use super::lanes::{choose_lanes, describe_lane, draw_lanes};
 use super::legend::draw_legend;
 use super::marks::{list_impact_bands, list_marks};
 use super::metrics::{MetricLines, choose_metrics};
-use super::plot::{Level, LinePlot, Shade, TIMES_HEIGHT, TOP};
+use super::plot::{Level, LinePlot, Shade, TOP};
 use super::range::{choose_range, list_gaps, list_key_times, measure_step};
 use super::selection::{ShownLine, choose_lines};
 use super::{Figure, FigureOptions, Omitted};
@@ -86,7 +86,7 @@ pub(super) fn draw_courses(
     let day = if options.is_dated { String::new() } else { options.name_other_day(axis) };
     let mut figure = Figure::new(content, [day, omitted.describe()]);
     if let Some(names) = name_shades(&options.episodes, axis.to_window()) {
-        figure.add_detail(&format!("Shaded: {names}"));
+        figure.add_detail(&format!("Red strip: {names}"));
     }
     Some(figure)
 }
@@ -146,19 +146,13 @@ impl Course {
     fn draw(&self, axis: TimeAxis, height: f64, options: &FigureOptions) -> Drawing {
         // Beyond its own range, a chart on a shared axis is empty although there is data.
         let drawn = options.crop(axis).unwrap_or(axis);
-        let shade_episodes = |mut drawing: Drawing| {
-            let bottom = drawing.height - TIMES_HEIGHT;
-            drawing.shapes.insert_str(0, &axis.draw_episodes(&options.episodes, TOP, bottom));
+        let add_strips = |mut drawing: Drawing| {
+            drawing.shapes.insert_str(0, &axis.draw_episodes(&options.episodes, TOP));
             drawing
         };
         if self.metric.is_binary {
             let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, drawn));
-            return shade_episodes(draw_lanes(
-                &self.shown,
-                &gaps.collect::<Vec<_>>(),
-                axis,
-                options,
-            ));
+            return add_strips(draw_lanes(&self.shown, &gaps.collect::<Vec<_>>(), axis, options));
         }
         let mut shades =
             Vec::from_iter(list_impact_bands(options, axis).into_iter().map(Shade::of_impact));
@@ -173,7 +167,7 @@ impl Course {
             shades,
             levels: levels.into_iter().collect(),
         };
-        let mut drawing = shade_episodes(plot.draw());
+        let mut drawing = add_strips(plot.draw());
         drawing.append(&draw_legend(&self.shown));
         drawing
     }
@@ -198,7 +192,7 @@ impl Course {
         let shade = |gap: TimeAxis| {
             let mut samples = others.iter().flat_map(|other| other.line.samples());
             let is_own = samples.any(|(at, _)| gap.start < at && at < gap.end);
-            Shade::of_gap(gap, if is_own { &first.line.name } else { "" })
+            Shade::of_gap(gap, if is_own { first.line.label() } else { "" })
         };
         gaps.into_iter().take(MAX_SHADED_GAPS).map(shade).collect()
     }

@@ -47,7 +47,7 @@ pub(super) fn describe_line(
     unit: &str,
     times: TimeFormat,
 ) -> Option<String> {
-    let name = if shown.line.name.is_empty() { "The value" } else { &shown.line.name };
+    let name = if shown.line.name.is_empty() { "The value" } else { shown.line.label() };
     let extremes = Extremes::of(&shown.line)?;
     let first = shown.line.samples().next()?;
     let last = shown.line.samples().next_back()?;

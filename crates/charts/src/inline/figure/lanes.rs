@@ -41,7 +41,7 @@ pub(super) fn draw_lanes(
     axis: TimeAxis,
     options: &FigureOptions,
 ) -> Drawing {
-    let names = lanes.iter().map(|lane| lane.line.name.as_str()).collect();
+    let names = lanes.iter().map(|lane| lane.line.label()).collect();
     let mut drawing = Drawing { height: TOP, ..Drawing::default() };
     for ((lane, name), gaps) in lanes.iter().zip(fit_names(names, options)).zip(gaps) {
         drawing.append(&draw_lane(&lane.line, &name, gaps, axis));
@@ -110,5 +110,5 @@ pub(super) fn describe_lane(line: &Line, gaps: &[TimeAxis], times: TimeFormat) -
     if flips > MAX_LISTED_FLIPS {
         parts.push(format!("and {}", format_count(flips - MAX_LISTED_FLIPS, "more change")));
     }
-    Some(format!("{}: {}.{}", line.name, parts.join(", "), describe_gaps(gaps, times)))
+    Some(format!("{}: {}.{}", line.label(), parts.join(", "), describe_gaps(gaps, times)))
 }

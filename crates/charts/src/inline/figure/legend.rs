@@ -2,7 +2,7 @@
 
 use super::drawing::Drawing;
 use super::selection::ShownLine;
-use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
+use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten_series_name, strip_series_names};
 use crate::inline::shapes::escape_text;
 
 /// In pixels.
@@ -16,7 +16,7 @@ const MAX_COLUMNS: usize = 3;
 
 pub(super) fn draw_legend(lines: &[ShownLine]) -> Drawing {
     let lines: Vec<&ShownLine> = lines.iter().filter(|shown| !shown.line.name.is_empty()).collect();
-    let names: Vec<&str> = lines.iter().map(|shown| shown.line.name.as_str()).collect();
+    let names: Vec<&str> = lines.iter().map(|shown| shown.line.label()).collect();
     let longest = names.iter().map(|name| measure(name)).fold(0.0, f64::max);
     let measure_room =
         |width: f64, columns: usize| width / columns as f64 - SAMPLE_WIDTH - 2.0 * PADDING;
@@ -24,7 +24,7 @@ pub(super) fn draw_legend(lines: &[ShownLine]) -> Drawing {
     let columns = (1..=MAX_COLUMNS.min(lines.len())).rfind(fits).unwrap_or(1);
     let labels = LAYOUT_WIDTHS.map(|width| {
         let room = measure_room(width.into(), columns);
-        let entries = lines.iter().zip(strip_shared_words(names.clone(), room));
+        let entries = lines.iter().zip(strip_series_names(names.clone(), room));
         let mut markup = String::new();
         for (position, (shown, name)) in entries.enumerate() {
             let x = f64::from(width) * (position % columns) as f64 / columns as f64;
@@ -33,7 +33,7 @@ pub(super) fn draw_legend(lines: &[ShownLine]) -> Drawing {
             markup.push_str(&format!(
                 "<text x=\"{:.0}\" y=\"{y}\" dy=\"4\" fill=\"var(--text)\">{}</text>",
                 x + SAMPLE_WIDTH + PADDING,
-                escape_text(&shorten(name, room))
+                escape_text(&shorten_series_name(name, room))
             ));
         }
         markup

@@ -4,7 +4,8 @@ use super::claim::ClaimText;
 use crate::binary::{are_states, shorten_host_names};
 use crate::lines::build_line;
 use crate::model::{Line, LineKind, TimePlot, normalize_unit};
-use crate::{ChartParams, distinguishing_names};
+use crate::names::Spelling;
+use crate::{ChartParams, distinguishing_names, list_display_names};
 use evidence::display::capitalize;
 use evidence::query::promql::{self, Metric};
 use evidence::reading::Series;
@@ -45,14 +46,21 @@ impl MetricLines {
     pub fn new(metric: &Metric<'_>, params: &ChartParams<'_>, is_mixed: bool) -> Self {
         let unit = name_unit(metric, if is_mixed { "" } else { params.unit });
         let names = match metric.series.as_slice() {
-            [only] => vec![name_group(only, params.query.ask.text())],
+            [only] => vec![name_group(only, params.query.ask.text(), Spelling::Value)],
             all => distinguishing_names(all.iter().copied()),
+        };
+        let display_names = match metric.series.as_slice() {
+            [only] => vec![name_group(only, params.query.ask.text(), Spelling::Readable)],
+            all => list_display_names(all.iter().copied()),
         };
         let label_names = list_label_names(&metric.series, &names);
         let build = |(series, name): (&&Series, &String)| {
             build_line(name, 0, series, &reduce(series, series.points.len(), params.step_secs))
         };
         let mut lines: Vec<Line> = metric.series.iter().zip(&names).map(build).collect();
+        for (line, name) in lines.iter_mut().zip(display_names) {
+            line.display_name = Some(name);
+        }
         shorten_host_names(&mut lines);
         let values = || lines.iter().flat_map(Line::samples).map(|(_, value)| value);
         let is_binary =
@@ -79,6 +87,7 @@ impl MetricLines {
         let mut measured = lines.iter_mut().filter(|line| line.kind != LineKind::Reference);
         if let (Some(only), None) = (measured.next(), measured.next()) {
             only.name.clear();
+            only.display_name = None;
         }
         Self {
             unit: unit.to_owned(),
@@ -219,12 +228,12 @@ fn name_scaled_unit(expression: &str) -> Option<&'static str> {
 
 /// Names a lone aggregated series by its label values, which say which group it is. Values that the
 /// query itself selects are left out. Empty for a series that is not aggregated.
-fn name_group(series: &Series, query: &str) -> String {
+fn name_group(series: &Series, query: &str, spelling: Spelling) -> String {
     if ["__name__", "job"].iter().any(|key| series.label(key).is_some()) {
         return String::new();
     }
-    let values = series.labels.iter().map(|(_, value)| value.as_str());
-    values.filter(|value| !query.contains(&promql::quote(value))).collect::<Vec<_>>().join(", ")
+    let labels = series.labels.iter().filter(|(_, value)| !query.contains(&promql::quote(value)));
+    labels.map(|(key, value)| spelling.write(key, value)).collect::<Vec<_>>().join(", ")
 }
 
 /// The labels whose value is in the name of every series that has them.

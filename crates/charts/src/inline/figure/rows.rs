@@ -111,7 +111,7 @@ pub(super) fn tabulate(
         let (metric, line) = lines.get(row.position)?;
         let value = format(row).unwrap_or_else(|| "No value".to_owned());
         let title = if is_mixed { metric.title() } else { String::new() };
-        Some(TableRow::new(arrange(title, line.name.clone(), value), row.is_cited))
+        Some(TableRow::new(arrange(title, line.label().to_owned(), value), row.is_cited))
     };
     let mut table = TableProof::new(
         arrange("Metric".to_owned(), name_column(metrics), "Value".to_owned()),
@@ -119,7 +119,7 @@ pub(super) fn tabulate(
     );
     let mut omitted = Omitted { series: lines.len() - chosen.len(), ..Omitted::default() };
     if let (Some(value), Some((_, first))) = (common, lines.first()) {
-        let name = format!("{} and {} others", first.name, lines.len() - 1);
+        let name = format!("{} and {} others", first.label(), lines.len() - 1);
         let cells = arrange(String::new(), name, format!("{value} each"));
         table.rows = vec![TableRow::new(cells, cited > 0)];
         omitted.series = 0;

@@ -244,7 +244,7 @@ fn errors_that_come_and_go_are_marked_at_their_peak() {
     let figure = draw("requests", "", &all, &claim("Some had the status 500."));
     let ChartProof { description, .. } = chart(&figure);
     assert!(
-        description.starts_with("500 was 2 at 03:05:00. It was 0 at 03:09:50."),
+        description.starts_with("status 500 was 2 at 03:05:00. It was 0 at 03:09:50."),
         "{description}"
     );
 }
@@ -279,7 +279,7 @@ fn states_are_lanes() {
     let all = [target("a", levels(&[(1.0, 30)])), target("b", levels(&[(1.0, 12), (0.0, 18)]))];
     assert_eq!(
         chart(&draw("up", "", &all, &claim(""))).description,
-        "b: 1 from 03:00:00, 0 from 03:02:00. a: 1 from 03:00:00."
+        "instance b: 1 from 03:00:00, 0 from 03:02:00. instance a: 1 from 03:00:00."
     );
 }
 
@@ -364,4 +364,28 @@ fn a_marked_value_has_the_unit_of_its_axis() {
     let figure = draw("age_seconds", "s", &all, &claim("The oldest reached 331 s."));
     let ChartProof { svg, description, .. } = chart(&figure);
     assert!(list_texts(svg).contains(&"331 s") && description.contains("331 s"), "{description}");
+}
+
+#[test]
+fn a_number_is_shown_with_its_label_and_hidden_by_its_stored_name() {
+    for (query, values) in [("lag", &[2.0, 5.0][..]), ("up", &[1.0, 0.0]), ("lag", &[2.0])] {
+        let all = ["3", "4", "5"].map(|number| series(&[("partition", number)], values.to_vec()));
+        let mut view = ProofView::default();
+        view.hidden_series = vec!["4".to_owned()];
+        let figure = draw(query, "", &all, &FigureOptions { view: Some(view), ..claim("") });
+        assert_eq!(figure.series, ["3", "4", "5"]);
+        let content = format!("{:?}", figure.content);
+        assert!(content.contains("partition 3") && content.contains("partition 5"), "{content}");
+        assert!(!content.contains("partition 4") && !content.contains(">3<"), "{content}");
+    }
+}
+
+#[test]
+fn an_episode_is_a_strip_above_the_plot() {
+    let options = FigureOptions { episodes: vec![Episode::new(at(20), Some(at(50)))], ..claim("") };
+    let figure = draw("lag", "", &[series(&[], levels(&[(2.0, 11)]))], &options);
+    assert_eq!(figure.detail, "Red strip: episode 1");
+    let svg = &chart(&figure).svg;
+    assert!(svg.contains(r#"x1="20.00%" x2="50.00%" y1="15" y2="15""#), "{svg}");
+    assert!(!svg.contains("--episode"), "{svg}");
 }

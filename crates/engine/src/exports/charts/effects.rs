@@ -8,8 +8,8 @@ use crate::parsing::{StoredEvidence, parse_evidence};
 use crate::queries::effects::series_namer;
 use analysis::framework::selection::within;
 use api::error::ApiError;
-use charts::distinguishing_names;
 use charts::inline::{EffectFigure, EffectRow, FigureOptions, Tone, name_unit};
+use charts::{distinguishing_names, list_display_names};
 use evidence::query::promql::{infer_share_unit, split_by_metric};
 use evidence::query::zero_fill::strip_zero_fill;
 use evidence::reading::Series;
@@ -23,6 +23,7 @@ use ledger::proof::{Proof, ProofContent};
 use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::Assessment;
 use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
+use std::collections::BTreeMap;
 use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.
@@ -46,7 +47,8 @@ pub(crate) async fn prove_effect(
     let earlier_count = first.series.len();
     let mut all = first.series;
     all.extend(second.series);
-    let names = list_masked_names(&all);
+    let masked = copy_masked_labels(&all);
+    let names = distinguishing_names(&masked);
     let query = strip_zero_fill(effect.ask.text());
     let metrics = split_by_metric(query, &all);
     let set_unit = find_unit(state, after.evidence, assessment.as_ref())
@@ -83,6 +85,13 @@ pub(crate) async fn prove_effect(
     };
     let series = figure.rows.iter().map(|row| row.name.clone()).collect();
     figure.rows.retain(|row| !options.hides(&row.name));
+    let display_names: BTreeMap<&String, String> =
+        names.iter().zip(list_display_names(&masked)).collect();
+    for row in &mut figure.rows {
+        if let Some(name) = display_names.get(&row.name) {
+            row.name.clone_from(name);
+        }
+    }
     let only_after = after.series.keys().filter(|key| !before.series.contains_key(*key));
     let detail = match (before.series.len() + only_after.count()).saturating_sub(figure.rows.len())
     {
@@ -107,11 +116,11 @@ pub(super) fn find_unit<'a>(
 }
 
 /// Masks copies, because a measurement identifies its series by their real labels.
-fn list_masked_names(series: &[Series]) -> Vec<String> {
+fn copy_masked_labels(series: &[Series]) -> Vec<Series> {
     let copy_labels = |one: &Series| Series::new(one.labels.clone(), Vec::new(), 0);
     let mut copies: Vec<Series> = series.iter().map(copy_labels).collect();
     copies.iter_mut().for_each(mask_labels);
-    distinguishing_names(&copies)
+    copies
 }
 
 /// The keys of [`Measurement::series`] to show. An empty one stands for the whole measurement.
