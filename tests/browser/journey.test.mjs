@@ -121,7 +121,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
   }
   await follow(page, "Actions for H-2");
   await follow(page, "Mark as root cause");
-  await inDialog(page, () => into(page, "How did the trigger cause the impact?", "slow disks hold the lock. "));
+  await inDialog(page, () => into(page, "What caused it?", "slow disks hold the lock. "));
 
   await follow(page, "Post-mortem");
   await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();

@@ -475,7 +475,7 @@ step("the coordinator's conclusion reaches everyone", async () => {
   await goTo(ada, "Hypotheses");
   await act(ada, async (page) => {
     await follow(page.getByRole("article", { name: "H-2" }), "Mark as root cause");
-    const question = "How did the trigger cause the impact?";
+    const question = "What caused it?";
     const draft = await dialog(page).getByLabel(question).inputValue();
     assert.deepEqual([TRIGGER, CAUSE, WRONG_STEP].map((text) => draft.includes(text)), [true, true, false], draft);
     await complete(page, { fill: { [question]: CONCLUSION, "Title of the report": REPORT_TITLE }, submit: "Mark as root cause" });
@@ -488,8 +488,10 @@ step("the coordinator's conclusion reaches everyone", async () => {
   await expectText(region(wall, "Hypotheses"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
 });
 
-step("the status and the chat use the conclusion's words", async () => {
+step("the status and the chat use the conclusion's words, once the coordinator accepts them", async () => {
   const words = `Root cause: ${CONCLUSION}`;
+  await expectText(status(ada), ["Out of date", `Draft ${words}`]);
+  await act(ada, (page) => acceptDrafts(page));
   await expectText(status(ada), [words], ["Draft", "Out of date", "Leading"]);
   await expectText(main(wall), [CONCLUSION], ["Out of date"]);
   assert.ok((await readChatCopy(ada)).includes(words));

@@ -15,6 +15,11 @@ pub(crate) const OWN_CAUSE: &str = "own";
 pub(crate) const UNKNOWN_CAUSE: &str = "unknown";
 /// The label of [`UNKNOWN_CAUSE`], which becomes the summary unless the person writes one.
 pub(crate) const UNKNOWN_CAUSE_TEXT: &str = "The cause is not known.";
+/// The choice of a hypothesis that cannot be marked starts with this, and goes on with its ID.
+pub(crate) const UNSUPPORTED_CAUSE: &str = "own:";
+/// The two choices for a status in somebody's own words.
+pub(crate) const KEEP_STATUS: &str = "keep";
+pub(crate) const REPLACE_STATUS: &str = "replace";
 
 /// The fixes and the periods of impact.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -23,6 +28,8 @@ pub struct Answers {
     /// Whether the form listed any action. Only then does an empty `fixes` say that none was the fix.
     lists_actions: bool,
     fixes: Vec<String>,
+    /// The text of each action, by its ID. Only the changed texts of `fixes` are saved.
+    wordings: BTreeMap<String, String>,
     /// A further fix that is not on record, and when it was done.
     new_fix: String,
     new_fix_at: String,
@@ -35,7 +42,7 @@ pub struct Answers {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Ending {
-    /// The IDs of the root causes, or else [`OWN_CAUSE`] or [`UNKNOWN_CAUSE`].
+    /// The IDs of the root causes, or else [`OWN_CAUSE`], [`UNSUPPORTED_CAUSE`] or [`UNKNOWN_CAUSE`].
     causes: Vec<String>,
     /// By the ID of their hypothesis. Only those of `causes` are saved.
     conclusions: BTreeMap<String, String>,
@@ -43,6 +50,8 @@ pub struct Ending {
     /// The hypothesis for which the form offered a trigger.
     trigger_of: String,
     impact: String,
+    /// [`KEEP_STATUS`], [`REPLACE_STATUS`] or blank. A summary replaces the status in any case.
+    status: String,
     opens_report: bool,
 }
 
@@ -69,7 +78,9 @@ pub async fn resolve_with_fixes(
     let mut first = ending.list_cause_commands(&state)?;
     first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
     let mut last = Vec::from_iter(ending.write_impact(&state));
-    last.push(Command::Resolve { summary: ending.complete_summary(summary), at });
+    let summary = ending.complete_summary(&state, summary, &answers)?;
+    last.push(Command::Resolve { summary, at });
+    last.extend(answers.reword_fixes(&state));
 
     let into_batch = move |first| answers.into_batch(first, last);
     let batch = match ending.find_triggered_hypothesis() {
@@ -92,6 +103,7 @@ pub async fn name_fixes(
     let state = super::load_snapshot(&slug, None).await?.state;
     let new_fix = answers.read_new_fix(&super::request::incident_times(&slug).await?, None)?;
     let first = Vec::from_iter(new_fix.as_ref().map(commands::NewFix::to_command));
-    let batch = answers.into_batch(first, Vec::new());
+    let rewordings = answers.reword_fixes(&state);
+    let batch = answers.into_batch(first, rewordings);
     commands::save(&slug, &command_id, &state, batch, new_fix).await
 }

@@ -75,12 +75,13 @@ pub async fn mark_root_cause(
     let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
     let mut commands = Vec::new();
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
-        commands.extend(title_report(&state, hypothesis, &title));
         commands.push(Command::set_attribute(
             Some(hypothesis.into()),
             Attribute::Conclusion,
             conclusion,
         ));
+        // A title changes the draft of the status, which the conclusion must still recognize.
+        commands.extend(title_report(&state, hypothesis, &title));
     }
     commands.extend(match rival {
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
@@ -92,25 +93,33 @@ pub async fn mark_root_cause(
     execute(slug, command_id, batch).await
 }
 
-/// Adds `conclusion` as a hypothesis that `findings` support, and marks it as a root cause, in one write.
+/// Links `findings` to `hypothesis` as its support, and marks it as a root cause, in one write. Without
+/// a `hypothesis`, `conclusion` is added as one.
 #[server(prefix = "/rpc", endpoint = "state-cause")]
 pub async fn state_cause(
     slug: Slug,
     command_id: CommandId,
     conclusion: String,
     #[server(default)] findings: BTreeMap<String, String>,
+    #[server(default)] hypothesis: String,
 ) -> Result<CommandResult, ApiError> {
-    use super::request::{execute, invalid};
+    use super::request::{execute, invalid, parse_id};
+    use api::batch::Batch;
+    use ledger::id::AnyId;
 
     if findings.is_empty() {
         return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));
     }
-    let hypothesis = Command::NoteHunch { text: conclusion.clone() };
-    let batch = api::batch::Batch::creating(hypothesis, move |id| {
+    let add = Command::NoteHunch { text: conclusion.clone() };
+    let mark = move |id: AnyId| -> Vec<Command> {
         let set = |attribute, value: &str| Command::set_attribute(Some(id), attribute, value);
         let supports = findings.values().map(|finding| set(Attribute::SupportedBy, finding));
         supports.chain([set(Attribute::Conclusion, &conclusion)]).collect()
-    });
+    };
+    let batch: Batch = match parse_id::<HypothesisId>(&hypothesis)? {
+        Some(id) => mark(id.into()).into(),
+        None => Batch::creating(add, mark),
+    };
     execute(slug, command_id, batch).await
 }
 

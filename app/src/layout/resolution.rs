@@ -2,6 +2,7 @@
 //! corrects the fixes and the periods of impact later.
 
 mod cause;
+mod summary;
 
 use super::dialogs::form;
 use crate::api::resolution::{NameFixes, ResolveWithFixes};
@@ -9,6 +10,7 @@ use crate::ui::appearance;
 use crate::ui::dialog::{Dialog, DialogRequest};
 use crate::ui::field::{TextAreaField, TextField, hidden};
 use crate::ui::list::CollectView;
+use crate::ui::raw_text::TextArea;
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
 use evidence::display::format_count;
@@ -16,9 +18,9 @@ use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
-use ledger::rules::drafts::draft_final_impact;
 use ledger::rules::length::Length;
 use ledger::rules::resolution::encode_period;
+use ledger::rules::summary::draft_closing_impact;
 use ledger::view::item_title::describe_stale_summary;
 use ledger::view::resolution::{
     FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
@@ -39,16 +41,17 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     let impact = request.page.can_decide().then(|| render_impact(state));
     let (cause, fixes, periods) =
         (cause::render(request), render_fixes(state), render_periods(state));
+    let summary = summary::render(state);
     let fields = view! {
         {firing} {unconfirmed} {pending} {hidden("ending[opens_report]", true)}
-        {cause} {fixes} {impact} {periods}
+        {cause} {fixes} {impact} {summary} {periods}
         <details class="more-options">
             <summary>"More options"</summary>
             <div class="stack">
                 <TextAreaField
                     name="summary"
                     label="Summary"
-                    hint="The report starts with this. Without one, the status quotes the cause."
+                    hint="Only if the answers above do not say it. It becomes the status, and starts the report."
                     rows=2
                 />
                 <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
@@ -67,10 +70,8 @@ pub(super) fn name_fixes(state: &State) -> Dialog {
     Dialog { class: "dialog resolution", ..dialog }
 }
 
-/// What a person wrote, or else the findings about the impact.
 fn render_impact(state: &State) -> AnyView {
-    let written = state.impact.last().map(|impact| impact.text.clone());
-    let value = written.unwrap_or_else(|| draft_final_impact(state));
+    let value = draft_closing_impact(state);
     let warning = describe_stale_summary(state)
         .impact
         .map(|reason| notice(Tone::Warning, format!("The impact is out of date: {reason}")));
@@ -87,7 +88,7 @@ fn render_fixes(state: &State) -> AnyView {
     let choices = list_fix_choices(state);
     let has_actions = !choices.is_empty();
     let listed = has_actions.then(|| hidden("answers[lists_actions]", "true"));
-    let rows = choices.into_iter().map(render_fix).collect_view();
+    let rows = choices.into_iter().map(|choice| render_fix(state, choice)).collect_view();
     let (label, placeholder) = if has_actions {
         ("Another fix", "Add a fix that is not listed")
     } else {
@@ -131,15 +132,24 @@ fn render_fixes(state: &State) -> AnyView {
     .into_any()
 }
 
-fn render_fix(choice: FixChoice) -> AnyView {
+/// An action is usually worded as an instruction, so a chosen one can be reworded for the report.
+fn render_fix(state: &State, choice: FixChoice) -> AnyView {
     let FixChoice { id, text, done, is_selected, .. } = choice;
     let (tone, symbol) = appearance::of_action(choice.status);
     let outcome = status(tone, symbol, &choice.outcome);
+    let wording = state.actions.get(&id).map(|action| action.text.clone()).unwrap_or_default();
+    let (name, label) = (format!("answers[wordings][{id}]"), format!("Wording of {id}"));
     view! {
-        <label class="choice">
-            <input type="checkbox" name="answers[fixes][]" value=id.to_string() checked=is_selected/>
-            <span><b>{text}</b> " " <span class="meta">{done.short()}</span> " " {outcome}</span>
-        </label>
+        <div class="choice-with-fields">
+            <label class="choice">
+                <input type="checkbox" name="answers[fixes][]" value=id.to_string() checked=is_selected/>
+                <span><b>{text}</b> " " <span class="meta">{done.short()}</span> " " {outcome}</span>
+            </label>
+            <details>
+                <summary>"Reword for the report"</summary>
+                <TextArea text={wording} {..} class="input" name=name rows="2" aria-label=label/>
+            </details>
+        </div>
     }
     .into_any()
 }

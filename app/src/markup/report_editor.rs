@@ -16,6 +16,7 @@ use ledger::model::authoring::SectionKey;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::post_mortem::draft::{DraftSection, ReportDraft, SectionKind};
+use ledger::text::one_line;
 
 /// A draft, as it is edited for one audience.
 #[derive(Clone, Copy)]
@@ -93,6 +94,7 @@ fn draw_section(sheet: Sheet<'_>, section: &DraftSection) -> SectionScreen {
         start: FormStart {
             heading: if has_heading { section.name.clone() } else { String::new() },
             text: section.source.clone(),
+            offered: section.offered.clone(),
             basis: section.basis.clone(),
             placeholder: section.question.clone().unwrap_or_default(),
         },
@@ -104,6 +106,16 @@ fn draw_section(sheet: Sheet<'_>, section: &DraftSection) -> SectionScreen {
 fn draw_text(section: &DraftSection) -> Html {
     if !section.html.is_empty() {
         return adopt(&section.html);
+    }
+    if let Some(offered) = section.offered.as_ref().filter(|_| !section.is_removed) {
+        return html! {
+            div class="draft-question screen-only" {
+                p {
+                    (section.name) ": " (one_line(offered, usize::MAX)) " "
+                    span class="badge neutral" { "Draft, printed once you save it" }
+                }
+            }
+        };
     }
     let question = match &section.question {
         _ if section.kind == SectionKind::Suggested => "This would be a new section.",

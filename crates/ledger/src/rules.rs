@@ -41,6 +41,7 @@ mod ruling;
 pub mod scope;
 pub mod stale;
 pub mod steps;
+pub mod summary;
 pub mod supplier;
 mod support;
 mod test_result;

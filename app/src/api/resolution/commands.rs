@@ -1,6 +1,9 @@
 //! Turns the answers of the dialog that resolves an incident into one write.
 
-use super::{Answers, Ending, OWN_CAUSE, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT};
+use super::{
+    Answers, Ending, KEEP_STATUS, OWN_CAUSE, REPLACE_STATUS, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT,
+    UNSUPPORTED_CAUSE,
+};
 use crate::api::actions::forms::find_alert_effect;
 use crate::api::request::{execute, invalid, parse_event_time, parse_id, request_context};
 use api::actions::{MeasurementSteps, cite_hypothesis};
@@ -10,8 +13,9 @@ use evidence::time::{Micros, TimeContext};
 use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
 use ledger::model::command::{ActionCommand, Command, CommandResult};
 use ledger::model::event::Attribute;
-use ledger::model::state::State;
+use ledger::model::state::{Action, State};
 use ledger::rules::resolution::NO_FIX;
+use ledger::rules::summary::{SummaryTexts, find_kept_status, quote_item};
 
 /// An action that is first recorded when it is named as a fix.
 pub(super) struct NewFix {
@@ -46,6 +50,36 @@ impl Answers {
         Ok(Some(NewFix { text: cite_hypothesis(self.new_fix.clone(), cause), at }))
     }
 
+    /// An action has one text, so its new wording keeps its verdict and reaches every page.
+    pub(super) fn reword_fixes(&self, state: &State) -> Vec<Command> {
+        let reword = |fix: &Action| {
+            let text = self.read_wording(fix);
+            let is_changed = !is_same_text(&fix.text, text);
+            is_changed.then(|| Command::EditText { item: fix.id.into(), text: text.to_owned() })
+        };
+        self.list_recorded_fixes(state).into_iter().filter_map(reword).collect()
+    }
+
+    /// Oldest first. The ledger refuses the IDs that this leaves out.
+    fn list_recorded_fixes<'a>(&self, state: &'a State) -> Vec<&'a Action> {
+        let ids = self.fixes.iter().filter_map(|id| id.parse::<ActionId>().ok());
+        let mut fixes: Vec<&Action> =
+            ids.filter_map(|id| state.actions.get(&id)).map(AsRef::as_ref).collect();
+        fixes.sort_by_key(|fix| fix.done.as_ref().map(|done| done.at));
+        fixes
+    }
+
+    fn read_wording<'a>(&'a self, fix: &'a Action) -> &'a str {
+        let typed = self.wordings.get(&fix.id.to_string());
+        typed.filter(|text| !text.trim().is_empty()).unwrap_or(&fix.text)
+    }
+
+    fn quote_fixes(&self, state: &State) -> Vec<String> {
+        let recorded = self.list_recorded_fixes(state).into_iter();
+        let new_fix = Some(self.new_fix.clone()).filter(|text| !text.trim().is_empty());
+        recorded.map(|fix| quote_item(self.read_wording(fix), fix.id)).chain(new_fix).collect()
+    }
+
     /// Runs `first`, `last` and then these answers. An action that `first` records is one of the fixes.
     pub(super) fn into_batch(self, mut first: Vec<Command>, mut last: Vec<Command>) -> Batch {
         if self.new_fix.trim().is_empty() {
@@ -77,10 +111,10 @@ impl Ending {
     pub(super) fn list_cause_commands(&self, state: &State) -> Result<Vec<Command>, ApiError> {
         let mut commands = Vec::new();
         for cause in self.causes.iter().filter(|cause| *cause != UNKNOWN_CAUSE) {
-            if cause == OWN_CAUSE {
-                commands.extend(self.write_own_cause(state)?);
+            if let Some(text) = self.find_own_words(cause) {
+                commands.extend(write_own_cause(state, text)?);
             } else if let Some(id) = parse_id::<HypothesisId>(cause)? {
-                let text = self.conclusions.get(cause).map_or("", String::as_str);
+                let text = self.read_conclusion(cause);
                 let concluded = state.find_conclusion(id).and(state.hypotheses.get(&id));
                 if concluded.is_none_or(|concluded| !is_same_text(&concluded.text, text)) {
                     let item = Some(id.into());
@@ -91,15 +125,16 @@ impl Ending {
         Ok(commands)
     }
 
-    fn write_own_cause(&self, state: &State) -> Result<Option<Command>, ApiError> {
-        let text = self.own_cause.as_str();
-        if text.trim().is_empty() {
-            let why = "the cause is empty. Describe it, or choose that it is not known";
-            return Err(invalid("resolve the incident", why));
+    fn read_conclusion(&self, hypothesis: &str) -> &str {
+        self.conclusions.get(hypothesis).map_or("", String::as_str)
+    }
+
+    /// The text of a choice that marks no hypothesis.
+    fn find_own_words(&self, cause: &str) -> Option<&str> {
+        match cause {
+            OWN_CAUSE => Some(&self.own_cause),
+            _ => Some(self.read_conclusion(cause.strip_prefix(UNSUPPORTED_CAUSE)?)),
         }
-        let written = state.attribute(None, Attribute::RootCause).unwrap_or_default();
-        let is_new = !is_same_text(written, text);
-        Ok(is_new.then(|| Command::set_attribute(None, Attribute::RootCause, text)))
     }
 
     /// Saving an unchanged impact would give it a new author, and clear the warning that it is stale.
@@ -109,13 +144,48 @@ impl Ending {
         is_new.then(|| Command::WriteImpact { text: self.impact.clone() })
     }
 
-    pub(super) fn complete_summary(&self, summary: String) -> String {
+    /// A blank result leaves a status in somebody's own words as it is.
+    pub(super) fn complete_summary(
+        &self,
+        state: &State,
+        summary: String,
+        answers: &Answers,
+    ) -> Result<String, ApiError> {
         let is_unknown = self.causes.iter().any(|cause| cause == UNKNOWN_CAUSE);
-        if is_unknown && summary.trim().is_empty() {
-            UNKNOWN_CAUSE_TEXT.to_owned()
-        } else {
-            summary
+        Ok(match self.status.as_str() {
+            _ if !summary.trim().is_empty() => summary,
+            REPLACE_STATUS => self.draft_summary(state, answers)?,
+            // Without a cause the ledger needs a summary, and the person has chosen this one.
+            KEEP_STATUS if is_unknown => find_kept_status(state)
+                .map_or_else(|| UNKNOWN_CAUSE_TEXT.to_owned(), |status| status.text.clone()),
+            _ if is_unknown => UNKNOWN_CAUSE_TEXT.to_owned(),
+            _ => summary,
+        })
+    }
+
+    /// Uses the answers of the form, which the state does not have yet.
+    fn draft_summary(&self, state: &State, answers: &Answers) -> Result<String, ApiError> {
+        let mut texts = SummaryTexts::of(state);
+        if !self.causes.is_empty() {
+            let causes = self.causes.iter().map(|cause| self.quote_cause(cause));
+            texts.causes = causes.collect::<Result<_, _>>()?;
         }
+        if !self.impact.trim().is_empty() {
+            texts.impact.clone_from(&self.impact);
+        }
+        texts.fixes = answers.quote_fixes(state);
+        Ok(texts.join())
+    }
+
+    fn quote_cause(&self, cause: &str) -> Result<String, ApiError> {
+        if cause == UNKNOWN_CAUSE {
+            return Ok(UNKNOWN_CAUSE_TEXT.to_owned());
+        }
+        if let Some(text) = self.find_own_words(cause) {
+            return Ok(text.to_owned());
+        }
+        let id = parse_id::<HypothesisId>(cause)?;
+        Ok(id.map(|id| quote_item(self.read_conclusion(cause), id)).unwrap_or_default())
     }
 
     pub(super) fn find_only_hypothesis(&self) -> Option<HypothesisId> {
@@ -127,6 +197,16 @@ impl Ending {
     pub(super) fn find_triggered_hypothesis(&self) -> Option<HypothesisId> {
         self.trigger_of.parse().ok().filter(|_| self.causes.contains(&self.trigger_of))
     }
+}
+
+fn write_own_cause(state: &State, text: &str) -> Result<Option<Command>, ApiError> {
+    if text.trim().is_empty() {
+        let why = "the cause is empty. Describe it, or choose that it is not known";
+        return Err(invalid("resolve the incident", why));
+    }
+    let written = state.attribute(None, Attribute::RootCause).unwrap_or_default();
+    let is_new = !is_same_text(written, text);
+    Ok(is_new.then(|| Command::set_attribute(None, Attribute::RootCause, text)))
 }
 
 /// A form without scripts sends its line breaks as CRLF.

@@ -1,7 +1,7 @@
-//! The dialog in which a person marks a root cause, and says how the trigger caused the impact.
+//! The dialog in which a person marks a root cause, starting from the sentence of its hypothesis.
 
 use super::dialogs::prerequisite;
-use super::trigger;
+use super::{state_cause, trigger};
 use crate::api::root_cause::{CauseTimes, MarkRootCause, load_cause_times};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{TextAreaField, TextField, hidden};
@@ -10,10 +10,12 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
+use ledger::model::event::Attribute;
 use ledger::model::state::{Hypothesis, State};
 use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use ledger::rules::{
-    HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
+    HypothesisState, find_dismissal, find_dispute, has_tested_rival, is_candidate, passed_tests,
+    root_causes, state_of,
 };
 use ledger::view::item_title::quote_title;
 use leptos::prelude::*;
@@ -25,6 +27,20 @@ pub(crate) fn is_concluded(state: &State, id: HypothesisId) -> bool {
 
 fn is_marked(state: &State, id: HypothesisId) -> bool {
     root_causes(state).iter().any(|cause| cause.id == id)
+}
+
+/// Whether the hypothesis is open, and only the lack of support keeps it from being marked.
+pub(crate) fn lacks_support(state: &State, hypothesis: &Hypothesis) -> bool {
+    match state_of(state, hypothesis) {
+        HypothesisState::Surviving(_) | HypothesisState::Contradicted => false,
+        HypothesisState::Hunch => {
+            find_dismissal(state, hypothesis).is_none()
+                && state
+                    .attribute(Some(hypothesis.id.into()), Attribute::ContributingFactor)
+                    .is_none()
+        }
+        _ => is_candidate(state, hypothesis),
+    }
 }
 
 pub(crate) fn conclude(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> Dialog {
@@ -42,6 +58,9 @@ pub(crate) fn conclude(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> 
             "Resolve its contradiction or missed prediction first.",
             ().into_any(),
         ),
+        _ if lacks_support(state, hypothesis) && state_cause::has_unused_findings(state) => {
+            Dialog::new(title, state_cause::render_form(state, Some(hypothesis))).wide()
+        }
         _ => prerequisite(
             &title,
             "It needs a Cause or Trigger step, a supporting finding or a test result first.",
@@ -57,13 +76,6 @@ fn render_form(
 ) -> AnyView {
     let (state, id) = (request.state, hypothesis.id);
     let ConclusionDraft { text, title, .. } = draft_conclusion(state, hypothesis);
-    let hint = if is_concluded(state, id) {
-        "Page one of the report, the status and the chat use these words."
-    } else {
-        "Rewrite this draft as one or two sentences for a reader who was not there: what changed, \
-         what that broke, and why users noticed. Page one of the report, the status and the chat use \
-         your words."
-    };
     let cautions = render_cautions(state, hypothesis);
     let trigger = trigger::render_field(request, id);
     let cause_time = render_cause_time(request, id);
@@ -73,10 +85,11 @@ fn render_form(
             {hidden("hypothesis", id)} {cautions}
             <TextAreaField
                 name="conclusion"
-                label="How did the trigger cause the impact?"
+                label="What caused it?"
                 value=text
-                hint
-                rows=5
+                hint="The hypothesis, the report and the chat use these words. Change them only if a reader \
+                      who was not there needs more."
+                rows=4
                 required=true
             />
             <TextField name="title" label="Title of the report" value=title/>

@@ -45,6 +45,8 @@ struct Editor {
     label: &'static str,
     text: String,
     is_draft: bool,
+    /// A newer draft, which the editor does not start from unless the person chooses it.
+    offered: Option<String>,
     warning: Option<String>,
 }
 
@@ -53,8 +55,10 @@ impl Editor {
     fn list(request: &DialogRequest<'_>) -> [Self; 3] {
         let summary = status_summary(request.state, request.names, &request.page.me());
         let drafts = offer_drafts(request.state);
+        let status =
+            summary.status.filter(|_| !starts_from_draft(request) || drafts.status.is_none());
         [
-            Self::new("Current status", summary.status, drafts.status, drafts.stale.status),
+            Self::new("Current status", status, drafts.status, drafts.stale.status),
             Self::new("Impact", summary.impact, drafts.impact, drafts.stale.impact),
             Self::new("Next step", summary.next_step, drafts.next_step, drafts.stale.next_step),
         ]
@@ -67,14 +71,15 @@ impl Editor {
         warning: Option<String>,
     ) -> Self {
         // Saving a stale text again would clear its warning, so the editor starts from the new draft.
-        let draft = draft.filter(|_| warning.is_some() || written.is_none());
+        let (draft, offered) =
+            if warning.is_some() || written.is_none() { (draft, None) } else { (None, draft) };
         let is_draft = draft.is_some();
         let text = draft.or(written.map(|written| written.text.0)).unwrap_or_default();
-        Self { label, text, is_draft, warning }
+        Self { label, text, is_draft, offered, warning }
     }
 
     fn render(self, page: PageContext, name: &'static str) -> AnyView {
-        let Self { label, text, is_draft, warning } = self;
+        let Self { label, text, is_draft, warning, .. } = self;
         let origin = is_draft.then(|| view! { " " <span class="badge neutral">"Draft"</span> });
         view! {
             <div class="field summary-field">
@@ -89,16 +94,38 @@ impl Editor {
     }
 }
 
+fn starts_from_draft(request: &DialogRequest<'_>) -> bool {
+    request.param("start") == Some("draft")
+}
+
 fn update_status(request: &DialogRequest<'_>) -> Dialog {
     let page = request.page;
-    let editors = Editor::list(request).into_iter().zip(["status", "impact", "next_step"]);
+    let [status, impact, next_step] = Editor::list(request);
+    let offer = status.offered.as_deref().map(offer_drafted_status);
+    let fields = vec![
+        status.render(page, "status"),
+        offer.into_any(),
+        impact.render(page, "impact"),
+        next_step.render(page, "next_step"),
+    ];
+    // What was typed into the other form must not take the place of the draft.
+    let name = if starts_from_draft(request) { "update-drafted-status" } else { "update-status" };
     let form = view! {
-        <DialogForm action={Submission::to::<UpdateSummary>()} name="update-status" submit="Save">
-            {editors.map(|(editor, name)| editor.render(page, name)).collect_view()}
+        <DialogForm action={Submission::to::<UpdateSummary>()} name submit="Save">
+            {fields}
             {dialog_button("Read the incident's description", "link", "incident-details", &[])}
         </DialogForm>
     };
     Dialog::new("Update the status", form)
+}
+
+/// The draft has the cause and the latest action, so that nobody has to type them again.
+fn offer_drafted_status(draft: &str) -> AnyView {
+    let link =
+        dialog_button("Start from this draft", "link", "update-status", &[("start", "draft")]);
+    let text = one_line(draft, usize::MAX);
+    view! { <p class="meta"><span class="badge neutral">"Draft"</span> " " {text} " " {link}</p> }
+        .into_any()
 }
 
 fn edit_field(request: &DialogRequest<'_>) -> Dialog {

@@ -2,8 +2,8 @@
 //!
 //! The style sheet shows only the fields of the chosen answer.
 
-use crate::api::resolution::{OWN_CAUSE, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT};
-use crate::features::hypotheses::conclusion::{list_cautions, offer_trigger};
+use crate::api::resolution::{OWN_CAUSE, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT, UNSUPPORTED_CAUSE};
+use crate::features::hypotheses::conclusion::{lacks_support, list_cautions, offer_trigger};
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::DialogRequest;
@@ -57,6 +57,12 @@ fn render_choices(request: &DialogRequest<'_>) -> AnyView {
         let fields = render_conclusion(request, hypothesis, leading == Some(id));
         rows.push(render_choice(chosen, id.to_string(), label.into_any(), Some(fields)));
     }
+    for hypothesis in state.hypotheses.values().filter(|other| lacks_support(state, other)) {
+        let id = hypothesis.id;
+        let label = view! { {explanation_title(state, hypothesis)} " " {id_chip(id)} };
+        let (value, fields) = (format!("{UNSUPPORTED_CAUSE}{id}"), render_unsupported(hypothesis));
+        rows.push(render_choice(chosen, value, label.into_any(), Some(fields)));
+    }
     // Without scripts the field could be hidden and required, which would block the form.
     let is_hydrated = use_hydrated();
     let text = written.unwrap_or_default().to_owned();
@@ -72,7 +78,7 @@ fn render_choices(request: &DialogRequest<'_>) -> AnyView {
             required=move || is_hydrated.get() && chosen.get() == OWN_CAUSE
         />
     };
-    let label = if supported.is_empty() { "In your own words" } else { "Something else" };
+    let label = if rows.is_empty() { "In your own words" } else { "Something else" };
     rows.push(render_choice(chosen, OWN_CAUSE.to_owned(), label.into_any(), Some(own.into_any())));
     let unknown = UNKNOWN_CAUSE_TEXT.trim_end_matches('.').into_any();
     rows.push(render_choice(chosen, UNKNOWN_CAUSE.to_owned(), unknown, None));
@@ -88,6 +94,22 @@ fn list_supported(state: &State) -> Vec<&Hypothesis> {
     state.hypotheses.values().map(AsRef::as_ref).filter(is_supported).collect()
 }
 
+/// The ledger would not mark this hypothesis, so its sentence is saved as the person's own words.
+fn render_unsupported(hypothesis: &Hypothesis) -> AnyView {
+    let (id, text) = (hypothesis.id, hypothesis.text.clone());
+    let (name, label) = (format!("ending[conclusions][{id}]"), format!("Wording of {id}"));
+    view! {
+        <div class="stack tight">
+            <TextArea text={text} {..} class="input" name=name rows="3" aria-label=label/>
+            <p class="meta">
+                "No finding or test supports it. The report will give it as your own words, and the \
+                 hypothesis stays open."
+            </p>
+        </div>
+    }
+    .into_any()
+}
+
 fn render_choice(
     chosen: RwSignal<String>,
     value: String,
@@ -96,7 +118,7 @@ fn render_choice(
 ) -> AnyView {
     let is_checked = chosen.get_untracked() == value;
     view! {
-        <div class="cause-choice">
+        <div class="choice-with-fields">
             <label class="choice">
                 <input
                     type="radio"
@@ -113,14 +135,6 @@ fn render_choice(
     .into_any()
 }
 
-/// A hypothesis that a person typed is their account already, which its steps would only repeat.
-fn draft_cause(state: &State, hypothesis: &Hypothesis) -> String {
-    let draft = draft_conclusion(state, hypothesis).text;
-    let typed = format!("{}.", hypothesis.text.trim_end_matches('.'));
-    let suggestion = state.attribute(Some(hypothesis.id.into()), Attribute::DraftConclusion);
-    if suggestion.is_none() && draft.starts_with(&format!("{typed} ")) { typed } else { draft }
-}
-
 /// The form has one field for a trigger, so only one hypothesis `offers_trigger`.
 fn render_conclusion(
     request: &DialogRequest<'_>,
@@ -128,12 +142,12 @@ fn render_conclusion(
     offers_trigger: bool,
 ) -> AnyView {
     let (state, id) = (request.state, hypothesis.id);
-    let text = draft_cause(state, hypothesis);
+    let text = draft_conclusion(state, hypothesis).text;
     let name = format!("ending[conclusions][{id}]");
     let label = format!("How did it cause the impact? ({id})");
     let is_draft = state.find_conclusion(id).is_none();
     let hint = is_draft.then(|| {
-        view! { <p class="meta">"This is a draft. The report will give it as your conclusion."</p> }
+        view! { <p class="meta">"The report will give these words as your conclusion."</p> }
     });
     let cautions = list_cautions(state, hypothesis).join(" ");
     let is_contested = find_dispute(state, id.into()).is_some()

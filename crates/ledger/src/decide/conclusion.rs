@@ -14,6 +14,7 @@ use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
 use crate::rules::drafts::quote_root_causes;
 use crate::rules::root_causes;
+use crate::rules::summary::find_own_status;
 
 pub(super) fn conclude(
     context: &Context<'_>,
@@ -41,20 +42,30 @@ pub(super) fn conclude(
         value: true.to_string(),
         cites: Vec::new(),
     });
-    if let Some(status) = word_status(context, &events, is_marked) {
+    if may_replace_status(context, id)
+        && let Some(status) = word_status(context, &events, is_marked)
+    {
         events.extend(note::write_status_summary(context, &status)?.events);
     }
     Ok(events)
 }
 
+/// A status in a person's own words stays, with its author and its time. An agent's summary does not,
+/// because it was the draft of this conclusion. Where the status stays, the coordinator is offered a draft.
+fn may_replace_status(context: &Context<'_>, id: HypothesisId) -> bool {
+    let (state, actor) = (context.state, context.permit.actor());
+    let suggested = state.attribute(Some(id.into()), Attribute::DraftConclusion);
+    let write = Command::WriteStand { text: String::new() };
+    may(state, actor, Act::Write(&write)).is_ok()
+        && find_own_status(state).is_none_or(|status| {
+            suggested == Some(status.text.as_str()) && status.stamp.by != actor.id
+        })
+}
+
 /// The status to write with a conclusion. A new root cause replaces the whole status. Rewording
-/// replaces only the quote of the cause at the start of the status, and gives `None` without that
-/// quote. Also `None` if the author may not write the status, in which case the coordinator is
-/// offered a draft.
+/// replaces only the quote of the cause at the start of the status, and gives `None` without that quote.
 fn word_status(context: &Context<'_>, events: &[Event], is_reworded: bool) -> Option<String> {
     let state = context.state;
-    let write = Command::WriteStand { text: String::new() };
-    may(state, context.permit.actor(), Act::Write(&write)).ok()?;
     let mut concluded = state.clone();
     for event in events {
         apply_draft(context, &mut concluded, event);

@@ -11,6 +11,7 @@ use crate::model::refusal::Refusal;
 use crate::rules::action_status::describe_pending_actions;
 use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;
+use crate::rules::summary::find_kept_status;
 use evidence::time::Micros;
 
 /// Applies separately to the labels and the initial streams of a new incident.
@@ -98,7 +99,7 @@ pub(super) fn edit_details(
 }
 
 /// The summary replaces the status summary and starts the post-mortem. It may be empty once a person
-/// has given the root cause, which the status then quotes.
+/// has given the root cause. The status then quotes that cause, unless it is in somebody's own words.
 pub(super) fn resolve(
     context: &Context<'_>,
     summary: &str,
@@ -106,6 +107,7 @@ pub(super) fn resolve(
 ) -> Result<Decision, Refusal> {
     let state = context.state;
     let texts = match quote_given_cause(state).filter(|_| summary.trim().is_empty()) {
+        Some(_) if find_kept_status(state).is_some() => Vec::new(),
         Some(cause) => Vec::from_iter(announce_cause(context, cause)?),
         None => write_summary(context, summary)?,
     };

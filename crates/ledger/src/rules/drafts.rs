@@ -73,7 +73,9 @@ pub fn draft_summary(state: &State) -> Drafts {
     let written_impact = state.impact.last().map(AsRef::as_ref);
     let written_status = state.stand.last().map(AsRef::as_ref);
     let written_next_step = state.authored_attribute(None, Attribute::NextStep);
-    let impact = draft_impact(state, &retractions)
+    let impact = Some(draft_final_impact(state))
+        .filter(|text| !text.is_empty())
+        .map(Draft::filler)
         .or_else(|| written_impact.map(|_| Draft::filler("The impact is being reassessed.")));
     let status = draft_status(state, &retractions, written_status)
         .or_else(|| written_status.map(|_| Draft::filler(NO_EXPLANATION)));
@@ -92,8 +94,8 @@ pub(crate) fn draft_impact_statement(state: &State) -> Option<String> {
     Some(draft_impact(state, &RetractionImpact::of(state))?.text)
 }
 
-/// The impact with which an incident is resolved, unless somebody has written one. It has every finding
-/// about the impact, because a written statement takes their place in the report.
+/// The impact until somebody has written one. It has every finding about the impact, because a written
+/// statement takes their place in the report.
 pub fn draft_final_impact(state: &State) -> String {
     let first = draft_impact_statement(state).unwrap_or_default();
     let cited = citations(&first);
@@ -165,36 +167,44 @@ pub struct ConclusionDraft {
     pub title: String,
 }
 
-/// Starts from the existing conclusion, or else from a suggested draft that cites nothing
-/// retracted, or else from the hypothesis and its trigger, cause and effect steps.
+/// Starts from the hypothesis's own sentence, which is also its conclusion once it has one. Before
+/// that, a suggested draft comes first, and the steps speak for a hypothesis that nobody has worded.
 pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDraft {
     let id = hypothesis.id;
     let title = find_report_title(state).or(state.title(id)).map(str::to_owned);
     if state.find_conclusion(id).is_some() {
         return ConclusionDraft { text: hypothesis.text.clone(), title: title.unwrap_or_default() };
     }
-    let end_sentence = |text: &str| format!("{}.", text.trim_end_matches('.'));
-    let mut sentences = Vec::new();
-    if !is_copy_of_finding(state, hypothesis) {
-        sentences.push(end_sentence(&hypothesis.text));
-    }
-    for step in state.steps(id) {
-        if matches!(step.role, StepRole::Trigger | StepRole::Cause | StepRole::Effect)
-            && let Some(StepText { text, finding, .. }) = StepText::of(state, &step)
-        {
-            sentences.push(
-                finding.map_or_else(|| end_sentence(&text), |finding| cite(&text, finding.into())),
-            );
-        }
-    }
-    let suggested = state
-        .attribute(Some(id.into()), Attribute::DraftConclusion)
-        .filter(|text| citations(text).into_iter().all(|(cited, _)| !state.is_retracted(cited)));
+    let text = find_suggested_conclusion(state, hypothesis)
+        .or_else(|| quote_causal_steps(state, hypothesis))
+        .unwrap_or_else(|| hypothesis.text.clone());
     let claim = quote(&Statement::of(state, hypothesis).cause);
-    ConclusionDraft {
-        text: suggested.map_or_else(|| sentences.join(" "), str::to_owned),
-        title: title.unwrap_or_else(|| draft_title(&claim)),
-    }
+    ConclusionDraft { text, title: title.unwrap_or_else(|| draft_title(&claim)) }
+}
+
+/// `None` if the draft cites something retracted, or if the hypothesis was reworded after it.
+fn find_suggested_conclusion(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    let id = AnyId::from(hypothesis.id);
+    let draft = state.authored_attribute(Some(id), Attribute::DraftConclusion)?;
+    let mut edits = state.edits.get(&id).into_iter().flatten();
+    let is_current = edits.all(|(stamp, _)| stamp.seq < draft.stamp.seq)
+        && citations(&draft.text).into_iter().all(|(cited, _)| !state.is_retracted(cited));
+    is_current.then(|| draft.text.clone())
+}
+
+/// The trigger, cause and effect steps of a hypothesis that is only the copy of a finding.
+fn quote_causal_steps(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    let sentences: Vec<String> = state
+        .steps(hypothesis.id)
+        .iter()
+        .filter(|step| matches!(step.role, StepRole::Trigger | StepRole::Cause | StepRole::Effect))
+        .filter_map(|step| StepText::of(state, step))
+        .map(|StepText { text, finding, .. }| match finding {
+            Some(finding) => cite(&text, finding.into()),
+            None => format!("{}.", text.trim_end_matches('.')),
+        })
+        .collect();
+    (is_copy_of_finding(state, hypothesis) && !sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Empty if the claim would have to be cut within a clause. The incident's title then heads the report.
@@ -430,7 +440,7 @@ fn quote(text: &str) -> String {
 }
 
 /// A closing citation shares its parentheses with `id`, as in `Roll back (H-1, A-1).`
-fn cite(text: &str, id: AnyId) -> String {
+pub(super) fn cite(text: &str, id: AnyId) -> String {
     match split_closing_citation(text) {
         (_, Some(cited)) if cited.parse::<AnyId>().ok() != Some(id) => {
             format!("{} ({cited}, {id}).", quote(text))

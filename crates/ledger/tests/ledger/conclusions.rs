@@ -97,17 +97,24 @@ fn an_investigators_conclusion_is_only_a_draft_of_the_status() {
 }
 
 #[test]
-fn rewording_keeps_the_time_of_the_mark_and_the_rest_of_the_status() {
+fn rewording_keeps_the_time_of_the_mark_and_rewords_a_status_that_only_quotes_it() {
     let mut fixture = concluded();
     let mark = fixture.state.hypotheses[&H1].cause.clone();
+    fixture.execute(&person("carla"), conclude("The cache overflowed."));
+    assert_eq!(read_status(&fixture), "Root cause: The cache overflowed (H-1).");
+    assert_eq!(fixture.state.hypotheses[&H1].cause, mark);
+}
+
+#[test]
+fn rewording_leaves_a_status_to_which_a_person_has_added() {
+    let mut fixture = concluded();
     let text = format!("{} We are rolling back.", read_status(&fixture));
     fixture.execute(&person("carla"), Command::WriteStand { text });
+    let written = fixture.state.stand.clone();
     fixture.execute(&person("carla"), conclude("The cache overflowed."));
-    assert_eq!(
-        read_status(&fixture),
-        "Root cause: The cache overflowed (H-1). We are rolling back."
-    );
-    assert_eq!(fixture.state.hypotheses[&H1].cause, mark);
+    assert_eq!(fixture.state.stand, written);
+    let draft = draft_summary(&fixture.state).status;
+    assert_eq!(draft.as_deref(), Some("Root cause: The cache overflowed (H-1)."));
 }
 
 #[test]

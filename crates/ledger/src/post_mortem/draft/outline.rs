@@ -11,6 +11,7 @@ use crate::post_mortem::references::Retracted;
 use crate::post_mortem::report::Content;
 use crate::post_mortem::wording::join_sentences;
 use crate::post_mortem::{Appendix, Block};
+use crate::rules::summary::SummaryTexts;
 use crate::text::{citations, one_line};
 use crate::view::context::ViewContext;
 use sha2::{Digest, Sha256};
@@ -52,6 +53,7 @@ impl DraftSection {
             html: String::new(),
             preceding_html: String::new(),
             source: String::new(),
+            offered: None,
             basis: String::new(),
             question: None,
             has_content: false,
@@ -88,6 +90,7 @@ impl Describer<'_> {
         let is_outdated = edits.text.is_some() && !edits.basis.is_empty() && edits.basis != basis;
         DraftSection {
             source: edits.text.clone().unwrap_or_else(|| self.sources.write(key, generated)),
+            offered: self.offer_summary(section),
             basis,
             question: key.find_standard().and_then(|standard| standard.question).map(str::to_owned),
             has_content: !printed.content.is_empty(),
@@ -99,6 +102,17 @@ impl Describer<'_> {
             flags: self.list_flags(&printed.content, edits.text.is_some()),
             ..DraftSection::new(key.clone(), name.clone(), kind)
         }
+    }
+
+    /// A summary without a cause would only repeat the impact.
+    fn offer_summary(&self, section: &ArrangedSection) -> Option<String> {
+        let is_paragraph = |content: &Content| matches!(content, Content::Block(_));
+        let is_written = section.edits.text.is_some() || section.generated.iter().any(is_paragraph);
+        if section.entry.key.as_str() != SectionKey::SUMMARY || is_written {
+            return None;
+        }
+        let texts = SummaryTexts::of(self.state);
+        (!texts.causes.is_empty()).then(|| texts.join())
     }
 
     /// The generated content whose change can make the typed text of a section wrong.

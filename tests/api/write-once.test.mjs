@@ -1,0 +1,154 @@
+// The cause, the impact and the fix are each typed once. Every later form is sent with what it starts from, as a browser would send it.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { FAULT, toTime } from "../support/alerts.mjs";
+import { buildAlert, startRelatedSite } from "../support/related.mjs";
+
+const CAUSE = "The importer holds a transaction open";
+const IMPACT = "No labels were printed";
+const FIX = "Roll the importer back";
+const STATUS = "The backlog grows.";
+const SUMMARY = `${CAUSE} (H-1). ${IMPACT} (F-2). Fix: ${FIX} (A-1).`;
+const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"' };
+
+const site = await startRelatedSite({ after }, "", { firstLook: false });
+
+const decode = (html) => html.replaceAll(/&(amp|lt|gt|quot);/g, (_, name) => ENTITIES[name]);
+const readAttribute = (tag, name) => tag.match(new RegExp(` ${name}="([^"]*)"`))?.[1];
+
+/** The fields that a browser would send from the form that posts to `endpoint`. */
+function readForm(html, endpoint) {
+  const [form] = html.match(new RegExp(`action="/rpc/${endpoint}[?"].*?</form>`, "s"));
+  const inputs = form.match(/<input [^>]*>/g).filter((tag) => !/type="(radio|checkbox)"/.test(tag) || / checked/.test(tag));
+  const fields = [
+    ...inputs.map((tag) => [readAttribute(tag, "name"), readAttribute(tag, "value") ?? ""]),
+    ...[...form.matchAll(/(<textarea[^>]*>)([^<]*)/g)].map(([, tag, text]) => [readAttribute(tag, "name"), text]),
+  ];
+  return Object.fromEntries(fields.filter(([name]) => name && name !== "command_id").map(([name, value]) => [name, decode(value)]));
+}
+
+/** An incident with the hypothesis H-1, a finding F-1 that shows it, and a finding F-2 about the impact. */
+async function investigate(name, { isLinked = true } = {}) {
+  const slug = await site.open(name, buildAlert(name));
+  const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
+  const send = (endpoint, fields) => site.server.ada.send(endpoint, { slug, ...fields });
+  const get = (path) => site.server.ada.get(`/i/${slug}${path}`);
+  const open = async (path, endpoint) => readForm(await (await get(path)).text(), endpoint);
+  const submit = async (path, endpoint, changes) => send(endpoint, { ...(await open(path, endpoint)), ...changes });
+  await send("note-hunch", { text: CAUSE });
+  const link = isLinked && { meaning: "cause", hypothesis: "H-1" };
+  await call("/findings", { stream: "metrics", text: "The last stable offset stands still.", evidence: ["E-1"], ...link });
+  await send("record-finding-with-meaning", { stream: "metrics", text: IMPACT, evidence: "E-1", "meaning[kind]": "impact" });
+  const loadState = async () => (await (await get("/state")).json()).state;
+  return {
+    send,
+    open,
+    submit,
+    loadState,
+    loadStatus: async () => (await loadState()).stand.at(-1),
+    loadSection: async (heading) => (await call("/exports/post-mortem?format=markdown")).match(new RegExp(`## ${heading}\n\n(.*?)\n#`, "s"))?.[1] ?? "",
+    writeStatus: (status) => submit("?dialog=update-status", "update-summary", { status }),
+    mark: () => submit("?dialog=root-cause&item=H-1", "mark-root-cause"),
+    fix: (text = FIX) => call("/actions", { text, done_at: toTime(FAULT + 600) }),
+    resolve: (changes) => submit("?dialog=resolve", "resolve-with-fixes", { "answers[fixes][]": "A-1", "ending[opens_report]": "false", ...changes }),
+  };
+}
+
+const ALL_THREE = new RegExp(`^${CAUSE}.*${IMPACT}.*Fix: ${FIX}`);
+
+test("each fact is typed once on the way from the hypothesis to the export", async () => {
+  const incident = await investigate("Once");
+  await incident.writeStatus(STATUS);
+  await incident.mark();
+  await incident.fix();
+  await incident.resolve({ "ending[status]": "replace" });
+
+  const { hypotheses, impact, stand } = await incident.loadState();
+  assert.deepEqual([Object.values(hypotheses)[0].text, impact.map(({ text }) => text)], [CAUSE, [`${IMPACT} (F-2).`]]);
+  assert.deepEqual(stand.map(({ text }) => text), [STATUS, SUMMARY]);
+  assert.match(await incident.loadSection("Summary"), ALL_THREE);
+  for (const [heading, text] of [["Root cause", CAUSE], ["Impact", IMPACT], ["Fix", FIX]]) assert.ok((await incident.loadSection(heading)).startsWith(text), heading);
+});
+
+test("marking a cause leaves a person's status with its author and time, and offers the cause", async () => {
+  const { writeStatus, mark, loadStatus, open } = await investigate("Kept");
+  await writeStatus(STATUS);
+  const written = await loadStatus();
+  await mark();
+  assert.deepEqual(await loadStatus(), written);
+  assert.equal((await open("?dialog=update-status", "update-summary")).status, STATUS);
+  assert.equal((await open("?dialog=update-status&start=draft", "update-summary")).status, `Root cause: ${CAUSE} (H-1).`);
+});
+
+test("marking a cause updates an accepted draft, which has nobody's own words", async () => {
+  const { submit, loadStatus } = await investigate("Drafted");
+  await submit("?dialog=update-status", "update-summary");
+  assert.equal((await loadStatus()).text, `Leading hypothesis: ${CAUSE} (H-1).`);
+  await submit("?dialog=root-cause&item=H-1", "mark-root-cause", { title: "Labels stalled" });
+  assert.equal((await loadStatus()).text, `Root cause: ${CAUSE} (H-1).`);
+});
+
+test("resolving keeps a status from after the fix as the summary", async () => {
+  const { mark, fix, writeStatus, resolve, loadStatus, loadSection } = await investigate("Closing");
+  await mark();
+  await fix();
+  await writeStatus("All labels are out.");
+  const written = await loadStatus();
+  await resolve();
+  assert.deepEqual(await loadStatus(), written);
+  assert.match(await loadSection("(?:Summary|Last status)"), /All labels are out/);
+});
+
+test("resolving offers to replace a status from before the fix, with the answers as they are sent", async () => {
+  const { writeStatus, send, open, resolve, loadSection, loadStatus } = await investigate("Reworded");
+  await writeStatus(STATUS);
+  await send("record-action", { text: "Roll back, but capture the transaction first" });
+  assert.equal((await open("?dialog=resolve", "resolve-with-fixes"))["ending[status]"], "replace");
+  await resolve({ "answers[wordings][A-1]": "We rolled back", "ending[impact]": "Labels were late" });
+  assert.equal((await loadStatus()).text, `${CAUSE} (H-1). Labels were late. Fix: We rolled back (A-1).`);
+  assert.match(await loadSection("Fix"), /^We rolled back/);
+});
+
+test("an unknown cause does not displace a status that the person keeps", async () => {
+  const { fix, writeStatus, resolve, loadSection } = await investigate("Unknown");
+  await fix();
+  await writeStatus("All labels are out.");
+  await resolve({ "ending[causes][]": "unknown" });
+  assert.match(await loadSection("Summary"), /^All labels are out/);
+});
+
+test("without a status, the report's editor starts the summary from the three texts", async () => {
+  const { fix, resolve, open, submit, loadSection } = await investigate("Edited");
+  await fix();
+  await resolve();
+  const form = ["/post-mortem?edit=summary", "save-report-section"];
+  assert.equal((await open(...form)).text, SUMMARY);
+  await submit(...form);
+  assert.match(await loadSection("Summary"), ALL_THREE);
+  assert.equal((await open(...form)).text, SUMMARY);
+});
+
+test("the impact gains the findings that were recorded after it", async () => {
+  const { writeStatus, send, open } = await investigate("Later");
+  await writeStatus(STATUS);
+  await send("record-finding-with-meaning", { stream: "metrics", text: "Some rows were lost.", evidence: "E-1", "meaning[kind]": "impact" });
+  assert.equal((await open("?dialog=resolve", "resolve-with-fixes"))["ending[impact]"], `${IMPACT} (F-2). Some rows were lost (F-3).`);
+});
+
+test("a hypothesis without support is marked by choosing its findings", async () => {
+  const { submit, loadState, loadSection } = await investigate("Unlinked", { isLinked: false });
+  const form = ["?dialog=root-cause&item=H-1", "state-cause"];
+  await assert.rejects(submit(...form), /no finding is chosen/);
+  await submit(...form, { "findings[0]": "F-1" });
+  assert.equal(Object.keys((await loadState()).hypotheses).length, 1);
+  assert.match(await loadSection("Root cause"), new RegExp(`^${CAUSE}(?!.*Not confirmed)`));
+});
+
+test("resolving takes the sentence of a hypothesis without support, and does not mark it", async () => {
+  const { fix, resolve, loadState, loadSection } = await investigate("Unsupported", { isLinked: false });
+  await fix();
+  await resolve({ "ending[causes][]": "own:H-1" });
+  assert.ok((await loadSection("Root cause")).startsWith(CAUSE));
+  assert.ok(!Object.values((await loadState()).hypotheses)[0].cause);
+});
