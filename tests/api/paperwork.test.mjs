@@ -135,3 +135,31 @@ test("the conclusion offers the time in the cause's text, and saves it beside a 
   assert.deepEqual((await call("/items/H-1")).steps.map(({ at }) => at), ["2026-09-10T01:30:00Z", "2026-09-10T01:59:22Z"]);
   assert.match(await readReport(), /01:59:22 · From 01:59:22 the broker rejects.*\(Cause\)/);
 });
+
+test("an undated trigger that takes the time of an entry has one row in the report", async () => {
+  const { record, send, readPage, readReport } = await open("Retyped deploy");
+  await record("trigger", "A timeout was lowered.");
+  await send("add-moment", { at: "2026-09-10 01:30", precision: "minute", text: "Deployed the broker.", kind: "change" });
+  const [, trigger] = /<option value="([^"]+)"[^>]*>Deployed the broker/.exec(await readPage("/hypotheses?dialog=root-cause&item=H-1"));
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "Sessions were killed.", trigger });
+  const [timeline] = /## Timeline.*?(?=\n## |$)/s.exec(await readReport());
+  assert.match(timeline, /01:30 · Deployed the broker.*\(Trigger\)/);
+  assert.doesNotMatch(timeline, /Undated|timeout was lowered/);
+});
+
+test("the report's title renames the incident only on request, also once that is closed", async () => {
+  const { record, send, readPage } = await open("Alert name");
+  const readIncident = async () => JSON.parse(await readPage("/state")).state.incident;
+  await send("edit-incident", { title: "Alert name", description: "Bookings fail." });
+  await record("cause", "The pool is empty.");
+  for (const path of ["/post-mortem?edit=title", "/hypotheses?dialog=root-cause&item=H-1"]) assert.match(await readPage(path), /name="renames_incident"/);
+  await send("set-report-title", { title: "Only the report" });
+  assert.equal((await readIncident()).title, "Alert name");
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The pool is empty.", title: "Empty pool", renames_incident: "true" });
+  assert.equal((await readIncident()).title, "Empty pool");
+
+  await send("close-incident", { why: "It is over." });
+  await send("set-report-title", { title: "A <b>leak</b>", initial_title: "Empty pool", renames_incident: "true" });
+  const { title, description } = await readIncident();
+  assert.deepEqual([title, description], ["A <b>leak</b>", "Bookings fail."]);
+});

@@ -88,3 +88,45 @@ test("the conclusion is told when the commit of its cause was made", async () =>
   const { committed } = await (await visitor.get(`/rpc/cause-times?slug=${slug}&id=${id}`)).json();
   assert.equal(committed / 1000, Date.parse(time));
 });
+
+test("a commit's time in the finding gives way to the time of its deploy", async () => {
+  const { data } = await call("/queries", { stream: "code", query: "log pricing@3.4.0...pricing@3.5.0" });
+  const [, { cite, time }] = data.lines;
+  // The root cause that was marked above would hide the trigger of another hypothesis from the overview.
+  const readTime = async (text) => {
+    const { new_hypothesis: id } = await call("/findings", { stream: "code", text, evidence: text.match(/E-\d+/g), meaning: "trigger", hypothesis: text.slice(0, 40) });
+    return Date.parse((await call(`/items/${id}`)).steps[0].at);
+  };
+  assertNearRelease(await readTime(`The commit of ${new Date(time).toISOString()} added work (${cite})`));
+  assert.equal(await readTime(`Its flag was set at 2026-12-26T19:03:10Z (${cite})`), Date.parse("2026-12-26T19:03:10Z"));
+});
+
+test("an undated trigger is offered the deploys, and its commit's time only as such", async () => {
+  const diff = await call("/queries", { stream: "code", query: "show 1a47961fc9dcb48dc6695ee395954cb0ac740f97" });
+  const committed = Date.parse(diff.data.lines[0].time);
+  const text = `The commit of ${new Date(committed).toISOString()} set a limit.`;
+  const { new_hypothesis: hypothesis } = await call("/findings", { stream: "code", text, evidence: [diff.id], meaning: "trigger", hypothesis: "A limit is too low." });
+  const readTimes = async () => (await call(`/items/${hypothesis}`)).steps.map(({ at }) => at && Date.parse(at));
+  assert.ok(!(await readTimes())[0]);
+
+  const options = await (await visitor.get(`/rpc/trigger-choices?slug=${slug}&undated=${hypothesis}`)).json();
+  assert.match(options.at(-1)[1], new RegExp(`^Committed at .* ${new Date(committed).toISOString().slice(11, 19)} UTC$`));
+  const [trigger] = options.find(([, label]) => label.startsWith(deploy.title));
+  const mark = { slug, hypothesis, conclusion: "A limit was too low.", trigger };
+  await assert.rejects(visitor.send("mark-root-cause", { ...mark, trigger_at: "2026-12-26 19:00" }), /Clear one of them/);
+  await assert.rejects(visitor.send("mark-root-cause", { ...mark, trigger: "at noon" }), /cannot be read/);
+  await visitor.send("mark-root-cause", mark);
+  const times = await readTimes();
+  assert.equal(times.length, 1);
+  assertNearRelease(times[0]);
+});
+
+test("the demo's timeline has its migration and its mitigation once each", async () => {
+  const { view } = await (await visitor.get("/rpc/timeline-view?slug=lock-convoy")).json();
+  const listRows = (pattern) => view.entries.filter(({ text }) => pattern.test(text));
+  assert.deepEqual(listRows(/migration/).map(({ text }) => text), ["Trigger: A hardware migration concentrated leadership on two brokers."]);
+  assert.equal(view.page.drawing.match(/<title>[^<]*migration/g).length, 1);
+  const stops = listRows(/8 replication consumers/);
+  assert.deepEqual(stops.map(({ id, milestones }) => [id, milestones]), [["A-2", ["mitigated"]]]);
+  assert.ok(stops[0].evidence.includes("M-16"));
+});

@@ -143,3 +143,15 @@ pub async fn pin_chart(
 pub async fn start_solo(slug: Slug, command_id: CommandId) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::StartSolo).await
 }
+
+/// Keeps the other details. Unlike a command that has only the title, this works once the incident is closed.
+#[cfg(feature = "ssr")]
+pub(super) fn rename(state: &ledger::model::state::State, title: &str) -> Command {
+    let description = state.incident.as_ref().map(|incident| incident.description.clone());
+    Command::EditIncident {
+        title: title.to_owned(),
+        onset: None,
+        description: description.unwrap_or_default(),
+        call_link: state.attribute(None, Attribute::CallLink).unwrap_or_default().to_owned(),
+    }
+}

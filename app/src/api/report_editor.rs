@@ -191,7 +191,8 @@ pub async fn suggest_for_report(
     execute(slug, command_id, change.to_command()).await
 }
 
-/// Saves only the values that differ from those with which the form began.
+/// Saves only the values that differ from those with which the form began. If `renames_incident`,
+/// the incident takes the title too.
 #[server(prefix = "/rpc", endpoint = "set-report-title")]
 pub async fn set_report_title(
     slug: Slug,
@@ -200,11 +201,14 @@ pub async fn set_report_title(
     #[server(default)] owner: String,
     #[server(default)] initial_title: String,
     #[server(default)] initial_owner: String,
+    #[server(default)] renames_incident: bool,
 ) -> Result<CommandResult, ApiError> {
     let set = |attribute, initial: &str, typed: &str| {
         find_change(initial, typed).map(|value| Command::set_attribute(None, attribute, value))
     };
+    let state = load_snapshot(&slug, None).await?.state;
     let commands = [
+        renames_incident.then(|| super::incident::rename(&state, &title)),
         set(Attribute::ReportTitle, &initial_title, &title),
         set(Attribute::PostMortemOwner, &initial_owner, &owner),
     ];

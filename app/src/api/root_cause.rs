@@ -42,10 +42,17 @@ pub async fn load_cause_times(slug: Slug, id: HypothesisId) -> Result<CauseTimes
     times::find_cause_times(&slug, &state, id).await
 }
 
-/// The value and the label of each change that can be chosen as the trigger, newest first.
+/// The value and the label of each change that can be chosen as the trigger, newest first. With
+/// `undated`, each choice only gives a time to the trigger that this hypothesis already has.
 #[server(prefix = "/rpc", endpoint = "trigger-choices", input = GetUrl, output = Text)]
-pub async fn list_trigger_choices(slug: Slug) -> Result<Vec<(String, String)>, ApiError> {
+pub async fn list_trigger_choices(
+    slug: Slug,
+    #[server(default)] undated: Option<HypothesisId>,
+) -> Result<Vec<(String, String)>, ApiError> {
     let state = super::load_snapshot(&slug, None).await?.state;
+    if let Some(hypothesis) = undated {
+        return trigger::list_time_options(&slug, &state, hypothesis).await;
+    }
     let choices = trigger::list_choices(&slug, &state).await?;
     Ok(choices.iter().map(trigger::Choice::to_option).collect())
 }
@@ -62,6 +69,7 @@ pub async fn mark_root_cause(
     hypothesis: HypothesisId,
     #[server(default)] conclusion: String,
     #[server(default)] title: String,
+    #[server(default)] renames_incident: bool,
     #[server(default)] trigger: String,
     #[server(default)] trigger_at: String,
     #[server(default)] cause_at: String,
@@ -87,6 +95,7 @@ pub async fn mark_root_cause(
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
         None => non_blank(text).map(|text| Command::WriteParagraph { text }),
     });
+    commands.extend(renames_incident.then(|| super::incident::rename(&state, &title)));
     let batch =
         self::trigger::add_trigger(commands, Into::into, &slug, hypothesis, dated, &trigger)
             .await?;

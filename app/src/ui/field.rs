@@ -137,6 +137,13 @@ pub(crate) fn Checkbox(
     }
 }
 
+/// Follows a field for the report's title. `None` for a user who may not rename the incident.
+pub(crate) fn offer_rename(page: super::page::PageContext) -> Option<AnyView> {
+    untrack(|| page.can_decide()).then(|| {
+        view! { <Checkbox name="renames_incident" label="Rename the incident too"/> }.into_any()
+    })
+}
+
 /// Read-only text with a copy button.
 #[component]
 pub fn CopyField(

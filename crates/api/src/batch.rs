@@ -21,6 +21,7 @@ pub struct Batch {
     commands: Vec<Command>,
     for_created: Option<Box<BuildCommands>>,
     undated: Vec<CitedEvidence>,
+    mentioned_time: Option<Micros>,
     base: Option<u64>,
 }
 
@@ -86,7 +87,17 @@ impl Batch {
             let earlier = self.build_dependent(created);
             earlier.into_iter().chain(build(created, cited_time)).collect::<Vec<_>>()
         };
-        Self { commands, for_created: Some(Box::new(build)), undated, base }
+        Self { commands, for_created: Some(Box::new(build)), undated, mentioned_time: None, base }
+    }
+
+    /// Gives the time in a trigger's own text, which takes precedence over that of its evidence.
+    #[must_use]
+    pub fn with_mentioned_time(self, mentioned_time: Option<Micros>) -> Self {
+        Self { mentioned_time, ..self }
+    }
+
+    pub fn mentioned_time(&self) -> Option<Micros> {
+        self.mentioned_time
     }
 
     /// Names the last event that the author saw. The batch is then refused with
@@ -100,7 +111,7 @@ impl Batch {
         self.base
     }
 
-    /// The evidence of a trigger that has no time yet. Only the server can read a time from it.
+    /// The evidence of a trigger whose time was not entered. Only the server can read a time from it.
     pub fn undated(&self) -> &[CitedEvidence] {
         &self.undated
     }
@@ -118,13 +129,14 @@ impl Batch {
     /// Like [`build_dependent`](Self::build_dependent), given the time that was found in
     /// [`undated`](Self::undated).
     pub fn build_dated(&self, created: &[AnyId], cited_time: Option<Micros>) -> Vec<Command> {
-        self.for_created.as_ref().map(|build| build(created, cited_time)).unwrap_or_default()
+        let time = self.mentioned_time.or(cited_time);
+        self.for_created.as_ref().map(|build| build(created, time)).unwrap_or_default()
     }
 }
 
 impl From<Vec<Command>> for Batch {
     fn from(commands: Vec<Command>) -> Self {
-        Self { commands, for_created: None, undated: Vec::new(), base: None }
+        Self { commands, for_created: None, undated: Vec::new(), mentioned_time: None, base: None }
     }
 }
 

@@ -161,7 +161,7 @@ impl<'a> Meaning<'a> {
         let entered = if is_step { times.parse_optional("at", self.at)? } else { None };
         // A trigger is an event. The time in any other finding may be that of a reading, not of its start.
         let is_trigger = relation == Relation::Step(StepRole::Trigger);
-        let at = entered.or_else(|| find_time(text, state, times).filter(|_| is_trigger));
+        let mentioned = find_time(text, state, times).filter(|_| is_trigger);
         let name = self.hypothesis.unwrap_or_else(|| skip_cited_lines(text.trim()));
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
         // A finding has one role, so a step replaces its impact mark.
@@ -170,11 +170,11 @@ impl<'a> Meaning<'a> {
             .map(|id| Command::set_attribute(Some(id.into()), Attribute::DescribesImpact, ""));
         let batch = batch.and(unmark, Vec::new(), |_, _| None);
         let mut undated = Vec::new();
-        if is_trigger && at.is_none() {
+        if is_trigger && entered.is_none() {
             undated = list_cited_evidence(&batch, finding, text, state);
         }
-        Ok(batch.and(propose, undated, move |created, cited_time| {
-            let at = at.or(cited_time);
+        let batch = batch.and(propose, undated, move |created, found_time| {
+            let at = entered.or(found_time);
             let (mut finding, mut hypothesis) = (finding, existing);
             for id in created {
                 match *id {
@@ -184,7 +184,8 @@ impl<'a> Meaning<'a> {
                 }
             }
             Some(relation.to_command(finding?, hypothesis?, at))
-        }))
+        });
+        Ok(batch.with_mentioned_time(mentioned))
     }
 }
 

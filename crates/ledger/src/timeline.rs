@@ -8,6 +8,7 @@ mod cited;
 mod draw;
 mod lane;
 mod layout;
+mod repeats;
 mod trigger;
 
 pub use category::Category;
@@ -16,6 +17,7 @@ pub(crate) use cited::{is_entry_cited, list_cited_changes};
 pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
+pub(crate) use repeats::{find_repeated_actions, repeats_action};
 
 use crate::id::AnyId;
 use crate::model::actor::Names;

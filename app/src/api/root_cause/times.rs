@@ -49,8 +49,13 @@ pub(super) async fn find_cause_times(
     })
 }
 
-/// `None` unless the first code that the finding cites can be read, and shows a single commit.
-async fn find_commit_time(slug: &Slug, state: &State, finding: &Finding) -> Option<Micros> {
+/// `None` unless the first code that the finding cites can be read, and shows a single commit or is
+/// cited by the line of one.
+pub(super) async fn find_commit_time(
+    slug: &Slug,
+    state: &State,
+    finding: &Finding,
+) -> Option<Micros> {
     let code = finding.cites.iter().find_map(|cite| {
         let AnyId::EvidenceId(id) = cite.id else { return None };
         (state.evidence.get(&id)?.view_name() == Some(CODE)).then_some(id)
@@ -59,5 +64,11 @@ async fn find_commit_time(slug: &Slug, state: &State, finding: &Finding) -> Opti
     let result = backend.load_result(&session, slug, code).await.ok()?;
     let ResultContent::Lines { mut lines, .. } = result.holds else { return None };
     lines.retain(|line| LineKind::of(line) == LineKind::Commit);
+    let is_cited = |index: u32| {
+        finding.cites.iter().any(|cite| cite.id == code.into() && cite.line == Some(index))
+    };
+    if lines.len() > 1 {
+        lines.retain(|line| is_cited(line.index));
+    }
     if let [commit] = lines.as_slice() { commit.at } else { None }
 }

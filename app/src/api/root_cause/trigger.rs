@@ -1,8 +1,9 @@
 //! Lists the known changes, and records one of them as the Trigger step of a hypothesis.
 //!
 //! A change from the first look becomes the finding that "What changed" drafts for it. A timeline
-//! entry becomes a step that cites the entry.
+//! entry becomes a step that cites the entry. A trigger that lacks only its time takes that of the change.
 
+use super::times::find_commit_time;
 use crate::api::load_snapshot;
 use crate::api::request::{invalid, now, request_context, time_context};
 use api::batch::Batch;
@@ -20,6 +21,8 @@ use std::cmp::Reverse;
 
 /// Fits in a menu, and in a step even if every character is escaped.
 const MAX_TITLE_CHARS: usize = 100;
+/// Begins the key of a choice that only dates a trigger. The time follows.
+const TIME_PREFIX: &str = "at ";
 
 pub(super) struct Choice {
     key: String,
@@ -36,7 +39,11 @@ enum Origin {
 
 impl Choice {
     pub(super) fn to_option(&self) -> (String, String) {
-        (self.key.clone(), format!("{} ({} UTC)", self.title, self.at.short()))
+        (self.key.clone(), self.to_label())
+    }
+
+    fn to_label(&self) -> String {
+        format!("{} ({} UTC)", self.title, self.at.short())
     }
 
     /// `None` for a change that is usually an effect, was dismissed or cannot be cited.
@@ -87,6 +94,47 @@ pub(super) async fn list_choices(slug: &Slug, state: &State) -> Result<Vec<Choic
     Ok(choices)
 }
 
+/// The times that the undated trigger of `hypothesis` can take: that of each known change, and last
+/// that of the commit which it cites. A commit may have taken effect much later, so its label differs.
+pub(super) async fn list_time_options(
+    slug: &Slug,
+    state: &State,
+    hypothesis: HypothesisId,
+) -> Result<Vec<(String, String)>, ApiError> {
+    let to_key = |at: Micros| format!("{TIME_PREFIX}{}", at.0);
+    let choices = list_choices(slug, state).await?;
+    let mut options: Vec<(String, String)> =
+        choices.iter().map(|choice| (to_key(choice.at), choice.to_label())).collect();
+    let step = state.steps(hypothesis).into_iter().find(|step| step.is_undated_trigger(state));
+    if let Some(finding) = step.and_then(|step| state.findings.get(&step.finding?))
+        && let Some(at) = find_commit_time(slug, state, finding).await
+    {
+        options.push((to_key(at), format!("Committed at {} UTC", at.day_time())));
+    }
+    Ok(options)
+}
+
+/// Gives `time`, which is in microseconds, to the first trigger that was stored without one.
+fn date_trigger(
+    state: &State,
+    hypothesis: HypothesisId,
+    dated: Option<Vec<Step>>,
+    time: &str,
+) -> Result<Command, ApiError> {
+    let refuse = |cause: &str| invalid("date the trigger", cause);
+    let at = time.parse().map(Micros).map_err(|_| refuse("the chosen time cannot be read"))?;
+    let stored = state.steps(hypothesis);
+    let position = stored.iter().position(|step| step.is_undated_trigger(state));
+    let mut steps = dated.unwrap_or(stored);
+    let step = position.and_then(|position| steps.get_mut(position));
+    let step = step.ok_or_else(|| refuse("no Trigger step lacks a time"))?;
+    if step.at.is_some() {
+        return Err(refuse("one time is chosen and another is typed. Clear one of them"));
+    }
+    step.at = Some(at);
+    Ok(Command::write_steps(hypothesis, &steps))
+}
+
 async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, ApiError> {
     if state.alert().is_none() {
         return Ok(Vec::new());
@@ -113,6 +161,10 @@ pub(in crate::api) async fn add_trigger(
         return Ok(into_batch(mark));
     }
     let state = load_snapshot(slug, None).await?.state;
+    if let Some(time) = key.strip_prefix(TIME_PREFIX) {
+        mark.insert(0, date_trigger(&state, hypothesis, dated, time)?);
+        return Ok(into_batch(mark));
+    }
     let choices = list_choices(slug, &state).await?;
     let Some(choice) = choices.into_iter().find(|choice| choice.key == key) else {
         return Err(invalid("could not record the trigger", "that change is no longer listed"));

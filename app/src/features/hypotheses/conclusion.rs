@@ -4,7 +4,7 @@ use super::dialogs::prerequisite;
 use super::{state_cause, trigger};
 use crate::api::root_cause::{CauseTimes, MarkRootCause, load_cause_times};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{TextAreaField, TextField, hidden};
+use crate::ui::field::{TextAreaField, TextField, hidden, offer_rename};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -80,6 +80,7 @@ fn render_form(
     let trigger = trigger::render_field(request, id);
     let cause_time = render_cause_time(request, id);
     let action = Submission::to::<MarkRootCause>();
+    let rename = offer_rename(request.page);
     view! {
         <DialogForm action name=format!("cause-{id}") submit>
             {hidden("hypothesis", id)} {cautions}
@@ -93,7 +94,7 @@ fn render_form(
                 required=true
             />
             <TextField name="title" label="Title of the report" value=title/>
-            {trigger} {cause_time}
+            {rename} {trigger} {cause_time}
         </DialogForm>
     }
     .into_any()
@@ -115,7 +116,7 @@ fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<An
         let value = times.mentioned.filter(|_| is_first).map(Micros::day_time).unwrap_or_default();
         let basis = match times.committed {
             _ if !value.is_empty() => "Check this time, which comes from its finding.".to_owned(),
-            Some(at) => format!("Its commit was made on {}.", at.day_time()),
+            Some(at) => format!("Committed at {}.", at.day_time()),
             None => "Leave it empty if the cause was always there.".to_owned(),
         };
         let hint = format!("When step {number} began, for the report's timeline. {basis}");

@@ -2,7 +2,8 @@
 //!
 //! A cited log line or span gives its own time, and a cited change of a scan the time at which it was
 //! first seen. A commit gives that of the first deploy whose listed commits include it, because the
-//! time at which it was written set nothing off. Times that are far apart give none.
+//! time at which it was written set nothing off. For the same reason, a time in the finding's text does
+//! not count if it is that of the cited commit. Times that are far apart give none.
 //!
 //! For example, a finding cites the diff of commit `abc1234`. A scan saw `mail` go from 1.0 to 1.1 at
 //! 10:02, and the result of `log 1.0...1.1` has that commit. The trigger is at 10:02.
@@ -13,7 +14,7 @@ use crate::parsing::{
 };
 use analysis::changes::Report;
 use analysis::framework::views::{self, ResultView, Rows, View};
-use api::batch::CitedEvidence;
+use api::batch::{Batch, CitedEvidence};
 use api::changes::Event;
 use api::error::ApiError;
 use evidence::query::SCAN;
@@ -32,14 +33,36 @@ const MAX_CITED_RESULTS: usize = 5;
 const MAX_SCANS: usize = 5;
 
 impl Engine {
+    /// Removes the time that a trigger's text mentions, if that is when its commit was made.
+    pub(super) async fn drop_commit_time(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        batch: Batch,
+    ) -> Batch {
+        let Some(mentioned) = batch.mentioned_time() else { return batch };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
+        let (times, _) =
+            track_reads(hold_memory(list_commit_times(&stored, batch.undated()))).await;
+        // A text may leave out the seconds.
+        let is_mentioned =
+            |at: &Micros| [at.secs(), at.secs() / 60 * 60].contains(&mentioned.secs());
+        if times.unwrap_or_default().iter().any(is_mentioned) {
+            batch.with_mentioned_time(None)
+        } else {
+            batch
+        }
+    }
+
     /// Evidence that cannot be read leaves the time unknown, and does not fail the write.
     pub(super) async fn find_cited_time(
         &self,
         ledger: &LedgerId,
         state: &State,
-        cited: &[CitedEvidence],
+        batch: &Batch,
     ) -> Option<Micros> {
-        if cited.is_empty() {
+        let cited = batch.undated();
+        if cited.is_empty() || batch.mentioned_time().is_some() {
             return None;
         }
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
@@ -51,6 +74,22 @@ impl Engine {
         let has_happened = first <= state.at.max(self.clock.now());
         if is_one_event && has_happened { Some(first) } else { None }
     }
+}
+
+/// When the commits in the cited results were made.
+async fn list_commit_times(
+    stored: &StoredEvidence<'_>,
+    cited: &[CitedEvidence],
+) -> Result<Vec<Micros>, ApiError> {
+    let mut results: BTreeSet<EvidenceId> = cited.iter().map(|cited| cited.id).collect();
+    results.retain(|id| View::find(stored.state, *id).is_some_and(|view| view.name == CODE));
+    let mut times = Vec::new();
+    for id in results.into_iter().take(MAX_CITED_RESULTS) {
+        let mut lines = read_lines(stored, id).await?;
+        lines.retain(|line| LineKind::of(line) == LineKind::Commit);
+        times.extend(lines.iter().filter_map(|line| line.at));
+    }
+    Ok(times)
 }
 
 async fn list_times(

@@ -112,7 +112,8 @@ impl Commands for Engine {
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let incident = self.load_incident_through(&ledger, state.seq).await?;
-        let cited_time = self.find_cited_time(&ledger, &state, batch.undated()).await;
+        let batch = self.drop_commit_time(&ledger, &state, batch).await;
+        let cited_time = self.find_cited_time(&ledger, &state, &batch).await;
         // Holding this reference would force the write to use a second copy of the state.
         drop(state);
         let actor = &signed_in(session)?.actor;

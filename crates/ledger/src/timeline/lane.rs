@@ -1,6 +1,6 @@
 //! Assigns timeline items to lanes.
 
-use super::{Category, Kind, Lanes};
+use super::{Category, Kind, Lanes, repeats_action};
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::Cite;
@@ -41,14 +41,21 @@ pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, input: &LaneIn
     }
 }
 
-/// Whether a timeline item was assigned to `stream` or refers to one of its items.
+/// Whether a timeline item was assigned to `stream` or refers to one of its items. An action also
+/// stands for the entries that repeat it.
 pub fn is_from_stream(state: &State, id: AnyId, stream: &StreamKey) -> bool {
     let matches = |id: AnyId| stream_of(state, id) == Some(stream);
     let cites_it = |cites: &[Cite]| cites.iter().any(|cite| matches(cite.id));
     matches(id)
         || match id {
             AnyId::MomentId(id) => state.moments.get(&id).is_some_and(|item| cites_it(&item.cites)),
-            AnyId::ActionId(id) => state.actions.get(&id).is_some_and(|item| cites_it(&item.cites)),
+            AnyId::ActionId(id) => state.actions.get(&id).is_some_and(|action| {
+                cites_it(&action.cites)
+                    || state.timeline_entries().any(|entry| {
+                        repeats_action(entry, action)
+                            && is_from_stream(state, entry.id.into(), stream)
+                    })
+            }),
             AnyId::RetractionId(id) => {
                 state.retractions.get(&id).is_some_and(|item| matches(item.claim))
             }

@@ -238,8 +238,9 @@ fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>)
         _ => extent(items.iter().filter(is_in_incident), params.axis)
             .and_then(|incident| {
                 let earliest = incident.start.plus_secs(-MAX_TRIGGER_LEAD * incident.secs());
-                let is_shown =
-                    |item: &&Item| is_in_incident(item) || item.is_trigger() && earliest <= item.at;
+                let is_shown = |item: &&Item| {
+                    is_in_incident(item) || item.is_in_trigger_lane() && earliest <= item.at
+                };
                 extent(items.iter().filter(is_shown), params.axis)
             })
             .or_else(|| extent(items, params.axis))?,

@@ -1,10 +1,11 @@
 //! The timeline as a list, including automatic entries, and its summary for the overview.
 
-use crate::id::AnyId;
+use crate::id::{ActionId, AnyId, TimelineEntryId};
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, EntryType, IncidentState, Milestone, Occurred, Precision};
-use crate::model::state::{LifecycleChange, LifecycleEntry, State};
+use crate::model::state::{LifecycleChange, LifecycleEntry, State, TimelineEntry};
 use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::steps::StepRole;
 use crate::rules::steps::rows::list_steps;
 use crate::rules::steps::trigger::{Trigger, find_step_time, list_triggers};
 use crate::rules::{
@@ -12,12 +13,13 @@ use crate::rules::{
     milestone_times, related_entries,
 };
 use crate::text::{Prose, citations, escape_markdown, headline};
-use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
+use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, find_repeated_actions, items};
 use crate::view::chip::chip_of;
 use crate::view::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 /// The number of entries listed at first, and added on each request for more.
 pub const PAGE_SIZE: usize = 40;
@@ -118,13 +120,65 @@ pub struct StripEntry {
 }
 
 /// The items on the page, including the trigger. Retractions concern the investigation rather than the
-/// affected system, so they appear only when ordering by recording time.
+/// affected system, so they appear only when ordering by recording time. So do the entries that repeat
+/// an action, which the row of that action names.
 pub fn listed_items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let mut items = items(state, names, lanes, axis);
-    items.retain(|item| axis == Axis::Recorded || item.kind != Kind::Retraction);
-    items.extend(list_triggers(state).iter().map(Trigger::to_item));
+    let triggers = list_triggers(state);
+    let folded = find_folded_entries(state, &triggers, axis);
+    items.retain(|item| match item.id {
+        AnyId::MomentId(id) => !folded.contains_key(&id),
+        _ => axis == Axis::Recorded || item.kind != Kind::Retraction,
+    });
+    for trigger in &triggers {
+        trigger.add_to(&mut items);
+    }
     items.sort_by_key(|item| item.on(axis).0);
     items
+}
+
+/// The entries that are shown in the row of an action. The entry of a trigger keeps its own row.
+fn find_folded_entries(
+    state: &State,
+    triggers: &[Trigger],
+    axis: Axis,
+) -> BTreeMap<TimelineEntryId, ActionId> {
+    let mut folded = find_repeated_actions(state);
+    folded.retain(|entry, _| {
+        axis == Axis::Occurred && triggers.iter().all(|trigger| trigger.entry != Some(*entry))
+    });
+    folded
+}
+
+/// Names in the row of an entry or action the other records of the same event.
+fn add_repeats(
+    state: &State,
+    row: &mut EntryRow,
+    steps: &[TimedStep],
+    folded: &BTreeMap<TimelineEntryId, ActionId>,
+) {
+    let mut entries = Vec::new();
+    let mut sources = Vec::new();
+    match row.id {
+        Some(AnyId::MomentId(id)) if row.revision != Revision::Before => entries.push(id),
+        Some(AnyId::ActionId(id)) => {
+            for (&entry, _) in folded.iter().filter(|(_, action)| **action == id) {
+                entries.push(entry);
+                sources.push(entry.into());
+                row.milestones.extend(state.list_milestones(entry));
+            }
+        }
+        _ => {}
+    }
+    let repeating = steps.iter().filter(|step| step.entry.is_some_and(|id| entries.contains(&id)));
+    if let Some(trigger) = repeating.clone().find(|step| step.role == StepRole::Trigger) {
+        row.text = Prose(format!("{}: {}", trigger.label, row.text.0));
+    }
+    for source in sources.into_iter().chain(repeating.map(|step| step.source)) {
+        if !row.evidence.contains(&source) {
+            row.evidence.push(source);
+        }
+    }
 }
 
 /// Lists the newest `limit` entries of the requested range, or of all time if none is requested.
@@ -144,7 +198,10 @@ pub fn timeline_view(
     let recorded =
         items.iter().rev().filter(|item| !item.is_trigger() && is_in_range(item.on(params.axis)));
     let mut automatic = automatic_entries(state, names);
-    automatic.extend(step_entries(state));
+    let triggers = list_triggers(state);
+    let (repeating, distinct): (Vec<_>, Vec<_>) =
+        list_timed_steps(state, &triggers).into_iter().partition(|step| step.entry.is_some());
+    automatic.extend(distinct.into_iter().map(|step| step.row));
     automatic.retain(|entry| is_in_range((time_of(entry), time_of(entry))));
     let total = recorded.clone().count() + automatic.len();
 
@@ -152,6 +209,10 @@ pub fn timeline_view(
     let mut entries: Vec<_> = recorded.chain(automatic.into_iter().rev()).collect();
     entries.sort_by_key(|entry| Reverse(time_of(entry)));
     entries.truncate(limit);
+    let folded = find_folded_entries(state, &triggers, params.axis);
+    for entry in &mut entries {
+        add_repeats(state, entry, &repeating, &folded);
+    }
 
     let mut page = TimelinePage { rows: Vec::new(), ..page_of(state, items, params) };
     let impact = RetractionImpact::of(state);
@@ -179,10 +240,8 @@ fn select_key_entries(state: &State, room: LabelRoom) -> Vec<StripEntry> {
     let names = Names::default();
     let (cited, related) = relate_to_explanation(state);
     let triggers = list_triggers(state);
-    let is_replaced = |id: AnyId| {
-        triggers.iter().any(|trigger| trigger.entry.map(AnyId::from) == Some(id))
-            && milestones_of(state, id).is_empty()
-    };
+    let is_replaced =
+        |id: AnyId| triggers.iter().any(|trigger| trigger.entry.map(AnyId::from) == Some(id));
     let mut candidates = items(state, &names, Lanes::Kind, Axis::Occurred);
     candidates
         .retain(|item| item.kind != Kind::Retraction && !item.fallen && !is_replaced(item.id));
@@ -303,16 +362,35 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
         let text = state.describe_lifecycle(entry, names);
         EntryRow {
             milestones: milestone.into_iter().collect(),
-            ..EntryRow::automatic(entry.at, entry.stamp.at, type_of(entry), &text)
+            ..EntryRow::automatic(entry.at, entry.stamp.at, type_of(entry, &times), &text)
         }
     });
     onset.into_iter().chain(changes).collect()
 }
 
-/// Timeline rows for the steps of the explanations, except steps that repeat a recorded entry. A
-/// step without a time appears as a discovery, at the time when its finding was recorded.
+/// A step of an explanation, with its place on the timeline.
+struct TimedStep {
+    row: EntryRow,
+    role: StepRole,
+    /// What its text begins with, such as `Trigger (inferred)`.
+    label: String,
+    /// Its finding, or else its hypothesis.
+    source: AnyId,
+    /// The recorded entry that it repeats.
+    entry: Option<TimelineEntryId>,
+}
+
+/// Timeline rows for the steps of the explanations, except steps that repeat a recorded entry.
 pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
-    let mut entries = Vec::new();
+    let steps = list_timed_steps(state, &list_triggers(state)).into_iter();
+    steps.filter(|step| step.entry.is_none()).map(|step| step.row).collect()
+}
+
+/// A step without a time appears as a discovery, at the time when its finding was recorded.
+fn list_timed_steps(state: &State, triggers: &[Trigger]) -> Vec<TimedStep> {
+    // A version from before the editor is rebuilt with the rows that it had.
+    let is_current_edition = !state.predates_editor();
+    let mut steps: Vec<TimedStep> = Vec::new();
     for hypothesis in explanations(state) {
         let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
         else {
@@ -327,25 +405,48 @@ pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
                 Some(_) => (Category::Event, ""),
                 None => (Category::Typed(EntryType::Investigation), " found"),
             };
-            let is_on_timeline = state.timeline_entries().any(|entry| {
+            let source = step.finding.map_or(hypothesis.id.into(), AnyId::from);
+            let is_same_event = |entry: &&TimelineEntry| {
+                let is_onset = || state.list_milestones(entry.id).contains(&Milestone::Onset);
                 entry.occurred.at.secs() == at.secs()
                     && !state.is_retracted(entry.id)
-                    && are_alike(&entry.text, &row.text.0)
-            });
+                    && (are_alike(&entry.text, &row.text.0)
+                        || is_current_edition && step.role == StepRole::Impact && is_onset())
+            };
+            let trigger = triggers.iter().find(|trigger| trigger.id == source && trigger.at == at);
+            let entry = match trigger {
+                Some(trigger) if is_current_edition && step.role == StepRole::Trigger => {
+                    trigger.entry
+                }
+                _ => state.timeline_entries().find(is_same_event).map(|entry| entry.id),
+            };
             let note = if step.is_inferred { " (inferred)" } else { "" };
-            entries.extend((!is_on_timeline).then(|| EntryRow {
-                text: Prose(format!("{}{verb}{note}: {}", row.label, row.text.0)),
-                evidence: Vec::from_iter(row.source),
+            let label = format!("{}{verb}{note}", row.label);
+            let row = EntryRow {
+                text: Prose(format!("{label}: {}", row.text.0)),
+                evidence: row.source.into_iter().collect(),
                 category,
                 ..EntryRow::automatic(at, written.stamp.at, EntryType::Impact, "")
-            }));
+            };
+            // Two root causes may share a step.
+            let is_shared = steps.iter().any(|other| {
+                other.source == source && other.row.occurred.at == at && other.row.text == row.text
+            });
+            if !(is_shared && is_current_edition) {
+                steps.push(TimedStep { row, role: step.role, label, source, entry });
+            }
         }
     }
-    entries
+    steps
 }
 
-fn type_of(entry: &LifecycleEntry) -> EntryType {
+/// If an entry says when the incident was mitigated or resolved, the change of status only records
+/// that, and is no second mitigation or recovery.
+fn type_of(entry: &LifecycleEntry, times: &[MilestoneTime]) -> EntryType {
+    let has_own_entry =
+        times.iter().any(|time| Some(time.milestone) == entry.milestone() && time.moment.is_some());
     match entry.change {
+        _ if has_own_entry => EntryType::Investigation,
         LifecycleChange::Status(IncidentState::Mitigated) => EntryType::Mitigation,
         LifecycleChange::Status(IncidentState::Resolved) => EntryType::Recovery,
         _ => EntryType::Investigation,

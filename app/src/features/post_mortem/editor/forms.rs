@@ -8,7 +8,7 @@ use crate::api::report_editor::{
 use crate::features::note::composer::Composer;
 use crate::glue::storage;
 use crate::markup::report_screen::{FormStart, SheetForm};
-use crate::ui::field::{SelectField, TextAreaField, TextField, hidden};
+use crate::ui::field::{SelectField, TextAreaField, TextField, hidden, offer_rename};
 use crate::ui::form::{CommandForm, name_form};
 use crate::ui::form_base::FormBase;
 use crate::ui::raw_text::TextArea;
@@ -149,9 +149,11 @@ fn render_fields(
 fn render_title_fields(editor: Editor, buttons: AnyView) -> AnyView {
     let title = editor.screen.read().title.clone();
     let owner = editor.screen.read().owner.clone();
+    let rename = offer_rename(editor.context);
     view! {
         {hidden("initial_title", &title)} {hidden("initial_owner", &owner)}
         <TextField name="title" label="Title" value=title/>
+        {rename}
         <TextField name="owner" label="Owner" value=owner/>
         <div class="cluster">{buttons}</div>
     }

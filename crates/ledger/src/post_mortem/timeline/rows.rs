@@ -32,7 +32,7 @@ use crate::rules::{
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
 use crate::text::{escape_markdown, single_line};
-use crate::timeline::{is_entry_cited, list_cited_changes};
+use crate::timeline::{is_entry_cited, list_cited_changes, repeats_action};
 use evidence::time::Micros;
 use std::collections::BTreeMap;
 
@@ -188,11 +188,8 @@ fn summarize_relapses(state: &State) -> Option<Row> {
 
 /// A milestone's entry keeps its row, so that the milestone has one.
 fn repeats_an_action(state: &State, actions: &[&Action], entry: &TimelineEntry) -> bool {
-    let is_same = |action: &&Action| {
-        action.done.as_ref().is_some_and(|done| done.at.secs() == entry.occurred.at.secs())
-            && are_alike(&action.text, &entry.text)
-    };
-    state.list_milestones(entry.id).is_empty() && actions.iter().any(is_same)
+    state.list_milestones(entry.id).is_empty()
+        && actions.iter().any(|action| repeats_action(entry, action))
 }
 
 pub(super) fn describe_entry(state: &State, triggers: &[Trigger], entry: &TimelineEntry) -> Row {
@@ -340,7 +337,9 @@ fn list_actions(state: &State, profile: Profile) -> Vec<Row> {
 
 fn list_scanned_changes(state: &State, triggers: &[Trigger]) -> Vec<Row> {
     let mut changes = list_cited_changes(state);
-    changes.retain(|change| triggers.iter().all(|trigger| trigger.at.secs() != change.at.secs()));
+    changes.retain(|change| {
+        !triggers.iter().any(|trigger| trigger.is_same_change(state, change.at, &change.text))
+    });
     changes
         .into_iter()
         .map(|change| Row::new(format!("change-{}", change.at.secs()), change.at, change.text))

@@ -3,6 +3,7 @@
 //! The time is that of the step, or else of the one timeline entry that the step or its finding cites.
 //! A trigger without either has no mark: when its finding was recorded says nothing about it. Neither
 //! has one that depends on a retracted claim, or whose hypothesis is no longer an explanation.
+//! If a timeline entry records the same event, every timeline shows the two as one.
 //!
 //! For example, the finding "The release in M-3 changed the query" is the trigger of the root cause,
 //! and the entry M-3 is at 10:02. The mark is at 10:02, and reads "Trigger: " and the finding.
@@ -10,7 +11,7 @@
 use super::rows::list_steps;
 use super::{Step, StepRole};
 use crate::id::{AnyId, TimelineEntryId};
-use crate::model::event::Attribute;
+use crate::model::event::{Attribute, EntryType};
 use crate::model::state::{State, TimelineEntry};
 use crate::rules::{are_alike, explanations, is_change};
 use crate::text::{citations, headline};
@@ -18,6 +19,8 @@ use evidence::time::Micros;
 
 /// As long as the other labels of the overview's timeline.
 const MAX_LABEL_CHARS: usize = 48;
+/// People type times to the minute, and scans read them about as often.
+const MINUTE_SECS: i64 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -31,6 +34,16 @@ pub struct Trigger {
     pub entry: Option<TimelineEntryId>,
     /// When the steps were last written.
     pub(crate) recorded: Micros,
+    /// The Markdown of the step.
+    pub(crate) text: String,
+}
+
+impl Trigger {
+    /// Whether a change with this time and text is the trigger itself.
+    pub(crate) fn is_same_change(&self, state: &State, at: Micros, text: &str) -> bool {
+        self.at.secs() == at.secs()
+            || differ_by_rounding(state, self.at, at) && are_alike(&self.text, text)
+    }
 }
 
 /// The triggers whose time is known, in the order of the explanations and their steps.
@@ -54,14 +67,18 @@ pub fn list_triggers(state: &State) -> Vec<Trigger> {
             let note = if step.is_inferred { " (inferred)" } else { "" };
             let words = headline(&row.text.0, MAX_LABEL_CHARS);
             let entry = find_cited_entry(state, step)
-                .filter(|entry| entry.occurred.at == at)
-                .or_else(|| find_same_event(state, at, &row.text.0));
+                .filter(|entry| {
+                    entry.occurred.at == at || differ_by_rounding(state, entry.occurred.at, at)
+                })
+                .or_else(|| find_same_event(state, at, &row.text.0))
+                .or_else(|| find_rounded_change(state, at, &row.text.0));
             triggers.push(Trigger {
                 id,
                 at,
                 label: format!("{}{note}: {words}", row.label),
                 entry: entry.map(|entry| entry.id),
                 recorded: written.stamp.at,
+                text: row.text.0,
             });
         }
     }
@@ -99,6 +116,27 @@ fn find_same_event<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a T
         [only] if is_change(state, only) => Some(*only),
         _ => entries.iter().copied().find(|entry| are_alike(&entry.text, text)),
     }
+}
+
+/// The only change with similar words whose time differs by rounding. A rollback names the same
+/// release as its deploy, so a mitigation never counts.
+fn find_rounded_change<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a TimelineEntry> {
+    let mut changes = list_current_entries(state).filter(|entry| {
+        differ_by_rounding(state, entry.occurred.at, at)
+            && is_change(state, entry)
+            && state.entry_type(entry.id) != Some(EntryType::Mitigation)
+            && are_alike(&entry.text, text)
+    });
+    let first = changes.next()?;
+    if changes.next().is_some() { None } else { Some(first) }
+}
+
+/// Whether one time is a whole minute, and the other is less than a minute from it. A version from
+/// before the editor is rebuilt with the rows that it had.
+fn differ_by_rounding(state: &State, one: Micros, other: Micros) -> bool {
+    (one.secs() - other.secs()).abs() < MINUTE_SECS
+        && [one, other].iter().any(|at| at.secs() % MINUTE_SECS == 0)
+        && !state.predates_editor()
 }
 
 fn list_current_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {

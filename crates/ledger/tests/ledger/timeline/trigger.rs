@@ -3,13 +3,13 @@
 use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
-use ledger::id::{EvidenceId, FindingId, HypothesisId, Slug};
-use ledger::model::command::{Command, NewTimelineEntry};
-use ledger::model::event::{Attribute, Occurred, Precision};
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, Slug, TimelineEntryId};
+use ledger::model::command::{ActionCommand, Command, NewTimelineEntry};
+use ledger::model::event::{Attribute, Milestone, Occurred, Precision, TimelineEntryKind};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::timeline::{Axis, Lanes};
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
-use ledger::view::timeline_list::{listed_items, timeline_strip, timeline_view};
+use ledger::view::timeline_list::{EntryRow, listed_items, timeline_strip, timeline_view};
 
 const H1: HypothesisId = HypothesisId(1);
 
@@ -81,4 +81,84 @@ fn the_mark_goes_with_a_retraction_or_a_ruling_out() {
     let rule_out = Command::set_attribute(Some(H1.into()), Attribute::RuledOutBy, against);
     fixture.execute(&person("carla"), rule_out);
     assert_eq!(list_marks(&fixture), []);
+}
+
+const M1: AnyId = AnyId::MomentId(TimelineEntryId(1));
+
+fn add_change(fixture: &mut Fixture, secs: i64, text: &str, milestone: Option<Milestone>) {
+    let occurred = Occurred::point(START.plus_secs(secs), Precision::Second);
+    let entry = NewTimelineEntry::at(occurred, text);
+    let entry = NewTimelineEntry { kind: TimelineEntryKind::Change, milestone, ..entry };
+    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] });
+}
+
+/// The rows of the Timeline page that mention the release.
+fn list_rows(fixture: &Fixture, axis: Axis) -> Vec<EntryRow> {
+    let items = listed_items(&fixture.state, &names(), Lanes::Kind, axis);
+    let params = TimelineParams { axis, ..TimelineParams::default() };
+    let mut rows = timeline_view(&fixture.state, &names(), &items, params, 40).entries;
+    rows.retain(|row| row.text.0.contains("4.2"));
+    rows
+}
+
+/// The lanes of the marks on the Timeline page that mention the release.
+fn list_lanes(fixture: &Fixture) -> Vec<String> {
+    let items = listed_items(&fixture.state, &names(), Lanes::Kind, Axis::Occurred).into_iter();
+    items.filter(|item| item.text.contains("4.2")).map(|item| item.lane).collect()
+}
+
+#[test]
+fn a_trigger_and_its_entry_share_one_row_and_one_mark() {
+    // The entry is in the same second, or has the seconds that the step leaves out.
+    for (secs, text) in [(-300, "We shipped 4.2"), (-287, "Deploy of checkout 4.2")] {
+        let mut fixture = investigated();
+        add_change(&mut fixture, secs, text, Some(Milestone::Onset));
+        let finding =
+            add_trigger(&mut fixture, "checkout 4.2 went out", Some(START.plus_secs(-300)));
+        assert_eq!(list_lanes(&fixture), ["Trigger"]);
+        assert_eq!(list_marks(&fixture).len(), 1);
+        let rows = list_rows(&fixture, Axis::Occurred);
+        let [row] = rows.as_slice() else { panic!("{rows:?}") };
+        assert_eq!(row.text.0, format!("Trigger: {text}"));
+        assert_eq!((row.id, &row.evidence), (Some(M1), &vec![finding.into()]));
+    }
+}
+
+#[test]
+fn another_change_near_the_trigger_keeps_its_row() {
+    for (secs, text, entry_type) in [
+        (-287, "Deploy of search 4.2", "change"),
+        (-240, "Deploy of checkout 4.2", "change"),
+        (-260, "Rolled back checkout 4.2", "mitigation"),
+        (-287, "Errors in checkout 4.2", "impact"),
+    ] {
+        let mut fixture = investigated();
+        add_change(&mut fixture, secs, text, None);
+        let set_type = Command::set_attribute(Some(M1), Attribute::EntryType, entry_type);
+        fixture.execute(&person("carla"), set_type);
+        add_trigger(&mut fixture, "checkout 4.2 went out", Some(START.plus_secs(-300)));
+        let rows = list_rows(&fixture, Axis::Occurred);
+        let texts: Vec<&str> = rows.iter().map(|row| row.text.0.as_str()).collect();
+        assert_eq!(texts, [text, "Trigger: checkout 4.2 went out"]);
+    }
+}
+
+#[test]
+fn an_action_names_the_entry_that_repeats_it_and_takes_its_milestone() {
+    let mut fixture = investigated();
+    add_change(&mut fixture, -60, "We rolled back checkout 4.2", Some(Milestone::Mitigated));
+    let done = ActionCommand::Done {
+        action: None,
+        text: "Roll back checkout 4.2".to_owned(),
+        by: String::new(),
+        at: START.plus_secs(-60),
+        how: String::new(),
+    };
+    fixture.execute(&person("carla"), Command::Action(done));
+    assert_eq!(list_lanes(&fixture), ["Mitigation"]);
+    let rows = list_rows(&fixture, Axis::Occurred);
+    let [row] = rows.as_slice() else { panic!("{rows:?}") };
+    assert_eq!((row.id, &row.evidence), (Some(ActionId(1).into()), &vec![M1]));
+    assert_eq!(row.milestones, [Milestone::Mitigated]);
+    assert_eq!(list_rows(&fixture, Axis::Recorded).len(), 2);
 }
