@@ -89,7 +89,7 @@ test("a result without a matching line is given by its size, and the page asks f
   const proof = await incident.prove("The certificate of the gateway expired.", await search(incident, RECORDS));
   assert.match(proof, /40 lines/);
   assert.doesNotMatch(proof, /request served|timed out/);
-  assert.match(await (await server.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
+  assert.match(await (await server.ada.get(`/i/${incident.slug}/steps/H-1`)).text(), /Pick the lines/);
 });
 
 const readLongProofs = async (incident) => (await incident.call("/exports/post-mortem?format=markdown")).split("## Appendix: long proofs")[1];
@@ -118,7 +118,7 @@ test("lines that are picked from several results are all shown", async () => {
   const hits = await search(incident, RECORDS);
   const settings = await incident.paste("pool_size=4");
   const proof = await incident.prove(`The pool timed out (${hits}:8, ${settings}:1).`, hits, settings);
-  const page = await (await server.ada.get(`/i/${incident.slug}/hypotheses`)).text();
+  const page = await (await server.ada.get(`/i/${incident.slug}/steps/H-1`)).text();
   const file = await incident.call("/exports/post-mortem?format=html");
   for (const text of [proof, page, file]) assert.match(text, /timed out after 2167 ms[^]*pool_size=4/);
 });

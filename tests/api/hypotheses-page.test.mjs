@@ -13,7 +13,6 @@ const server = await startPrometheusRoom(async (_, response) => {
 });
 after(() => server.stop());
 const { call } = restClient(server.address, createToken(server.data, "Laptop", { user: "Ada" }), `/incidents/${server.slug}`);
-const readPage = async () => (await server.ada.get(`/i/${server.slug}/hypotheses`)).text();
 const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
 const runQuery = async (query) => (await call("/queries", { stream, query, ...window })).id;
 
@@ -23,26 +22,67 @@ async function readMain(path = "/hypotheses") {
   return page.match(/<main.*<\/main>/s)[0].replaceAll(/<!.*?>/g, "");
 }
 
+/** The markup of a hypothesis's row, or `undefined` if the page has none. */
+const findRow = (page, id) => page.match(new RegExp(`<article[^>]*aria-label="${id}".*?</article>`, "s"))?.[0];
+const findRegion = (page, name) => page.match(new RegExp(`<section[^>]*aria-label="${name}".*?</section>`, "s"))?.[0];
+const send = (name, fields) => server.ada.send(name, { slug: server.slug, ...fields });
+
+/** The text of each cell of a row, and the dialogs that the row offers for its hypothesis. */
+async function readRow(id) {
+  const row = findRow(await readMain(), id);
+  const cells = row.replaceAll(/<details.*?<\/details>/gs, "").split(/<div[^>]*aria-label="(?:For|Against|Next)"[^>]*>/);
+  const [claim, supporting, opposing, next] = cells.map((cell) => cell.replaceAll(/<[^>]*>/g, ""));
+  const dialogs = [...row.matchAll(new RegExp(`dialog=([a-z-]+)&amp;item=${id}"`, "g"))].map(([, name]) => name);
+  return { claim, supporting, opposing, next, dialogs: [...new Set(dialogs)].sort() };
+}
+
 async function recordFinding(text, meaning, hypothesis) {
   return call("/findings", { stream, text, evidence: [await runQuery("up")], meaning, hypothesis });
 }
 
-test("a hypothesis is still to test until it has passed a test", async () => {
-  const readCard = async () => (await readPage()).match(/<section[^>]*aria-label="Still to test".*?<\/section>/s)?.[0];
+test("a sentence is a row that asks for a test, then says who checks it, and then that it has passed", async () => {
+  await send("propose-hypothesis", { text: "A broker was stopped.", stream });
+  assert.equal((await call("/items/H-1")).status, "hunch");
+  let row = await readRow("H-1");
+  assert.match(row.claim, /^Open\s*No test passed\s*A broker was stopped\./);
+  assert.match(row.next, /What would prove it wrong\?\s*Nobody is checking this\./);
+  assert.deepEqual(row.dialogs, ["add-test", "edit-hypothesis", "retract", "rule-out"]);
 
-  await call("/findings", { stream, text: "A broker is gone.", evidence: [await runQuery("up")], meaning: "cause", hypothesis: "A broker was stopped." });
-  assert.match(await readCard(), /What would prove this explanation wrong\?/);
-
-  await server.ada.send("add-refuter", { slug: server.slug, hypothesis: "H-1", stream, observation: "All brokers report." });
-  assert.match(await readCard(), /Next test/);
+  await send("add-refuter", { hypothesis: "H-1", stream, observation: "All brokers report." });
+  assert.match((await readRow("H-1")).next, /Wrong if: All brokers report\.\s*Waiting for Ada \(Prometheus\), since /);
+  await send("take-question", { question: "Q-1" });
+  assert.match((await readRow("H-1")).next, /Ada is checking, since /);
 
   const evidence = [await runQuery("kafka_server_replicamanager_leadercount")];
   await call("/questions/Q-1/test-result", { result: "not_refuted", text: "Only two brokers report.", evidence });
-  assert.equal(await readCard(), undefined);
+  row = await readRow("H-1");
+  assert.match(row.claim, /^Open\s*1 test passed/);
+  assert.match(row.supporting, /Passed a test\.\s*Only two brokers report\./);
+  assert.match(row.next, /^\s*Mark as root cause\s*Rule out\s*Write steps/);
 
-  await call("/findings", { stream, text: "The scrapes are late.", evidence, meaning: "supports", hypothesis: "The network is slow." });
-  assert.match(await readCard(), /The network is slow/);
-  assert.doesNotMatch(await readCard(), /What would prove/);
+  await send("annotate-item", { item: "Q-1", attribute: "dispute", value: "One scrape failed." });
+  row = await readRow("H-1");
+  assert.match(row.claim, /No test passed/);
+  assert.doesNotMatch(row.supporting, /Only two/);
+  assert.match(row.next, /Disputed: One scrape failed\.\s*Waiting for Ada/);
+});
+
+test("a row of one sentence can be ruled out, or supported and marked as the root cause", async () => {
+  const add = async (text) => (await send("note-hunch", { text })).ids[0];
+  const [wrong, right] = [await add("DNS is slow."), await add("A node was drained.")];
+  const [lookups, drain] = [await recordFinding("Lookups are fast."), await recordFinding("The node is cordoned.")];
+
+  await send("rule-out-hypothesis", { hypothesis: wrong, refuted_by: lookups.id });
+  const ruledOut = await readRow(wrong);
+  assert.match(ruledOut.claim, /^Ruled out\s*DNS is slow/);
+  assert.match(ruledOut.opposing, /Lookups are fast\./);
+  assert.match(ruledOut.next, /^\s*Ruled out after .*Reopen/);
+
+  assert.match((await readRow(right)).next, /Mark as root cause/);
+  await send("state-cause", { hypothesis: right, conclusion: "A node was drained.", "findings[0]": drain.id });
+  assert.match((await readRow(right)).claim, /^Root cause\s*No test passed/);
+  const order = [...(await readMain()).matchAll(/<article[^>]*aria-label="(H-\d+)"/g)].map(([, id]) => id);
+  assert.deepEqual(order, [right, "H-1", wrong]);
 });
 
 test("support for a ruled-out hypothesis is a warning, then a contradiction until it is reopened or kept", async () => {
@@ -72,7 +112,7 @@ test("the finding form preselects a question only if the query was run for it", 
   assert.match(await readOption((await call("/queries", { stream, query: "up", question, ...window })).id), /selected/);
 });
 
-test("every finding is on one of the tabs, whatever its meaning and whatever became of it and its hypothesis", async () => {
+test("every finding is on the page, whatever its meaning and whatever became of it and its hypothesis", async () => {
   const retract = (claim) => call("/retractions", { claim, reason: "It overstates." });
   const fates = {
     open: async () => {},
@@ -98,26 +138,22 @@ test("every finding is on one of the tabs, whatever its meaning and whatever bec
     }
   }
 
-  const main = (await readMain()) + (await readMain("/hypotheses?view=ruled-out"));
+  const main = await readMain();
   const struck = main.match(/<s>.*?<\/s>/gs).join();
   assert.deepEqual(expected.filter(({ text }) => !main.includes(text)), []);
   assert.deepEqual(expected.filter(({ text, isRetracted }) => struck.includes(text) !== isRetracted), []);
   assert.match(main, /class="finding-author">Ada[^<]* · /);
 });
 
-/** The markup of a hypothesis's row, or `undefined` if the page has none. */
-const findRow = (page, id) => page.match(new RegExp(`<article[^>]*aria-label="${id}".*?</article>`, "s"))?.[0];
-const findRegion = (page, name) => page.match(new RegExp(`<section[^>]*aria-label="${name}".*?</section>`, "s"))?.[0];
-
-test("a prediction is listed among the tests of its hypothesis, or else as still to test", async () => {
+test("a prediction is listed among the tests of its hypothesis, with its author, or else among the other tests", async () => {
   const { hypothesis } = await call("/hypotheses", { text: "A cache is cold.", tests: [{ stream, refuted_if: "It is warm." }] });
   const predict = (text, id) => server.ada.send("seal-prediction", { slug: server.slug, stream, text, about: "the next hour", hypothesis: id });
   await predict("The hit rate rises.", hypothesis.id);
   await predict("The lag falls.", "");
   const page = await readMain();
-  assert.match(findRow(page, hypothesis.id), /The hit rate rises\..*dialog=score/s);
+  assert.match(findRow(page, hypothesis.id), /Expected by Ada.*The hit rate rises\..*dialog=score/s);
   assert.doesNotMatch(findRow(page, hypothesis.id), /The lag falls/);
-  assert.match(findRegion(page, "Still to test"), /The lag falls\./);
+  assert.match(findRegion(page, "Other tests"), /The lag falls\./);
 });
 
 test("an open contradiction is shown on its claim, or else in a card, until it is explained", async () => {
@@ -135,10 +171,4 @@ test("an open contradiction is shown on its claim, or else in a card, until it i
   await server.ada.send("explain-contradiction", { slug: server.slug, contradiction: row.match(/X-\d+/)[0], text: `Two different disks, as ${second} shows.` });
   assert.doesNotMatch(await readMain(), /Busy and idle/);
   assert.match(await readMain("/hypotheses?view=contradictions"), /Busy and idle/);
-});
-
-test("a hypothesis that is ruled out moves to the second tab", async () => {
-  const { new_hypothesis: hypothesis } = await recordFinding("The clocks agree.", "rules_out", "A clock drifted.");
-  assert.equal(findRow(await readMain(), hypothesis), undefined);
-  assert.match(findRow(await readMain("/hypotheses?view=ruled-out"), hypothesis), /A clock drifted\..*The clocks agree\./s);
 });

@@ -104,7 +104,7 @@ test("a status is out of date once another hypothesis leads", async () => {
 test("a trigger's bare time is the one nearest the onset, and is shown with its date", async () => {
   const { call, record, send, readText } = await open("Days later");
   await record("trigger", "A flag was set.", { "meaning[at]": "21:00" });
-  assert.match(await readText("/hypotheses"), /Trigger\s*9 Sep 21:00/);
+  assert.match(await readText("/steps/H-1"), /Trigger\s*9 Sep 21:00/);
   await record("trigger", "A job started at 02:05.");
   await record("trigger", "The traffic rose.");
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The job could not keep up.", trigger_at: "01:30" });

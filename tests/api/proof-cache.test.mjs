@@ -18,7 +18,7 @@ test("an unrelated query or finding does not read a proof's evidence again", asy
   // With SQLite, a small file would be a row instead of a file.
   const log = await upload(`2026-09-10T13:00:00Z ERROR ${CULPRIT}\n${"2026-09-10T13:00:01Z INFO served\n".repeat(10_000)}`);
   await prove(`Connections ran out (${log}:1)`, log);
-  const readPage = async () => (await (await server.ada.get(`/i/${slug}/hypotheses`)).text()).split("</main>")[0];
+  const readPage = async () => (await (await server.ada.get(`/i/${slug}/steps/H-1`)).text()).split("</main>")[0];
   assert.ok((await readPage()).includes(CULPRIT));
 
   // From here on, only a cached proof can show the line.

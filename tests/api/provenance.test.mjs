@@ -69,7 +69,7 @@ test("a file that an agent sends to an upload URL is the agent's", async () => {
 });
 
 test("pages name the supplier on the evidence, under a step and on each citation", async () => {
-  for (const path of [`/${typed}`, `/${cause.id}`, "/hypotheses"]) {
+  for (const path of [`/${typed}`, `/${cause.id}`, "/steps/H-1"]) {
     assert.match(await readPage(path), /class="status caution warning">(<[^>]*>)*Supplied by the agent Scout, unverified/, path);
   }
   for (const path of [`/${calculated}`, ""]) {

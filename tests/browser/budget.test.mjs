@@ -78,7 +78,7 @@ test("a page whose code does not come stays as the server made it; one that was 
   const hasGivenUp = page.waitForEvent("console", (message) => message.text().includes("Failed to fetch"));
   await page.goto(`${demo.address}/i/lock-convoy/hypotheses`);
   await hasGivenUp;
-  const whole = await page.locator("main .hypothesis").count();
+  const whole = await page.locator("main article.theory").count();
   // Its links are the browser's.
   await page.getByRole("link", { name: "Timeline", exact: true }).click();
   await page.getByRole("heading", { name: "Timeline", level: 1 }).waitFor();

@@ -106,7 +106,7 @@ async function answerFirstQuestion({ ada, ben }) {
 async function ruleOutDatabase({ ada, ben }) {
   for (const [cause, observation] of [["The database is overloaded", "Database CPU stays low"], [CAUSE, TEST]]) {
     await chooseFromMenu(ada, "Add", "Hypothesis");
-    await dialog(ada).getByLabel("Refuted if").fill(observation);
+    await dialog(ada).getByLabel("Wrong if").fill(observation);
     await submit(ada, "Add hypothesis", { "Possible cause": cause });
   }
   await ada.getByText(`Check whether: ${TEST}`).waitFor();

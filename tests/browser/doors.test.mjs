@@ -420,6 +420,7 @@ const queries = [
   ["steps-of-explanation", "", MEMBERS],
   ["hypothesis-board", "", MEMBERS],
   ["hypothesis-reviews", "", MEMBERS],
+  ["hypothesis-table", "", MEMBERS],
   ["other-findings", "", MEMBERS],
   ["timeline-view", "", MEMBERS],
   ["file-report", "evidence=E-1", MEMBERS],

@@ -87,7 +87,7 @@ test("with a hypothesis, the alert stays on top and the leads move to the end", 
   const title = await listAnswers("Where it fails").getByRole("heading").first().innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
-  await dialog(page).getByLabel("Refuted if").fill("Its heap is flat");
+  await dialog(page).getByLabel("Wrong if").fill("Its heap is flat");
   await submitDialog(dialog(page), "Add hypothesis");
   await region("Hypotheses").getByText("The canary leaks memory").waitFor();
   await region("Leads").getByRole("heading", { name: title }).waitFor();

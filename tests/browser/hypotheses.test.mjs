@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openHypothesesView } from "../support/navigation.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
@@ -11,17 +10,19 @@ const path = "/i/lock-convoy/hypotheses";
 const row = (page, id) => page.getByRole("article", { name: id, exact: true });
 const cell = (page, hypothesis, evidence) => page.getByRole("cell", { name: `${evidence} for ${hypothesis}` });
 
-test("a new hypothesis needs a test, whose verdict rules it out in a second browser", async () => {
+test("a sentence becomes a row in two actions, and its test rules it out in a second browser", async () => {
   const lead = await demo.open(browser, "demo-coordinator", path);
-  await lead.page.keyboard.press("h");
-  const form = dialog(lead.page, "New hypothesis");
-  await form.getByLabel("Possible cause").fill("The disks are slow.");
-  await lead.page.keyboard.press("Control+Enter");
-  await form.getByText("needs an observation that would refute it").waitFor();
-  await form.getByLabel("Refuted if").fill("A broker stalls with idle disks");
+  const field = lead.page.getByRole("textbox", { name: "New hypothesis" });
+  await field.fill("The disks are slow.");
+  await field.press("Enter");
+  await row(lead.page, "H-7").getByRole("link", { name: "What would prove it wrong?" }).click();
+  const form = dialog(lead.page, "What would prove it wrong?");
+  await form.getByLabel("Wrong if").fill("A broker stalls with idle disks");
   await form.getByLabel("Tested by").selectOption("metrics");
-  await submitDialog(form, "Add hypothesis");
-  assert.match(await row(lead.page, "H-7").innerText(), /The disks are slow.*Not answered yet\. Sent to Metrics.*Refuted if: A broker stalls/s);
+  await submitDialog(form, "Add test");
+  await row(lead.page, "H-7").getByRole("group", { name: "Next" }).getByText(/Waiting for .* \(Metrics\), since/).waitFor();
+  assert.equal(await field.inputValue(), "");
+  assert.deepEqual(await findBarriers(lead.page), []);
 
   const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
   await row(page, "H-7").getByRole("link", { name: "Record result" }).click();
@@ -30,10 +31,8 @@ test("a new hypothesis needs a test, whose verdict rules it out in a second brow
   assert.ok(await verdict.evaluate((field) => field.validity.valueMissing));
   await verdict.check();
   await submitDialog(dialog(page), "Answer");
-  await row(lead.page, "H-7").waitFor({ state: "detached" });
-  const ruledOut = await openHypothesesView(lead.page, "Ruled out");
-  await ruledOut.getByRole("heading", { name: "Ruled out 2" }).waitFor();
-  await row(ruledOut, "H-7").waitFor();
+  await row(lead.page, "H-7").getByRole("group", { name: "Against" }).getByText("Failed a test").waitFor();
+  await row(lead.page, "H-7").getByText("Ruled out", { exact: true }).waitFor();
   await Promise.all([context.close(), lead.context.close()]);
   assert.deepEqual(complaints, []);
 });
@@ -62,22 +61,21 @@ test("a hypothesis is edited, marked as the root cause and ruled out on its own 
 });
 
 test("a result is disputed, answered again from an earlier finding, and becomes a contributing factor", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${path}?view=ruled-out`);
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   const hypothesis = row(page, "H-7");
-  await chooseFromMenu(hypothesis, /^Actions for the result/, "Dispute");
+  await chooseFromMenu(hypothesis, /^Actions for the result/, "Dispute the result");
   await dialog(page).getByLabel("Why is the result wrong or weak?").fill("E-72 shows no disks.");
   await submitDialog(dialog(page), "Dispute and reopen");
-  await openHypothesesView(page, "Explanation");
   await hypothesis.getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "F-16");
   await dialog(page).getByLabel("It agrees with").check();
   await submitDialog(dialog(page), "Answer");
-  await hypothesis.getByText("Has not passed a test").waitFor();
+  await hypothesis.getByText("not a passed test").waitFor();
 
   await chooseFromMenu(hypothesis, "Actions for H-7", "Mark as contributing factor");
   await dialog(page).getByLabel("How did it contribute?").fill("They slowed the recovery.");
   await submitDialog(dialog(page), "Save");
-  await page.getByRole("heading", { name: "Contributing factor 1" }).waitFor();
+  await hypothesis.getByText("Contributing factor: They slowed the recovery.").waitFor();
   assert.deepEqual(await findBarriers(page), []);
   await context.close();
   assert.deepEqual(complaints, []);
@@ -97,8 +95,8 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByRole("button", { name: "Record finding" }).click();
   await drawer.getByText(/F-\d+ saved: Rules out “A saturated link”/).waitFor();
   await page.keyboard.press("Escape");
-  const ruledOut = (await openHypothesesView(page, "Ruled out")).getByRole("article").filter({ hasText: "A saturated link" });
-  assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);
+  const ruledOut = page.getByRole("article").filter({ hasText: "A saturated link" });
+  assert.match(await ruledOut.innerText(), /Ruled out.*A saturated link.*The network was idle\./s);
   await context.close();
   assert.deepEqual(complaints, []);
 });
@@ -137,6 +135,21 @@ test("support for a ruled-out hypothesis reaches the coordinator's overview, whe
   await conflict.waitFor({ state: "hidden" });
   await Promise.all([context.close(), lead.context.close()]);
   assert.deepEqual(lead.complaints, []);
+});
+
+test("a bare sentence is accepted by the dialog, and by the table without JavaScript", async () => {
+  const lead = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/timeline");
+  await lead.page.keyboard.press("h");
+  await dialog(lead.page, "New hypothesis").getByLabel("Possible cause").fill("DNS is slow.");
+  await submitDialog(dialog(lead.page), "Add hypothesis");
+
+  const { context, page } = await openPage(browser, { javaScriptEnabled: false });
+  await demo.enter(context, "demo-metrics");
+  await page.goto(`${demo.address}${path}`);
+  await page.getByRole("textbox", { name: "New hypothesis" }).fill("A clock drifted.");
+  await page.keyboard.press("Enter");
+  for (const name of ["A clock drifted.", "DNS is slow."]) await page.getByRole("heading", { name }).waitFor();
+  await Promise.all([context.close(), lead.context.close()]);
 });
 
 test("the matrix works by keyboard and hides other ratings until the user rates", async () => {

@@ -106,13 +106,13 @@ test("an incident is opened, investigated and exported by keyboard alone", async
     await page.keyboard.press("h");
     await inDialog(page, async () => {
       await type(page, claim);
-      await into(page, "Refuted if", refuter);
+      await into(page, "Wrong if", refuter);
     });
     const row = page.locator(`#H-${index + 1}`);
     await row.getByRole("link", { name: "Record result" }).waitFor();
     await follow(page, "Record result");
     await inDialog(page, async () => {
-      await tabTo(page, "It agrees with");
+      if (!(await focused(page)).startsWith("It agrees with")) await tabTo(page, "It agrees with");
       await page.keyboard.press(index === 0 ? "ArrowDown" : "Space");
       await into(page, "Evidence", "E-1");
       await page.keyboard.press("Enter");

@@ -21,7 +21,7 @@ async function open(t, path) {
 }
 
 const findHeading = (page, name) => page.getByRole("heading", { level: 1, name });
-const findPanel = (page, name) => page.getByRole("tabpanel", { name });
+const findPanel = (page, name) => page.getByRole("region", { name, exact: true });
 
 test("a page can be left after its query string changed", async (t) => {
   const page = await open(t, "/post-mortem");
@@ -54,26 +54,26 @@ test("Kafka is one page whose tabs keep their addresses", async (t) => {
   assert.deepEqual(await findBarriers(page), []);
 });
 
-test("Hypotheses has two tabs, which work by keyboard, and a third while its menu shows a list", async (t) => {
+test("the menu of Hypotheses shows a list in place of the table, and a row leads to its steps", async (t) => {
   const page = await open(t, "/hypotheses");
-  const tabs = page.getByRole("tab");
-  assert.equal(await tabs.count(), 2);
-  await tabs.first().press("ArrowRight");
-  await findPanel(page, "Ruled out").getByRole("group", { name: "Retractions" }).waitFor();
-  assert.match(await page.locator(":focus").innerText(), /^Ruled out/);
+  await (await openHypothesesView(page, "All retractions")).getByRole("group", { name: "Retractions" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
+  await page.getByRole("link", { name: "Show the table" }).click();
+  await page.getByRole("article", { name: "H-4" }).getByRole("group", { name: "Next" }).getByRole("link", { name: "Show the steps" }).click();
+  await findPanel(page, "Explanation").locator(".proof").first().waitFor();
   await openHypothesesView(page, "Evidence matrix");
-  assert.equal(await tabs.count(), 3);
-  await openHypothesesView(page, "Explanation");
-  assert.equal(await tabs.count(), 2);
   await page.getByRole("link", { name: "Playbook checks" }).click();
   await findHeading(page, "Playbook checks").waitFor();
 });
 
 test("the address of each former tab of Hypotheses shows what that tab listed", async (t) => {
-  const page = await open(t, "/hypotheses?view=hunches");
-  await findPanel(page, "Explanation").getByRole("region", { name: "Still to test" }).getByRole("link", { name: "Add a test" }).first().waitFor();
-  const panels = { state: "Explanation", retractions: "Ruled out", matrix: "Evidence matrix", predictions: "All predictions", contradictions: "All contradictions" };
+  const page = await open(t, "/hypotheses?view=ruled-out");
+  await findPanel(page, "Ruled out").getByRole("article", { name: "H-1" }).waitFor();
+  await findPanel(page, "Ruled out").getByRole("group", { name: "Retractions" }).waitFor();
+  const panels = {
+    state: "All hypotheses", hunches: "All hypotheses", retractions: "All retractions",
+    matrix: "Evidence matrix", predictions: "All predictions", contradictions: "All contradictions",
+  };
   for (const [view, name] of Object.entries(panels)) {
     await page.goto(`${demo.address}${INCIDENT}/hypotheses?view=${view}`);
     await hydrated(page);
@@ -97,7 +97,7 @@ test("the palette finds every page and view that has no link in the sidebar", as
   }
   const panels = [
     ["matrix", "Evidence matrix"], ["ruled out", "Ruled out"], ["predictions", "All predictions"],
-    ["retractions", "Ruled out"], ["contradictions", "All contradictions"], ["hunches", "Explanation"],
+    ["retractions", "All retractions"], ["contradictions", "All contradictions"],
   ];
   for (const [text, name] of panels) {
     await openFromPalette(page, text);
@@ -112,7 +112,7 @@ test("the palette finds every page and view that has no link in the sidebar", as
 test("the palette finds every command that moved into a menu", async (t) => {
   const page = await open(t, "/timeline");
   const titles = {
-    "longest gaps": "Longest gaps", "edit episodes": "Mark what is unrelated", "add hunch": "hunch", "predict a result": "Predict",
+    "longest gaps": "Longest gaps", "edit episodes": "Mark what is unrelated", "predict a result": "Predict",
     "attach to metrics": "Attach to Metrics", "invite": "Invite people", "connect an agent": "Connect an agent", "add a person": "Add a person",
   };
   for (const [text, title] of Object.entries(titles)) {

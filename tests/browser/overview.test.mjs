@@ -159,7 +159,7 @@ test("written steps show their proof or say that they have none, and every pinne
   for (const selector of [".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
   assert.deepEqual(await findBarriers(page), []);
 
-  await open(`${slug}/hypotheses`);
+  await open(`${slug}/steps/H-1`);
   const steps = page.locator(".chain > li");
   assert.match(await steps.first().innerText(), /Customers retry.*No evidence yet/s);
   assert.ok(await steps.locator(".proof svg").count());

@@ -60,7 +60,7 @@ test("a claim of another incident is copied as a hunch", async () => {
   const form = { command_id: "search-test", title: "Again", severity: 2, onset: "", description: "", labels: "" };
   await page.request.post(`${demo.address}/rpc/create-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
   await visit("/search?q=F-21&into=again");
-  await page.getByRole("button", { name: "Add as a hunch" }).first().click();
+  await page.getByRole("button", { name: "Add as a hypothesis" }).first().click();
   await page.getByText("H-1 saved").waitFor();
   const { state } = await (await page.request.get(`${demo.address}/i/again/state`)).json();
   assert.match(state.hypotheses["H-1"].text, /^As in `lock-convoy\/[FH]-\d+`/);

@@ -328,7 +328,7 @@ step("both engineers hear that the action was declined, and why", async () => {
 });
 
 step("a test says what it would rule out", async () => {
-  await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Refuted if": RIVAL_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add hypothesis" });
+  await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Wrong if": RIVAL_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add hypothesis" });
 
   await expectInboxes({ forMax: [["Ada asks you to test a hypothesis", `Check whether: ${RIVAL_TEST}`, `If so, it rules out: ${RIVAL}`]] });
 });
@@ -358,8 +358,8 @@ step("a trigger starts H-2, and the coordinator accepts the status that calls it
 step("the coordinator gives H-2 a weak test", async () => {
   await goTo(ada, "Hypotheses");
   await act(ada, async (page) => {
-    await follow(region(ada, "Still to test"), "Add a test");
-    await complete(page, { fill: { "Refuted if": WEAK_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add test" });
+    await follow(page.getByRole("article", { name: "H-2" }), "What would prove it wrong?");
+    await complete(page, { fill: { "Wrong if": WEAK_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add test" });
   });
   await goTo(ada, "Overview");
 
@@ -398,11 +398,10 @@ step("the other engineer is warned before linking a trigger and a cause to H-2",
 
 step("every finding is on the Hypotheses page, with its author", async () => {
   await goTo(lena, "Hypotheses");
-  await lena.page.getByRole("tab", { name: "Ruled out" }).click();
+  await lena.page.getByText(/^\d+ other findings?$/).click();
 
   await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} F-3 Max`, `${COMMIT} F-5 Lena`, `${CAUSE} F-6 Lena`, WEAK_RESULT]);
-  await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT], ["No explanation yet"]);
-  await lena.page.getByRole("tab", { name: "Explanation" }).click();
+  await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT]);
   await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
 });
 
@@ -436,7 +435,7 @@ step("a dispute is a task for the finding's author and the coordinator", async (
   await linkStep(max, "F-7", { role: "effect", hypothesis: "H-2" });
   await expectText(region(ada, "Note and actions"), [WRONG_STEP], [`${WRONG_STEP} Dispute`]);
   await act(lena, async (page) => {
-    await chooseFromMenu(region(lena, "Explanation"), "Actions for F-7", "Dispute");
+    await chooseFromMenu(lena.page.getByRole("article", { name: "H-2" }), "Actions for F-7", "Dispute");
     await complete(page, { fill: { Reason: OBJECTION }, submit: "Dispute" });
   });
 
@@ -484,7 +483,7 @@ step("the coordinator's conclusion reaches everyone", async () => {
 
   const marked = ["Root cause, marked by Ada", CONCLUSION];
   await expectInboxes({ forMax: [marked], forLena: [marked] });
-  await expectText(region(lena, "Explanation"), ["Root cause", CONCLUSION], ["Depends on"]);
+  await expectText(lena.page.getByRole("article", { name: "H-2" }), ["Root cause", CONCLUSION], ["Depends on"]);
   await expectText(region(wall, "Hypotheses"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
 });
 

@@ -18,12 +18,11 @@ export async function openKafkaTab(page, name) {
 /**
  * Shows a view of the Hypotheses page, which must be open.
  * @param {Page} page
- * @param {"Explanation" | "Ruled out" | "Evidence matrix" | "All predictions" | "All contradictions"} name
+ * @param {"Evidence matrix" | "All predictions" | "All contradictions" | "All retractions"} name
  */
 export async function openHypothesesView(page, name) {
-  if (name === "Explanation" || name === "Ruled out") await page.getByRole("tab", { name }).click();
-  else await chooseFromMenu(page.getByRole("main"), "More tools", name);
-  const panel = page.getByRole("tabpanel", { name });
+  await chooseFromMenu(page.getByRole("main"), "More tools", name);
+  const panel = page.getByRole("region", { name });
   await panel.waitFor();
   return panel;
 }

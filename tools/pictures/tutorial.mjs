@@ -68,8 +68,8 @@ export const TUTORIAL = {
 
   async "Test the hypothesis"(you) {
     await you.click("Hypotheses", you.sidebar);
-    await you.click("Add a test");
-    await you.fill("Refuted if", "The event loop of pricing is not delayed.", you.dialog);
+    await you.click("What would prove it wrong?");
+    await you.fill("Wrong if", "The event loop of pricing is not delayed.", you.dialog);
     await you.choose("Tested by", "Metrics", you.dialog);
     await you.submit("Add test");
     await you.click("Metrics", you.sidebar);
@@ -128,6 +128,7 @@ export const TUTORIAL = {
     await you.page.waitForURL("**/post-mortem");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
     await you.click("Hypotheses", you.sidebar);
+    await you.click("Show the steps");
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
     await you.main.locator(".proof").nth(4).waitFor();
     await you.takePicture("tutorial-cause", you.main.getByRole("region", { name: "Explanation" }));

@@ -15,6 +15,7 @@ use ledger::model::event::{Attribute, Observed, Rating, Relation};
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::hypothesis_review::HypothesisReviews;
+use ledger::view::hypothesis_table::HypothesisTable;
 use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -38,7 +39,8 @@ pub async fn note_hunch(
     execute(slug, command_id, Command::NoteHunch { text }).await
 }
 
-/// Proposes a hypothesis with its first refuter, optionally promoting a hunch.
+/// Proposes a hypothesis with its first refuter, optionally promoting a hunch. A new text without a
+/// refuter becomes a hunch.
 #[server(prefix = "/rpc", endpoint = "propose-hypothesis")]
 pub async fn propose_hypothesis(
     slug: Slug,
@@ -52,18 +54,16 @@ pub async fn propose_hypothesis(
     #[server(default)] from: String,
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
-    // The ledger rejects an empty list with an explanation.
     let times = incident_times(&slug).await?;
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
-    execute(
-        slug,
-        command_id,
-        Command::ProposeHypothesis { hunch: parse_id(&hunch)?, text, refuters },
-    )
-    .await
+    let command = match parse_id(&hunch)? {
+        None if refuters.is_empty() => Command::NoteHunch { text },
+        hunch => Command::ProposeHypothesis { hunch, text, refuters },
+    };
+    execute(slug, command_id, command).await
 }
 
-/// Adds a refuter to a hypothesis.
+/// Adds a refuter to a hypothesis. A hunch becomes a hypothesis with it.
 #[server(prefix = "/rpc", endpoint = "add-refuter")]
 pub async fn add_refuter(
     slug: Slug,
@@ -78,7 +78,15 @@ pub async fn add_refuter(
 ) -> Result<CommandResult, ApiError> {
     let times = incident_times(&slug).await?;
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
-    execute(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let command = match state.hypotheses.get(&hypothesis).filter(|found| found.proposed.is_none()) {
+        Some(hunch) => {
+            let text = hunch.text.clone();
+            Command::ProposeHypothesis { hunch: Some(hypothesis), text, refuters }
+        }
+        None => Command::AddRefuters { hypothesis, refuters },
+    };
+    execute(slug, command_id, command).await
 }
 
 /// Records whether the refuting observation was made. A finding in `evidence` stands for the
@@ -193,6 +201,17 @@ pub async fn read_reviewed_board(
     let board = hypothesis_board(state, &snapshot.names, me);
     let view = (board, matrix(state, &ratings, me), review_hypotheses(state));
     Ok(Page { frame: snapshot.frame, view })
+}
+
+/// The table of hypotheses as of `at`, or the current one.
+#[server(prefix = "/rpc", endpoint = "hypothesis-table", input = GetUrl, output = Text)]
+pub async fn load_hypothesis_table(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<HypothesisTable, ApiError> {
+    let snapshot = super::load_snapshot(&slug, at).await?;
+    let me = &snapshot.frame.me.actor.id;
+    Ok(ledger::view::hypothesis_table::hypothesis_table(&snapshot.state, &snapshot.names, me))
 }
 
 /// The findings that no hypothesis lists, as of `at` or now.

@@ -1,11 +1,10 @@
 //! Released paths of the `hypotheses` module. Forms are now buttons that open a dialog.
 
-use crate::features::hypotheses::list::{
-    HypothesisList, next_view, render_hypothesis_page, render_row,
-};
+use crate::features::hypotheses::details::{next_view, render_details, render_hypothesis_page};
 use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::{Predictions, score_button};
 use crate::ui::dialog::dialog_button;
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::{HypothesisId, PredictionId, QuestionId, StreamKey};
@@ -28,7 +27,9 @@ pub mod panels {
             Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_page,
             hypothesis_view,
         };
-        pub use crate::features::hypotheses::list::{next_view, render_state_badge as state_view};
+        pub use crate::features::hypotheses::details::{
+            next_view, render_state_badge as state_view,
+        };
     }
     pub mod hypothesis_forms {
         pub use crate::compat::hypotheses::{
@@ -57,7 +58,21 @@ fn to_cards(rows: &[HypothesisRow]) -> Vec<HypothesisCard> {
 }
 
 pub fn hypothesis_view(row: HypothesisRow, chips: Signal<Chips>) -> AnyView {
-    render_row(&row.into(), &Default::default(), chips, false)
+    render_details(&row.into(), &Default::default(), chips, false)
+}
+
+fn render_list(
+    page: Memo<HypothesesPage>,
+    select: fn(&HypothesesPage) -> &Vec<HypothesisRow>,
+) -> AnyView {
+    let context = expect_context::<StreamContext>();
+    let render = move |card: HypothesisCard| {
+        let (id, review) = (card.row.id.to_string(), HypothesisReview::default());
+        let details = render_details(&card, &review, context.chips, !context.reads_only.get());
+        view! { <article class="card-body stack" id=id>{details}</article> }
+    };
+    let rows = move || to_cards(select(&page.read())).into_iter().map(render).collect_view();
+    rows.into_any()
 }
 
 #[component]
@@ -69,7 +84,7 @@ pub fn Next(page: Memo<HypothesesPage>) -> impl IntoView {
 #[component]
 pub fn Rows(page: Memo<HypothesesPage>, streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
     let _ = streams;
-    view! { <HypothesisList cards=Memo::new(move |_| to_cards(&page.read().rows))/> }
+    render_list(page, |page| &page.rows)
 }
 
 #[component]
@@ -78,7 +93,7 @@ pub fn Hunches(
     streams: Memo<Vec<(StreamKey, String)>>,
 ) -> impl IntoView {
     let _ = streams;
-    view! { <HypothesisList cards=Memo::new(move |_| to_cards(&page.read().hunches))/> }
+    render_list(page, |page| &page.hunches)
 }
 
 #[component]
@@ -108,10 +123,7 @@ pub fn ScoreForm(id: PredictionId, evidence: String) -> impl IntoView {
 #[component]
 pub fn NewHypothesis(streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
     let _ = streams;
-    [
-        dialog_button("New hypothesis", "button", "new-hypothesis", &[]),
-        dialog_button("Add hunch", "button", "new-hunch", &[]),
-    ]
+    dialog_button("New hypothesis", "button", "new-hypothesis", &[])
 }
 
 #[component]

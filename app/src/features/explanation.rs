@@ -1,6 +1,6 @@
 //! The Hypotheses page, which joins hypotheses, their steps and the claims around them.
 
-mod cards;
+mod board;
 pub(crate) mod page;
-mod ruled_out;
+mod steps;
 mod views;

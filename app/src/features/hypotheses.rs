@@ -1,8 +1,10 @@
 //! Hypotheses, their tests and predictions.
 
+mod actions;
+pub(crate) mod arguments;
 pub(crate) mod conclusion;
+pub(crate) mod details;
 pub(crate) mod dialogs;
-pub(crate) mod list;
 pub(crate) mod matrix;
 mod matrix_scores;
 pub(crate) mod predictions;
@@ -10,6 +12,8 @@ mod rating;
 pub(crate) mod related;
 mod reopening;
 pub(crate) mod state_cause;
+mod statement;
 pub(crate) mod summary;
+pub(crate) mod table;
 mod test_results;
 mod trigger;

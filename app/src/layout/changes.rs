@@ -1,6 +1,6 @@
 //! Lists what changed between two times.
 
-use crate::features::hypotheses::list::render_state_badge;
+use crate::features::hypotheses::details::render_state_badge;
 use crate::live::Live;
 use crate::ui::chip::{Chip, named_item};
 use crate::ui::list::CollectView;

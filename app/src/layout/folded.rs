@@ -6,8 +6,7 @@ use crate::ui::page::PageContext;
 use leptos::prelude::*;
 
 /// The label of each view, and its address within the incident.
-const VIEWS: [(&str, &str); 12] = [
-    ("Hypotheses: Explanation, with steps and hunches", "hypotheses"),
+const VIEWS: [(&str, &str); 11] = [
     ("Hypotheses: Ruled out", "hypotheses?view=ruled-out"),
     ("Hypotheses: Retractions", "hypotheses?view=retractions"),
     ("Hypotheses: Evidence matrix", "hypotheses?view=matrix"),
@@ -25,10 +24,7 @@ pub(super) fn list_folded(page: PageContext) -> Vec<MenuItem> {
     let mut items = Vec::from(VIEWS.map(|(label, path)| MenuItem::link(label, page.path(path))));
     items.push(MenuItem::dialog("Timeline: Longest gaps", "longest-gaps", &[]));
     if page.can_write() {
-        items.extend([
-            MenuItem::dialog("Add hunch", "new-hunch", &[]),
-            MenuItem::dialog("Predict a result", "new-prediction", &[]),
-        ]);
+        items.push(MenuItem::dialog("Predict a result", "new-prediction", &[]));
         let live = use_context::<Live>().unwrap_or_default();
         let has_rules = live.with_displayed(|incident| {
             incident.is_some_and(|incident| !incident.state.list_lanes().rules.is_empty())

@@ -25,6 +25,7 @@ pub mod hypothesis;
 pub mod hypothesis_board;
 pub mod hypothesis_review;
 pub mod hypothesis_standing;
+pub mod hypothesis_table;
 pub mod inbox;
 pub mod incident_row;
 pub mod investigation;

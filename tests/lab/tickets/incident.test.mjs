@@ -112,8 +112,8 @@ async function investigate(page, act) {
   await submit("Measure");
 
   await open("Hypotheses");
-  await follow("New hypothesis");
-  await follow("State the cause", dialog(page));
+  await act(main.locator(".menu-anchor[aria-label='More tools'] summary"), "click");
+  await follow("State the cause", main.locator(".menu-anchor[aria-label='More tools']"));
   await act(dialog(page).getByLabel("What caused it?"), "fill", CONCLUSION);
   await submit("Mark as root cause");
   await follow("Write steps");
@@ -124,6 +124,8 @@ async function investigate(page, act) {
     if ((await roles.inputValue()) !== role) await act(roles, "selectOption", role);
   }
   await submit("Save");
+  // The steps are only read here, which the report does not need.
+  await main.getByRole("link", { name: "Show the steps" }).click();
   const explanation = main.getByRole("region", { name: "Explanation" });
   await explanation.locator(".is-added", { hasText: "pbkdf2Sync" }).waitFor();
 

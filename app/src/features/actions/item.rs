@@ -7,7 +7,7 @@ use super::related::{
 };
 use super::summary::{next_steps, render_menu, render_outcome};
 use crate::api::actions::ConfirmAction;
-use crate::features::hypotheses::list::render_earlier_texts;
+use crate::features::hypotheses::details::render_earlier_texts;
 use crate::live::live_view;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::dialog::dialog_button;

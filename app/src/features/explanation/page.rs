@@ -1,23 +1,25 @@
-//! The hypotheses page and its tabs.
+//! The hypotheses page and its views.
 
-use super::cards::{Explanation, Featured};
-use super::ruled_out::RuledOut;
-use super::views::{View, list_menu_views, render_views};
-use crate::api::hypotheses::{load_other_findings, read_reviewed_board};
+use super::board::Board;
+use super::steps::render_steps;
+use super::views::{View, list_menu_views};
+use crate::api::hypotheses::{load_hypothesis_table, load_other_findings, read_reviewed_board};
 use crate::api::steps::load_steps;
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::findings::contradictions::ContradictionList;
+use crate::features::findings::retractions::RetractionTable;
 use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::Predictions;
 use crate::features::hypotheses::related::Related;
 use crate::features::hypotheses::state_cause;
+use crate::features::hypotheses::table::summarize;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
-use crate::ui::reactive::{Show, resource};
+use crate::ui::reactive::{For, Show, resource};
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
 use api::records::Page;
@@ -25,6 +27,7 @@ use ledger::id::StreamKey;
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis_board::{HypothesisBoard, hypothesis_board};
 use ledger::view::hypothesis_review::{HypothesisReviews, review_hypotheses};
+use ledger::view::hypothesis_table::{HypothesisTable, hypothesis_table};
 use ledger::view::matrix::Matrix;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
@@ -36,8 +39,8 @@ struct Loaded {
     board: HypothesisBoard,
     matrix: Matrix,
     reviews: HypothesisReviews,
-    /// The hypothesis that the URL names. Empty for the main one.
-    requested: String,
+    table: HypothesisTable,
+    /// Those of the hypothesis that the URL names.
     steps: Option<StepsView>,
     others: Vec<OtherFinding>,
 }
@@ -52,9 +55,14 @@ pub fn HypothesesPage() -> impl IntoView {
             async move {
                 let Page { frame, view } = read_reviewed_board(slug.clone(), at).await?;
                 let (board, matrix, reviews) = view;
-                let steps = load_steps(slug.clone(), requested.clone(), at).await?;
+                let table = load_hypothesis_table(slug.clone(), at).await?;
+                let steps = if requested.is_empty() {
+                    None
+                } else {
+                    load_steps(slug.clone(), requested, at).await?
+                };
                 let others = load_other_findings(slug, at).await?;
-                let view = Loaded { board, matrix, reviews, requested, steps, others };
+                let view = Loaded { board, matrix, reviews, table, steps, others };
                 Ok::<Page<Loaded>, ApiError>(Page { frame, view })
             }
         },
@@ -62,71 +70,91 @@ pub fn HypothesesPage() -> impl IntoView {
     in_frame(page, || Tab::Hypotheses, render)
 }
 
-/// Someone who has findings but no hypothesis often knows the cause already.
-fn render_main_actions(offers_conclusion: bool) -> AnyView {
-    let class = if offers_conclusion { "button" } else { "button primary" };
-    let conclusion = offers_conclusion
-        .then(|| dialog_button(state_cause::TITLE, "button primary", state_cause::DIALOG, &[]));
-    view! { {dialog_button("New hypothesis", class, "new-hypothesis", &[])} {conclusion} }
-        .into_any()
-}
-
 fn render(context: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { board, matrix, reviews, requested, steps, others } = loaded;
-    let me = context.me();
-    let has_findings = live_view(others.iter().any(state_cause::is_unused), |live| {
+    let Loaded { board, matrix, reviews, table, steps, others } = loaded;
+    let has_findings = live_view(others.iter().any(OtherFinding::is_unused), |live| {
         Some(!state_cause::list_unused_findings(&live.state).is_empty())
     });
+    let me = context.me();
     let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
+    let me = context.me();
+    let table = live_view(table, move |live| Some(hypothesis_table(&live.state, &live.names, &me)));
     let chips = Signal::from(Memo::new(move |_| board.read().page.chips.clone()));
     provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
-    let reviews = live_view(reviews, |live| Some(review_hypotheses(&live.state)));
-    let featured = Featured::new(context, requested, steps);
-    let reviews = Signal::from(reviews);
+    let reviews = Signal::from(live_view(reviews, |live| Some(review_hypotheses(&live.state))));
     let page = Memo::new(move |_| board.read().page.clone());
     let cards = Memo::new(move |_| board.read().cards.clone());
-    let next = Memo::new(move |_| page.read().next.clone());
     Related::provide(page, chips);
-    let ruled_out = RuledOut::new(cards, reviews, page);
-    let render_view = Callback::new(move |shown: View| match shown {
-        View::Explanation => {
-            let others = others.clone();
-            view! { <Explanation page=context featured cards reviews next others/> }.into_any()
-        }
-        View::RuledOut => ruled_out.render(),
-        View::Matrix => {
-            view! { <EvidenceMatrix context cards reviews initial=matrix.clone()/> }.into_any()
-        }
-        View::Predictions => view! { <Predictions page/> }.into_any(),
-        View::Contradictions => view! { <ContradictionList page/> }.into_any(),
-    });
-    let search = use_location().search;
-    let more = move || {
-        let mut items = list_menu_views(&search.read());
-        let dialogs = [
-            ("Ask a question", "ask"),
-            ("Add hunch", "new-hunch"),
-            ("Predict a result", "new-prediction"),
-        ];
-        let dialogs = dialogs.map(|(text, name)| MenuItem::dialog(text, name, &[]));
-        items.extend(dialogs.into_iter().filter(|_| context.can_write()));
-        menu("More tools", items)
+    let board = Board { context, page, cards, reviews, table };
+
+    let (query, has_steps) = (use_query_map(), steps.is_some());
+    let selected = Memo::new(move |_| View::parse(&query.read()));
+    let render_view = move |shown: Option<View>| {
+        untrack(|| match (shown, steps.clone()) {
+            (Some(shown), _) => render_list(shown, board, &matrix),
+            (None, Some(steps)) => render_steps(context, steps, cards, reviews),
+            (None, None) => board.render_table(others.clone()),
+        })
     };
+    let shows_table = move || !has_steps && selected.read().is_none();
+    let back = move || view! { <a href=context.path("hypotheses")>"Show the table"</a> };
+    // Someone who has findings but no hypothesis often knows the cause already.
+    let offers_conclusion =
+        move || context.can_write() && has_findings.get() && cards.read().is_empty();
     view! {
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header">
                 <h1>"Hypotheses"</h1>
+                <Show when=shows_table fallback=back>
+                    <span class="theory-summary">{move || summarize(&table.read().rows)}</span>
+                </Show>
                 <div class="cluster push">
                     <a class="button" href=context.path("playbooks")>"Playbook checks"</a>
-                    <Show when=move || context.can_write()>
-                        {move || render_main_actions(has_findings.get() && cards.read().is_empty())}
+                    <Show when=offers_conclusion>
+                        {dialog_button(state_cause::TITLE, "button", state_cause::DIALOG, &[])}
                     </Show>
-                    {more}
+                    {render_menu(context, has_findings)}
                 </div>
             </header>
             {render_conflicts()}
-            {render_views(ruled_out.count, render_view)}
+            <For each=move || [selected.get()] key=|shown| *shown children=render_view/>
         </main>
+    }
+    .into_any()
+}
+
+fn render_menu(context: PageContext, has_findings: Memo<bool>) -> AnyView {
+    let search = use_location().search;
+    let render = move || {
+        let mut items = list_menu_views(context, &search.read());
+        if context.can_write() {
+            let item = |text: &str, name: &str| MenuItem::dialog(text, name, &[]);
+            items.push(item("Ask a question", "ask"));
+            items.push(item("Predict a result", "new-prediction"));
+            items.extend(has_findings.get().then(|| item(state_cause::TITLE, state_cause::DIALOG)));
+        }
+        menu("More tools", items)
+    };
+    render.into_any()
+}
+
+fn render_list(shown: View, board: Board, matrix: &Matrix) -> AnyView {
+    let Board { context, page, cards, reviews, .. } = board;
+    let content = match shown {
+        View::Matrix => {
+            let initial = matrix.clone();
+            view! { <EvidenceMatrix context cards reviews initial/> }.into_any()
+        }
+        View::Predictions => view! { <Predictions page/> }.into_any(),
+        View::Contradictions => view! { <ContradictionList page/> }.into_any(),
+        View::Retractions => view! { <RetractionTable page/> }.into_any(),
+        View::RuledOut => board.render_ruled_out(),
+    };
+    view! {
+        <section class="card" aria-label=shown.label()>
+            <header class="card-header"><h2>{shown.label()}</h2></header>
+            {content}
+        </section>
     }
     .into_any()
 }

@@ -103,14 +103,16 @@ fn render_flags(finding: &FindingView) -> AnyView {
 
 /// The short menu of a row that quotes an unretracted finding.
 pub(crate) fn render_row_menu(id: FindingId) -> AnyView {
-    let render = move || {
-        let items = vec![
-            MenuItem::item_dialog("Dispute", "dispute-finding", id),
-            MenuItem::item_dialog("Retract…", "retract", id).danger(),
-        ];
-        can_write().then(|| menu(&format!("Actions for {id}"), items))
-    };
+    let render =
+        move || can_write().then(|| menu(&format!("Actions for {id}"), list_row_actions(id)));
     render.into_any()
+}
+
+pub(crate) fn list_row_actions(id: FindingId) -> Vec<MenuItem> {
+    vec![
+        MenuItem::item_dialog("Dispute", "dispute-finding", id),
+        MenuItem::item_dialog("Retract…", "retract", id).danger(),
+    ]
 }
 
 pub(super) fn list_actions(finding: &FindingView) -> Vec<MenuItem> {

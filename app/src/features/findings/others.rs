@@ -2,6 +2,7 @@
 
 use super::list::render_row_menu;
 use super::meaning::OFFER;
+use crate::format::count;
 use crate::layout::claims::render_origin;
 use crate::live::live_view;
 use crate::ui::cautions::render_retraction_flag;
@@ -14,36 +15,16 @@ use crate::ui::status::{Tone, status};
 use ledger::view::finding_uses::{OtherFinding, list_other_findings};
 use leptos::prelude::*;
 
-/// More rows would push the page's other cards out of view on a narrow screen.
-const MAX_UNFOLDED: usize = 6;
-
-/// Shows the newest and folds the rest. Once `is_settled`, all are folded.
-pub(crate) fn render_other_findings(
-    page: PageContext,
-    initial: Vec<OtherFinding>,
-    is_settled: Memo<bool>,
-) -> AnyView {
+/// The list is folded, so that the hypotheses stay the subject of the page.
+pub(crate) fn render_other_findings(page: PageContext, initial: Vec<OtherFinding>) -> AnyView {
     let all = live_view(initial, |live| Some(list_other_findings(&live.state)));
-    let unfolded = move || if is_settled.get() { 0 } else { MAX_UNFOLDED };
-    let newest = move || all.get().into_iter().take(unfolded());
-    let folded = move || all.get().into_iter().skip(unfolded());
-    let summary = move || {
-        let count = folded().len();
-        let kind = if is_settled.get() { "other" } else { "older" };
-        format!("{count} {kind} {}", if count == 1 { "finding" } else { "findings" })
-    };
+    let summary = move || count(all.read().len(), "other finding", "other findings");
     let row = move |finding| render_row(page, finding);
-    let has_newest = move || newest().next().is_some();
-    let has_folded = move || folded().next().is_some();
     view! {
-        <Show when=has_newest>
-            <h3 class="group-header">"Other findings"</h3>
-            <ul><For each=newest key=name_row children=row/></ul>
-        </Show>
-        <Show when=has_folded>
+        <Show when=move || !all.read().is_empty()>
             <details class="other-findings">
                 <summary>{summary}</summary>
-                <ul><For each=folded key=name_row children=row/></ul>
+                <ul><For each=move || all.get() key=name_row children=row/></ul>
             </details>
         </Show>
     }

@@ -34,9 +34,11 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let item = request.parse::<HypothesisId>("item").and_then(|id| state.hypotheses.get(&id));
     let item: Option<&Hypothesis> = item.map(AsRef::as_ref);
     Some(match request.name {
-        "new-hypothesis" => propose(request, item),
+        "new-hypothesis" | "new-hunch" => match item {
+            Some(hunch) => add_test(request, hunch.id),
+            None => propose(request),
+        },
         state_cause::DIALOG => state_cause::build(state),
-        "new-hunch" => add_hunch(),
         "edit-hypothesis" if is_concluded(state, item?.id) => conclude(request, item?),
         "edit-hypothesis" => {
             edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
@@ -59,34 +61,29 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     })
 }
 
-fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
-    let title = "New hypothesis";
-    let streams = list_recipients(request);
-    let stream = suggest_stream(request);
-    if request.state.streams.is_empty() {
-        let next = dialog_button("Add a stream", "button", "add-stream", &[]);
-        return prerequisite(title, "A hypothesis needs a stream to test it.", next);
-    }
-    let id = hunch.map(|hunch| hunch.id.to_string()).unwrap_or_default();
-    let text = hunch
-        .map(|hunch| hunch.text.as_str())
-        .or(request.param("text"))
-        .unwrap_or_default()
-        .to_owned();
-    let (action, name) = (Submission::to::<ProposeHypothesis>(), format!("propose{id}"));
+/// The test is optional, and is left out if no stream could check it.
+fn propose(request: &DialogRequest<'_>) -> Dialog {
+    let (streams, stream) = (list_recipients(request), suggest_stream(request));
+    let text = request.param("text").unwrap_or_default().to_owned();
+    let (action, test) = if streams.is_empty() {
+        (Submission::to::<NoteHunch>(), None)
+    } else {
+        let test = view! { <TestFields label="Wrong if (optional)" streams stream/> };
+        (Submission::to::<ProposeHypothesis>(), Some(test.into_any()))
+    };
     let has_findings = !state_cause::list_unused_findings(request.state).is_empty();
-    let shortcut = (hunch.is_none() && has_findings).then(|| {
+    let shortcut = has_findings.then(|| {
         let link = dialog_button(state_cause::TITLE, "link", state_cause::DIALOG, &[]);
         notice(Tone::Info, view! { "Do your findings already show the cause? " {link} })
     });
     let form = view! {
-        <DialogForm action name submit="Add hypothesis">
-            {hidden("hunch", id)} {shortcut}
+        <DialogForm action name="propose" submit="Add hypothesis">
+            {shortcut}
             <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
-            <TestFields streams stream/>
+            {test}
         </DialogForm>
     };
-    Dialog::new(title, form)
+    Dialog::new("New hypothesis", form)
 }
 
 /// A test is usually a query, so this prefers a stream with a source, and the user's own first.
@@ -98,10 +95,14 @@ fn suggest_stream(request: &DialogRequest<'_>) -> String {
 }
 
 #[component]
-fn TestFields(streams: Vec<(String, String)>, stream: String) -> impl IntoView {
+fn TestFields(
+    label: &'static str,
+    streams: Vec<(String, String)>,
+    stream: String,
+) -> impl IntoView {
     view! {
         <label class="field">
-            <b>"Refuted if (required)"</b>
+            <b>{label}</b>
             <input
                 class="input"
                 name="observation"
@@ -128,15 +129,6 @@ fn TestFields(streams: Vec<(String, String)>, stream: String) -> impl IntoView {
     }
 }
 
-fn add_hunch() -> Dialog {
-    let form = view! {
-        <DialogForm action={Submission::to::<NoteHunch>()} name="hunch" submit="Add hunch">
-            <TextField name="text" label="Idea" required=true/>
-        </DialogForm>
-    };
-    Dialog::new("New hunch", form)
-}
-
 /// Edits the text and short title of a hypothesis or an action.
 pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: String) -> Dialog {
     let title = state.title(id).unwrap_or_default().to_owned();
@@ -151,15 +143,20 @@ pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: Str
 }
 
 fn add_test(request: &DialogRequest<'_>, id: HypothesisId) -> Dialog {
+    let title = "What would prove it wrong?";
     let streams = list_recipients(request);
+    if streams.is_empty() {
+        let next = dialog_button("Add a stream", "button", "add-stream", &[]);
+        return prerequisite(title, "A test needs a stream that can check it.", next);
+    }
     let stream = suggest_stream(request);
     let action = Submission::to::<AddRefuter>();
     let form = view! {
         <DialogForm action name=format!("test-{id}") submit="Add test">
-            {hidden("hypothesis", id)} <TestFields streams stream/>
+            {hidden("hypothesis", id)} <TestFields label="Wrong if" streams stream/>
         </DialogForm>
     };
-    Dialog::new(format!("Add a test for {id}"), form)
+    Dialog::new(title, form)
 }
 
 fn rule_out(hypothesis: &Hypothesis) -> Dialog {
@@ -168,7 +165,7 @@ fn rule_out(hypothesis: &Hypothesis) -> Dialog {
     let form = view! {
         <DialogForm action name=format!("rule-out-{id}") submit="Rule out">
             {hidden("hypothesis", id)} <p class="prose">{text}</p>
-            <ItemPicker name="refuted_by" label="Refuted by" kinds="FE" single=true required=true/>
+            <ItemPicker name="refuted_by" label="Refuted by (required)" kinds="FE" single=true required=true/>
             <TextField name="why" label="Reason" hint="Say what the evidence shows. A finding needs no reason."/>
         </DialogForm>
     };
@@ -201,7 +198,8 @@ fn supersede(state: &State, id: HypothesisId) -> Dialog {
     let options =
         list_choices(state, |other| other.id != id && state.superseded_by(other.id).is_none());
     if options.is_empty() {
-        return prerequisite(&title, "Add its replacement first.", new_hypothesis_button());
+        let reason = "Add its replacement first, with a test or a finding.";
+        return prerequisite(&title, reason, new_hypothesis_button());
     }
     let field = view! { <SelectField name="value" label="Replaced by" options/> };
     annotate(title, "Supersede", (id.into(), "superseded_by"), field.into_any())
@@ -231,7 +229,11 @@ fn demote(id: HypothesisId) -> Dialog {
 fn relate(state: &State, id: HypothesisId) -> Dialog {
     let (title, others) = (format!("Link {id}"), list_choices(state, |other| other.id != id));
     if others.is_empty() {
-        return prerequisite(&title, "There is no other hypothesis yet.", new_hypothesis_button());
+        return prerequisite(
+            &title,
+            "No other hypothesis has a test or a finding yet.",
+            new_hypothesis_button(),
+        );
     }
     let relations = options(&[
         ("rival_of", "Rival of"),
@@ -270,7 +272,11 @@ fn expect_answer(state: &State, question: QuestionId) -> Dialog {
     let (title, hypotheses) =
         (format!("Expected answer to {question}"), list_choices(state, |_| true));
     if hypotheses.is_empty() {
-        return prerequisite(&title, "There is no hypothesis yet.", new_hypothesis_button());
+        return prerequisite(
+            &title,
+            "No hypothesis has a test or a finding yet.",
+            new_hypothesis_button(),
+        );
     }
     let action = Submission::to::<ExpectAnswer>();
     let form = view! {
@@ -310,11 +316,11 @@ fn score(request: &DialogRequest<'_>, id: PredictionId) -> Option<Dialog> {
         <DialogForm action name=format!("score-{id}") submit="Record outcome">
             {hidden("prediction", id)} <p class="prose">{text}</p>
             <RadioGroup name="score" label="Outcome" options=scores/>
-            <ItemPicker name="evidence" label="Evidence collected since" kinds="E" value/>
+            <ItemPicker name="evidence" label="Newer evidence (required unless inconclusive)" kinds="E" value/>
             <TextField name="why" label="Details" hint="Required if inconclusive."/>
         </DialogForm>
     };
-    Some(Dialog::new(format!("Outcome of {id}"), form))
+    Some(Dialog::new("Record the test's result", form))
 }
 
 /// Select options for hypotheses, excluding hunches and retracted ones.

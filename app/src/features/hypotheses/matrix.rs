@@ -1,8 +1,8 @@
 //! The evidence matrix. Other people's ratings of a cell stay hidden until the user rates it.
 
-use super::list::render_status;
 use super::matrix_scores::{format_score, render_scoring};
 use super::rating;
+use super::statement::{find_standing, render_standing};
 use super::summary::no_hypotheses;
 use crate::api::hypotheses::RateEvidence;
 use crate::api::read;
@@ -198,10 +198,10 @@ fn render_table(
 fn render_row_header(row: &Row, cards: &[HypothesisCard], reviews: &HypothesisReviews) -> AnyView {
     let summary = cards.iter().find(|card| card.row.id == row.hypothesis).map(|card| {
         let title = card.title.clone().unwrap_or_else(|| one_line(&card.row.text.0, 80));
-        let role = reviews.get(&card.row.id).and_then(|review| review.role);
+        let standing = find_standing(card, reviews.get(&card.row.id));
         view! {
             {title} " " {id_chip(card.row.id)}
-            <p>{render_status(card.status, role)}</p> {render_retraction_flag(card.row.id)}
+            <p>{render_standing(standing)}</p> {render_retraction_flag(card.row.id)}
         }
     });
     let is_rated = row.cells.iter().any(|cell| cell.mean.is_some());

@@ -94,7 +94,7 @@ fn render_already_seen(row: &PredictionRow) -> Option<[AnyView; 2]> {
 }
 
 /// A row for a list of tests.
-pub(crate) fn render_as_test(row: PredictionRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
+pub(super) fn render_as_test(row: PredictionRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
     let (tone, symbol, word) = describe_score(row.scored.as_ref().map(|scored| scored.score));
     let (id, already_seen) = (row.id, render_already_seen(&row));
     let record = (can_write && row.scored.is_none())

@@ -18,7 +18,7 @@ use leptos::prelude::*;
 /// The Hypotheses page provides this as context. Elsewhere, rows show nothing related.
 #[derive(Clone, Copy)]
 pub(crate) struct Related {
-    pub(crate) predictions: Memo<Vec<PredictionRow>>,
+    predictions: Memo<Vec<PredictionRow>>,
     pub(crate) open_contradictions: Memo<Vec<ContradictionRow>>,
     chips: Signal<Chips>,
 }

@@ -60,14 +60,10 @@ pub(super) fn render_form(state: &State, hypothesis: Option<&Hypothesis>) -> Any
 }
 
 pub(super) fn has_unused_findings(state: &State) -> bool {
-    list_other_findings(state).iter().any(is_unused)
+    list_other_findings(state).iter().any(OtherFinding::is_unused)
 }
 
 /// The findings that stand and have no meaning yet, oldest first.
 pub(crate) fn list_unused_findings(state: &State) -> Vec<OtherFinding> {
-    list_other_findings(state).into_iter().rev().filter(is_unused).collect()
-}
-
-pub(crate) fn is_unused(finding: &OtherFinding) -> bool {
-    !finding.is_retracted && finding.uses.is_empty()
+    list_other_findings(state).into_iter().rev().filter(OtherFinding::is_unused).collect()
 }

@@ -2,7 +2,7 @@
 
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
-use crate::ui::status::{badge, empty_state, status};
+use crate::ui::status::{empty_state, status};
 use ledger::view::hypothesis_board::HypothesisStatus;
 use leptos::prelude::*;
 
@@ -13,9 +13,4 @@ pub(super) fn no_hypotheses() -> AnyView {
 pub(crate) fn status_label(value: HypothesisStatus) -> AnyView {
     let (tone, symbol) = appearance::of_hypothesis(value);
     status(tone, symbol, value.label())
-}
-
-pub(crate) fn status_badge(value: HypothesisStatus) -> AnyView {
-    let (tone, symbol) = appearance::of_hypothesis(value);
-    badge(tone, symbol, value.label())
 }

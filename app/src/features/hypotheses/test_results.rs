@@ -19,6 +19,7 @@ use ledger::view::chip::Chips;
 use ledger::view::hypothesis::{RefuterCheckRow, RefuterRow};
 use ledger::view::hypothesis_board::HypothesisCard;
 use ledger::view::hypothesis_review::{HypothesisReview, LinkedFinding, StepLine, TestReview};
+use ledger::view::hypothesis_table::introduce_condition;
 use leptos::prelude::*;
 
 /// The test's own page lists all of its evidence.
@@ -108,9 +109,9 @@ fn render_claim(
 /// A statement gets a prefix, so that it cannot be mistaken for something that was observed.
 fn render_condition(test: &RefuterRow, chips: Signal<Chips>) -> AnyView {
     let text = test.observation.clone();
-    let prefix = if text.0.ends_with('?') { "Test: " } else { "Refuted if: " };
+    let prefix = introduce_condition(&text.0);
     view! {
-        <div class="meta">{prefix} <InlineProse text chips/> " " {id_chip(test.question)}</div>
+        <div class="meta">{prefix} ": " <InlineProse text chips/> " " {id_chip(test.question)}</div>
     }
     .into_any()
 }

@@ -146,7 +146,7 @@ fn hunch_form(hit: &Hit, index: usize) -> Option<AnyView> {
     let hunch = format!("As in `{}/{id}`: `{}`", hit.slug, chip.text.replace('`', "'"));
     let form = view! {
         <CommandForm action={Submission::to::<NoteHunch>()} name=format!("hunch-{index}")>
-            {hidden("text", hunch)} <button class="button">"Add as a hunch"</button>
+            {hidden("text", hunch)} <button class="button">"Add as a hypothesis"</button>
         </CommandForm>
     };
     Some(form.into_any())

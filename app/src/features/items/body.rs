@@ -9,7 +9,7 @@ use crate::features::evidence::page::EvidenceDetails;
 use crate::features::findings::contradictions::render_contradiction_page;
 use crate::features::findings::details::render_finding_page;
 use crate::features::findings::retractions::render_retraction_page;
-use crate::features::hypotheses::list::render_hypothesis_page;
+use crate::features::hypotheses::details::render_hypothesis_page;
 use crate::features::hypotheses::predictions::prediction_page;
 use crate::features::post_mortem::follow_ups::follow_up_page;
 use crate::features::timeline::item::entry_page;

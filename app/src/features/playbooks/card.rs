@@ -143,7 +143,7 @@ fn Hypothesis(
 
 fn render_advice(playbook: PlaybookResult, can_file: bool, chips: Signal<Chips>) -> AnyView {
     let lists = [
-        ("Refuted if", playbook.tests, None),
+        ("Wrong if", playbook.tests, None),
         ("Questions", playbook.questions, None),
         ("Possible mitigations", playbook.mitigations, Some(("Add action", AddAction::url()))),
         ("Follow-ups", playbook.follow_ups, Some(("Add follow-up", RecordFollowUp::url()))),

@@ -79,14 +79,14 @@ fn render_subject(question: &Question) -> AnyView {
 }
 
 fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
-    let (id, state, subject) = (question.id, request.state, render_subject(question));
+    let (id, state) = (question.id, request.state);
     let condition = one_line(&question.text, usize::MAX);
     let verdict = question.refutes.map(|tested| render_test_result("observed", tested, &condition));
-    let action = if verdict.is_some() {
-        Submission::to::<LookFor>()
-    } else {
-        Submission::to::<AnswerQuestion>()
-    };
+    let is_test = verdict.is_some();
+    // The choice of a test's result quotes the test.
+    let subject = if is_test { hidden("question", id) } else { render_subject(question) };
+    let action =
+        if is_test { Submission::to::<LookFor>() } else { Submission::to::<AnswerQuestion>() };
     // A disputed answer must not be repeated with the same evidence by default.
     let disputed = state.dispute(id).map_or(0, |dispute| dispute.stamp.seq);
     let latest = state.evidence.values().rfind(|record| {
@@ -100,15 +100,16 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
         .map(str::to_owned)
         .or(latest.map(|record| record.id.to_string()))
         .unwrap_or_default();
-    let kinds = if verdict.is_some() { "EF" } else { "E" };
+    let (label, kinds) =
+        if is_test { ("Evidence (required unless inconclusive)", "EF") } else { ("Evidence", "E") };
     let form = view! {
         <DialogForm action name=format!("answer-{id}") submit="Answer">
             {subject}
             {status}
+            {verdict}
             <TextAreaField name="text" label="Answer" rows=2/>
             {number_hints()}
-            {verdict}
-            <ItemPicker name="evidence" label="Evidence" kinds value/>
+            <ItemPicker name="evidence" label kinds value/>
         </DialogForm>
     };
     Dialog::new(format!("Answer {id}"), form)

@@ -24,6 +24,13 @@ pub struct OtherFinding {
     pub uses: Vec<String>,
 }
 
+impl OtherFinding {
+    /// Whether it stands and has no meaning yet.
+    pub fn is_unused(&self) -> bool {
+        !self.is_retracted && self.uses.is_empty()
+    }
+}
+
 /// For example, `Cause in “Lock convoy”`, `Rules out “Slow disk”` and `Supports “GC” (ruled out)`.
 pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
     let mut uses = Vec::from_iter(state.describes_impact(id).then(|| "Impact".to_owned()));

@@ -6,6 +6,7 @@ use crate::model::state::{Hypothesis, Refuter, State};
 use crate::rules::steps::Step;
 use crate::rules::{self, CausalRole, FindingLink, TestResult};
 use crate::text::{Prose, one_line, skip_cited_lines};
+use crate::view::hypothesis_standing::Standing;
 use crate::view::item_title::name_items;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -15,6 +16,9 @@ pub type HypothesisReviews = BTreeMap<HypothesisId, HypothesisReview>;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HypothesisReview {
+    /// `None` only in the default review.
+    #[serde(default)]
+    pub standing: Option<Standing>,
     pub role: Option<CausalRole>,
     /// How a contributing factor contributed.
     pub contribution: Option<Prose>,
@@ -81,6 +85,7 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
     let objections = rules::describe_objections(state, hypothesis);
     let has_caveat = count.consistent > 0 || count.passed == 0 && count.findings > 0;
     HypothesisReview {
+        standing: Some(Standing::of(state, hypothesis.id)),
         findings: linked.map(|link| describe_link(state, link)).collect(),
         steps: steps.iter().map(|step| describe_step(state, step)).collect(),
         role,
