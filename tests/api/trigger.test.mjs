@@ -92,7 +92,6 @@ test("the conclusion is told when the commit of its cause was made", async () =>
 test("a commit's time in the finding gives way to the time of its deploy", async () => {
   const { data } = await call("/queries", { stream: "code", query: "log pricing@3.4.0...pricing@3.5.0" });
   const [, { cite, time }] = data.lines;
-  // The root cause that was marked above would hide the trigger of another hypothesis from the overview.
   const readTime = async (text) => {
     const { new_hypothesis: id } = await call("/findings", { stream: "code", text, evidence: text.match(/E-\d+/g), meaning: "trigger", hypothesis: text.slice(0, 40) });
     return Date.parse((await call(`/items/${id}`)).steps[0].at);

@@ -7,16 +7,18 @@ use super::times::find_commit_time;
 use crate::api::load_snapshot;
 use crate::api::request::{invalid, now, request_context, time_context};
 use api::batch::Batch;
-use api::changes::{Event, EventKind};
+use api::changes::{Event, EventKind, ServicesView};
 use api::error::ApiError;
 use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::Command;
+use ledger::model::event::Attribute;
 use ledger::model::state::State;
-use ledger::rules::is_change;
 use ledger::rules::steps::{Step, StepRole};
+use ledger::rules::{is_change, root_cause};
 use ledger::text::{escape_markdown, one_line};
+use serde::Deserialize;
 use std::cmp::Reverse;
 
 /// Fits in a menu, and in a step even if every character is escaped.
@@ -135,9 +137,21 @@ fn date_trigger(
     Ok(Command::write_steps(hypothesis, &steps))
 }
 
+/// The part of [`Attribute::FirstPassLeads`] that lists changes.
+#[derive(Deserialize)]
+struct StoredLeads {
+    view: ServicesView,
+}
+
+/// The alert's report has no leads once a cause is marked, but its trigger may be chosen later.
 async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, ApiError> {
     if state.alert().is_none() {
         return Ok(Vec::new());
+    }
+    if root_cause(state).is_some() {
+        let stored = state.attribute(None, Attribute::FirstPassLeads).unwrap_or_default();
+        let leads = serde_json::from_str::<StoredLeads>(stored);
+        return Ok(leads.map(|leads| leads.view.events).unwrap_or_default());
     }
     let (backend, session) = request_context().await?;
     let report = backend.alerts()?.report_alert(&session, slug, state).await?;
