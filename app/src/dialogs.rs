@@ -53,6 +53,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::layout::dialogs::build,
         crate::features::actions::dialogs::build,
         crate::features::hypotheses::dialogs::build,
+        crate::features::hypotheses::merging::build,
         crate::features::timeline::dialogs::build,
         crate::features::post_mortem::dialogs::build,
         crate::features::people::dialogs::build,

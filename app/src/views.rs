@@ -50,7 +50,7 @@ pub(crate) static VIEWS: Views = Views {
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,
     has_alert_card,
-    chip: chip::chip,
+    chip: chip::preview_item,
     suggest,
 };
 

@@ -153,7 +153,7 @@ async function confirmCause({ ada, ben }) {
   assert.equal(await dialog(ben).locator("[name=observed]:invalid").count(), 3, "a verdict is required");
   await dialog(ben).getByLabel("It agrees with").check();
   await submit(ben, "Answer", { Answer: "Errors stopped with the rollback." });
-  await ada.getByRole("region", { name: "Hypotheses" }).getByText("Leading").waitFor();
+  await ada.getByRole("region", { name: "Hypotheses" }).getByText("Open", { exact: true }).first().waitFor();
   await navigate(ada, "Hypotheses");
   await chooseFromMenu(ada, "Actions for H-2", "Mark as root cause");
   await submit(ada, "Mark as root cause");

@@ -37,6 +37,26 @@ test("a sentence becomes a row in two actions, and its test rules it out in a se
   assert.deepEqual(complaints, []);
 });
 
+test("a merge gives one row the findings of another, until it is undone on the other's page", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
+  const moved = row(page, "H-6").getByRole("group", { name: "For" }).getByText("F-23");
+  await chooseFromMenu(row(page, "H-5"), "Actions for H-5", "Merge with another hypothesis");
+  await dialog(page).getByLabel("Merge into").selectOption("H-6");
+  assert.deepEqual(await findBarriers(page), []);
+  await submitDialog(dialog(page), "Merge");
+  await row(page, "H-5").waitFor({ state: "detached" });
+  await moved.waitFor();
+
+  const other = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/H-5");
+  await other.page.getByRole("main").getByRole("link", { name: "Undo merge" }).click();
+  await submitDialog(dialog(other.page), "Undo merge");
+  await other.page.getByRole("main").getByText("Open", { exact: true }).waitFor();
+  await row(page, "H-5").waitFor();
+  await moved.waitFor({ state: "detached" });
+  await Promise.all([context.close(), other.context.close()]);
+  assert.deepEqual([...complaints, ...other.complaints], []);
+});
+
 test("a hypothesis is edited, marked as the root cause and ruled out on its own page", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/H-5");
   const main = page.getByRole("main");

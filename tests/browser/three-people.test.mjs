@@ -339,7 +339,7 @@ step("its result reaches the others with the verdict first", async () => {
 
   const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
-  await expectText(region(ada, "Hypotheses"), [`1 was ruled out as the root cause. Ruled out ${RIVAL}`]);
+  await expectText(region(ada, "Hypotheses"), [`1 was ruled out. Ruled out ${RIVAL}`]);
 });
 
 step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
@@ -412,11 +412,11 @@ step("the coordinator reopens H-2, and the test returns as disputed, with the re
   });
 
   await expectWork(ada, ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
-  for (const person of [ada, lena]) await expectText(main(person), [CAUSE], ["Contradiction:"]);
-  const details = [`If so, it rules out: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled the hypothesis out): ${WEAK_RESULT}`];
+  for (const person of [ada, lena]) await expectText(main(person), [TRIGGER], ["Contradiction:"]);
+  const details = [`If so, it rules out: ${TRIGGER}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled the hypothesis out): ${WEAK_RESULT}`];
   await expectInboxes({
     forMax: [["Ada disputed your answer", `Check whether: ${WEAK_TEST}`, ...details]],
-    forLena: [["Reopened by Ada", CAUSE, `Reason: ${DISPUTE}`]],
+    forLena: [["Reopened by Ada", TRIGGER, `Reason: ${DISPUTE}`]],
   });
 });
 
@@ -426,7 +426,7 @@ step("an inconclusive answer starts with that verdict", async () => {
     await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "inconclusive", submit: "Answer" });
   });
 
-  await expectInboxes({ forAda: [["Inconclusive for “The field optedIn is now consent…”", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
+  await expectInboxes({ forAda: [[`Inconclusive for “${TRIGGER}”`, `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
 });
 
 step("a dispute is a task for the finding's author and the coordinator", async () => {
@@ -464,7 +464,7 @@ step("its retraction ends the dispute everywhere, and does not flag the note tha
 
   const retraction = [`Retracted by ${MAX}`, WRONG_STEP, `Reason: ${CONCESSION}`];
   // Max caused his own task, so it waits in his inbox without being announced.
-  await Promise.all([expectInbox(ada, [retraction]), expectInbox(lena, [retraction]), expectInbox(max, [], [["Depends on a retracted claim", CAUSE]])]);
+  await Promise.all([expectInbox(ada, [retraction]), expectInbox(lena, [retraction]), expectInbox(max, [], [["Depends on a retracted claim", TRIGGER]])]);
   for (const screen of [ada, max, lena, wall]) await expectText(main(screen), [], [OBJECTION, /(is|was) disputed/]);
   await expectText(region(ada, "Note and actions").locator("#N-1"), ["please look again"], ["Depends on"]);
   assert.doesNotMatch(await readChatCopy(ada), /disputed/);

@@ -38,7 +38,7 @@ test("it follows the status, and says when that is out of date", async () => {
   await send("propose-hypothesis", { text: "The database is overloaded", observation: "Its CPU stays low", stream: METRICS });
   await send("write-stand", { text: "We think that the database is overloaded (H-1)." });
   await panel("Status").getByText("We think that the database is overloaded").waitFor();
-  await panel("Hypotheses").filter({ hasText: /Untested\s*The database is overloaded/ }).waitFor();
+  await panel("Hypotheses").filter({ hasText: /Open\s*The database is overloaded/ }).waitFor();
   const fontSize = await page.evaluate(() => parseFloat(getComputedStyle(document.querySelector(".wall-status p")).fontSize));
   assert.ok(fontSize >= 32, `${fontSize} px`);
 

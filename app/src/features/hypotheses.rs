@@ -7,6 +7,7 @@ pub(crate) mod details;
 pub(crate) mod dialogs;
 pub(crate) mod matrix;
 mod matrix_scores;
+pub(crate) mod merging;
 pub(crate) mod predictions;
 mod rating;
 pub(crate) mod related;

@@ -11,6 +11,7 @@ use ledger::model::actor::{Name, Names};
 use ledger::model::state::{EvidenceKind, State, Stream};
 use ledger::view::cautions::Cautions;
 use ledger::view::claim_context::ClaimContext;
+use ledger::view::hypothesis_standing::needs_answer;
 use ledger::view::inbox::Message;
 use ledger::view::question_status::{QuestionStatus, list_statuses};
 use leptos::prelude::*;
@@ -147,7 +148,7 @@ impl StreamEntry {
             name: stream.name.clone(),
             source: stream.source.clone(),
             owner: stream.owner.as_ref().and_then(|owner| names.0.get(owner).cloned()),
-            open_questions: questions.filter(|question| state.is_open(question)).count(),
+            open_questions: questions.filter(|question| needs_answer(state, question)).count(),
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::ui::field::hidden;
 use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
-use ledger::view::chip::{Chip, find_items};
+use ledger::view::chip::{Chip, find_items, take_standing};
 use leptos::prelude::*;
 use leptos_router::location::Url;
 
@@ -54,8 +54,16 @@ fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
     });
     if !query.is_empty() {
         let live = use_context::<Live>().unwrap_or_default();
-        let items = live
-            .with_displayed(|incident| Some(find_items(&incident?.state, "", query, MAX_ITEMS)));
+        let items = live.with_displayed(|incident| {
+            let state = &incident?.state;
+            let mut items = find_items(state, "", query, MAX_ITEMS);
+            for item in &mut items {
+                if let Some(standing) = take_standing(state, item) {
+                    item.text = format!("({standing}) {}", item.text);
+                }
+            }
+            Some(items)
+        });
         matches.extend(items.iter().flatten().map(|item| item_link(page, item)));
     }
     let search = format!("/search?into={}&q={}", page.slug(), Url::escape(query));

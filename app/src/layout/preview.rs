@@ -57,7 +57,7 @@ pub(super) fn ItemPreview() -> impl IntoView {
 
 fn render(item: Chip) -> AnyView {
     let facts = [
-        Some(capitalize(item.name_kind())),
+        Some(capitalize(&item.kind)),
         status_label(item.standing).map(capitalize),
         item.stream.map(|stream| stream.name),
         Some(item.at.short()),

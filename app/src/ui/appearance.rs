@@ -9,6 +9,7 @@ use ledger::post_mortem::report::{TagTone, tones};
 use ledger::rules::action_status::ActionStatus;
 use ledger::timeline::Category;
 use ledger::view::hypothesis_board::HypothesisStatus;
+use ledger::view::hypothesis_standing::Standing;
 
 impl From<TagTone> for Tone {
     fn from(tone: TagTone) -> Self {
@@ -31,6 +32,14 @@ pub(crate) fn of_hypothesis(value: HypothesisStatus) -> (Tone, Icon) {
         HypothesisStatus::TriggerOnly => (Tone::Neutral, Icon::Bolt),
         HypothesisStatus::RuledOut => (Tone::Neutral, Icon::No),
         HypothesisStatus::Retracted => (Tone::Danger, Icon::Undo),
+    }
+}
+
+pub(crate) fn of_standing(standing: Standing) -> (Tone, Icon) {
+    match standing {
+        Standing::Open => (Tone::Neutral, Icon::Ring),
+        Standing::RootCause => (Tone::Info, Icon::Target),
+        Standing::RuledOut => (Tone::Neutral, Icon::No),
     }
 }
 

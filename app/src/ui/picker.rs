@@ -8,7 +8,7 @@ use crate::live::Live;
 use evidence::query::Query;
 use ledger::id::AnyId;
 use ledger::model::state::State;
-use ledger::view::chip::{Chip, find_items};
+use ledger::view::chip::{Chip, find_items, take_standing};
 use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 
@@ -130,8 +130,11 @@ fn Matches(
 }
 
 /// Names a query by its title and result, and dates it by its window. Runs of one query differ in
-/// little else.
-fn describe(state: &State, item: Chip) -> (Chip, String) {
+/// little else. A hypothesis has its state in place of a time.
+fn describe(state: &State, mut item: Chip) -> (Chip, String) {
+    if let Some(standing) = take_standing(state, &mut item) {
+        return (item, standing);
+    }
     let run = if let AnyId::EvidenceId(id) = item.id { state.find_run(id) } else { None };
     let Some(Query { ask: spec, window }) = run.map(|run| &run.query) else {
         let time = item.at.short();

@@ -34,6 +34,7 @@ mod incident;
 pub mod joining;
 mod marked_cause;
 mod member;
+mod merge;
 mod note;
 mod onset;
 mod prediction;

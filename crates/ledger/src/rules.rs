@@ -98,8 +98,8 @@ pub(crate) use support::{
 pub use support::{
     explanations, find_newest_run, other_results, supporting_results, symptom_results,
 };
-pub(crate) use test_result::predates;
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};
+pub(crate) use test_result::{choose_result, predates};
 
 #[doc(hidden)]
 pub use crate::compat::rules::*;

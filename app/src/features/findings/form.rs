@@ -12,6 +12,7 @@ use crate::ui::reactive::{For, effect};
 use ledger::id::{HypothesisId, QuestionId};
 use ledger::model::state::State;
 use ledger::text::one_line;
+use ledger::view::hypothesis_standing::needs_answer;
 use leptos::prelude::*;
 
 /// A list of options is as wide as its longest text.
@@ -46,7 +47,7 @@ pub(crate) fn render_drafted_finding(
     draft: &str,
     extras: Option<AnyView>,
 ) -> AnyView {
-    let open = state.questions.values().filter(|question| state.is_open(question));
+    let open = state.questions.values().filter(|question| needs_answer(state, question));
     let questions = open.map(|question| OpenQuestion {
         id: question.id,
         text: question.text.clone(),

@@ -1,5 +1,6 @@
 //! What a person can do with a hypothesis. Only what the ledger accepts for it is offered.
 
+use super::merging;
 use crate::api::hypotheses::AnnotateItem;
 use crate::ui::dialog::dialog_button;
 use crate::ui::list::CollectView;
@@ -69,6 +70,7 @@ pub(super) fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> A
         items.push(MenuItem::link("Show the steps", page.path(&format!("steps/{id}"))));
     }
     items.extend(list_decisions(card.status).iter().map(offer));
+    items.extend(merging::list_menu_items(id, &review.absorbed));
     if let Some(role) = role {
         let attribute = match role {
             CausalRole::ContributingFactor => "contributing_factor",

@@ -1,6 +1,7 @@
 //! A hypothesis with all of its test results: on its own page, and around its steps.
 
 use super::actions::{render_buttons, render_menu};
+use super::merging;
 use super::related::render_contradictions;
 use super::statement::{find_standing, render_standing, render_statement};
 use super::summary::status_label;
@@ -19,7 +20,7 @@ use ledger::model::event::Relation;
 use ledger::rules::HypothesisState;
 use ledger::text::{self, one_line};
 use ledger::view::chip::Chips;
-use ledger::view::hypothesis::{HypothesisPage, NextQuestion, NextQuestionReason};
+use ledger::view::hypothesis::{HypothesisPage, NextQuestion, NextQuestionReason, hypothesis_page};
 use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus, hypothesis_board};
 use ledger::view::hypothesis_review::{HypothesisReview, HypothesisReviews, review_hypothesis};
 use leptos::prelude::*;
@@ -117,18 +118,24 @@ pub(crate) fn render_hypothesis_page(
     let current = live_view(initial, move |live| {
         let board = hypothesis_board(&live.state, &live.names, &me);
         let review = review_hypothesis(&live.state, live.state.hypotheses.get(&id)?);
-        Some((board.cards.into_iter().find(|card| card.row.id == id)?, review, board.page.chips))
+        if let Some(card) = board.cards.into_iter().find(|card| card.row.id == id) {
+            return Some((card, review, board.page.chips));
+        }
+        // The board has no card for a hypothesis that was merged.
+        let page = hypothesis_page(&live.state, &live.names, &me, id)?;
+        Some((HypothesisCard::from(page.row), review, page.chips))
     });
     let chips = Signal::from(Memo::new(move |_| current.read().2.clone()));
     let shown =
         Memo::new(move |_| current.with(|(card, review, _)| (card.clone(), review.clone())));
+    let is_merged = move || shown.read().1.absorbed_by.is_some();
     let details = move || {
         let (card, review) = shown.get();
         render_details(&card, &review, chips, !context.reads_only.get())
     };
     view! {
         {details}
-        {render_support(page.corroboration, "No passed test")}
+        <div hidden=is_merged>{render_support(page.corroboration, "No passed test")}</div>
         {render_cited_by(page.cited_by, context.chips)}
     }
     .into_any()
@@ -140,6 +147,13 @@ pub(crate) fn render_details(
     chips: Signal<Chips>,
     can_write: bool,
 ) -> AnyView {
+    if let Some(survivor) = review.absorbed_by {
+        return view! {
+            {merging::render_notice(card.row.id, survivor, can_write)}
+            <div class="stack tight prose">{render_statement(card, review, chips, None)}</div>
+        }
+        .into_any();
+    }
     let rival = card.row.cause_against.map(|rival| ("Strongest rival", rival));
     let relations =
         card.row.relations.iter().map(|(relation, id)| (relation_label(*relation), *id));

@@ -1,10 +1,10 @@
 //! What a hypothesis says, and how it stands.
 
+use crate::ui::appearance;
 use crate::ui::chip::named_item;
-use crate::ui::icon::Icon;
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::{InlineProse, Prose};
-use crate::ui::status::{Tone, status};
+use crate::ui::status::status;
 use ledger::rules::CausalRole;
 use ledger::text;
 use ledger::view::chip::Chips;
@@ -17,11 +17,7 @@ use leptos::prelude::*;
 const MAX_HEADING_CHARS: usize = 120;
 
 pub(crate) fn render_standing(standing: Standing) -> AnyView {
-    let (tone, symbol) = match standing {
-        Standing::RootCause => (Tone::Info, Icon::Target),
-        Standing::RuledOut => (Tone::Neutral, Icon::No),
-        Standing::Open => (Tone::Neutral, Icon::Ring),
-    };
+    let (tone, symbol) = appearance::of_standing(standing);
     status(tone, symbol, standing.label())
 }
 

@@ -1,16 +1,16 @@
 //! The hypotheses, each with its state and how it fared in its tests.
 
 use super::title::render_title;
-use crate::features::hypotheses::summary::status_label;
+use crate::ui::appearance;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::dialog::dialog_button;
-use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
-use crate::ui::status::{Tone, status};
+use crate::ui::status::status;
 use ledger::id::HypothesisId;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
+use ledger::view::hypothesis_standing::Standing;
 use ledger::view::overview::{HypothesisDetails, Overview};
 use leptos::prelude::*;
 
@@ -55,7 +55,7 @@ fn render_groups(page: PageContext, rows: Vec<Row>, can_mark: bool) -> AnyView {
     let (mut shown, mut further, mut eliminated) = (Vec::new(), Vec::new(), Vec::new());
     for row in rows {
         let status = row.summary.status;
-        let group = if status.is_eliminated() || row.details.is_dismissed && !status.is_best() {
+        let group = if row.details.standing == Standing::RuledOut {
             &mut eliminated
         } else if status.is_best() || shown.len() < MAX_CANDIDATES {
             &mut shown
@@ -76,19 +76,16 @@ fn render_groups(page: PageContext, rows: Vec<Row>, can_mark: bool) -> AnyView {
     };
     view! {
         <ul>{shown.into_iter().collect_view()}</ul>
-        {fold(further, "1 more is still possible.", "more are still possible.")}
-        {fold(eliminated, "1 was ruled out as the root cause.", "were ruled out as the root cause.")}
+        {fold(further, "1 more is open.", "more are open.")}
+        {fold(eliminated, "1 was ruled out.", "were ruled out.")}
     }
     .into_any()
 }
 
 fn render_row(page: PageContext, Row { summary, details }: Row, can_mark: bool) -> AnyView {
     let (id, state) = (summary.id.to_string(), summary.status);
-    // A role must not hide a contradiction.
-    let label = match details.role.filter(|_| state != HypothesisStatus::Contradicted) {
-        Some(role) if !state.is_best() => status(Tone::Neutral, Icon::Ring, &role),
-        _ => status_label(state),
-    };
+    let (tone, symbol) = appearance::of_standing(details.standing);
+    let label = status(tone, symbol, details.standing.label());
     let mark = (can_mark && state == HypothesisStatus::Leading)
         .then(|| dialog_button("Mark as root cause", "link", "root-cause", &[("item", &id)]));
     let flag = (!state.is_eliminated()).then(|| render_retraction_flag(summary.id));

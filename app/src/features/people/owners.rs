@@ -9,6 +9,7 @@ use ledger::access::solo::is_idle_opener;
 use ledger::id::ActorId;
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
+use ledger::view::hypothesis_standing::needs_answer;
 use leptos::prelude::*;
 
 /// The choice of a new owner for one stream.
@@ -70,7 +71,9 @@ pub(super) fn propose_owners(
 
 pub(super) fn count_open_questions(request: &DialogRequest<'_>, stream: &Stream) -> usize {
     let questions = request.state.questions.values();
-    questions.filter(|asked| asked.stream == stream.key && request.state.is_open(asked)).count()
+    questions
+        .filter(|asked| asked.stream == stream.key && needs_answer(request.state, asked))
+        .count()
 }
 
 fn describe_questions(request: &DialogRequest<'_>, stream: &Stream) -> String {

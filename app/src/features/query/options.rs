@@ -84,7 +84,7 @@ fn PredictionFields(prediction: RwSignal<String>, hypothesis: RwSignal<String>) 
     let live = use_context::<Live>().unwrap_or_default();
     let choices = Memo::new(move |_| {
         let incident = live.room.get().filter(|_| !prediction.read().is_empty())?;
-        let choices: Vec<_> = (incident.state.hypotheses.values())
+        let choices: Vec<_> = (incident.state.list_hypotheses())
             .map(|row| (row.id.to_string(), one_line(&row.text, MAX_OPTION_CHARS)))
             .collect();
         (!choices.is_empty()).then_some(choices)

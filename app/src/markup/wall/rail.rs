@@ -17,6 +17,7 @@ use ledger::model::state::State;
 use ledger::timeline::{Axis, Category, Lanes};
 use ledger::view::cautions::Cautions;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
+use ledger::view::hypothesis_standing::{Standing, remark_on_standing};
 use ledger::view::item_title::name_items;
 use ledger::view::note::{Author, NoteEntry, list_latest_entries};
 use ledger::view::reversal::{Reversal, list_reversals};
@@ -56,20 +57,22 @@ fn draw_hypotheses(
     let mut rows = Vec::new();
     for (position, hypothesis) in hypotheses.iter().enumerate() {
         let (id, status) = (AnyId::from(hypothesis.id), hypothesis.status);
+        let standing = Standing::of(state, hypothesis.id);
         let priority = match status {
             _ if Some(id) == last_retracted => Priority::Essential,
             _ if position >= MAX_ROWS => continue,
             _ if position == 0 => Priority::High,
-            _ if status.is_eliminated() => Priority::EliminatedHypothesis,
+            _ if standing == Standing::RuledOut => Priority::EliminatedHypothesis,
             HypothesisStatus::Untested | HypothesisStatus::Hunch => Priority::UntestedHypothesis,
             _ => Priority::Normal,
         };
-        let (tone, symbol) = appearance::of_hypothesis(status);
-        let mut content = Html::default();
-        if status != HypothesisStatus::Retracted {
-            content = draw_label("status", tone, symbol, hypothesis.label(state));
-        }
+        let mut content = draw_standing(standing);
         content += draw_claim(state, id, &shorten(&hypothesis.title, MAX_TEXT_CHARS));
+        let remark = remark_on_standing(state, hypothesis.id);
+        // The claim already says that it was retracted.
+        if !remark.is_empty() && !state.is_retracted(id) {
+            content += html! { p class="meta" { (shorten(&remark, MAX_LINE_CHARS)) } };
+        }
         let warning = cautions.find_retraction_warning(id).filter(|_| !status.is_eliminated());
         content.extend(warning.map(draw_warning));
         rows.push(draw_row(priority, if status.is_best() { "wall-best" } else { "" }, &content));
@@ -77,6 +80,11 @@ fn draw_hypotheses(
     rows.extend(conflicts.iter().map(|text| draw_row(Priority::High, "", &draw_warning(text))));
     let total = hypotheses.len() + conflicts.len();
     List { title: "Hypotheses", class: "wall-hypotheses", rows, total, ..List::default() }.draw()
+}
+
+fn draw_standing(standing: Standing) -> Html {
+    let (tone, symbol) = appearance::of_standing(standing);
+    draw_label("status", tone, symbol, standing.label())
 }
 
 struct NoteLine {
@@ -123,7 +131,6 @@ fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> Html {
 }
 
 fn draw_reversal(screen: &Screen<'_>, reversal: &Reversal) -> Html {
-    let (tone, symbol) = appearance::of_hypothesis(reversal.status);
     let text =
         quote(screen.state.title(reversal.claim).unwrap_or(&reversal.text.0), MAX_TEXT_CHARS);
     html! {
@@ -133,7 +140,7 @@ fn draw_reversal(screen: &Screen<'_>, reversal: &Reversal) -> Html {
         (draw_claim(screen.state, reversal.claim, &text))
         @if reversal.retraction.is_none() {
             p class="wall-retraction" {
-                (draw_label("status", tone, symbol, reversal.status.label())) " "
+                (draw_standing(Standing::RuledOut)) " "
                 (quote(&reversal.why.0, MAX_LINE_CHARS))
             }
         }

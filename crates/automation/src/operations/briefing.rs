@@ -29,6 +29,7 @@ use history::FaultHistory;
 use leads::Leads;
 use ledger::model::event::Attribute;
 use ledger::rules::stale::check_live_summary;
+use ledger::view::hypothesis_standing::StandingCount;
 use opening::build_opening;
 use scope::{IncidentScope, describe_scope};
 use serde::Serialize;
@@ -176,7 +177,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
             .filter_map(|id| describe_item(context, id))
             .collect(),
         hypotheses: Digest {
-            total: state.hypotheses.len(),
+            total: StandingCount::of(state, |_| true).total(),
             latest: preview_hypotheses(context, MAX_ITEMS),
         },
         findings: summarize(context, Kind::Finding),

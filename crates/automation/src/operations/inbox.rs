@@ -167,7 +167,9 @@ fn list_news(state: &State, after: u64, me: &ActorId) -> Vec<(u64, AnyId)> {
         let id = AnyId::from(hypothesis.id);
         let edited = state.edits.get(&id).and_then(|edits| edits.last()).map(|(stamp, _)| stamp);
         let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp);
-        add(id, &[Some(&hypothesis.noted), hypothesis.proposed.as_ref(), edited, marked]);
+        let merged = state.authored_attribute(Some(id), Attribute::AbsorbedBy);
+        let merged = merged.map(|survivor| &survivor.stamp);
+        add(id, &[Some(&hypothesis.noted), hypothesis.proposed.as_ref(), edited, marked, merged]);
     }
     for action in state.actions.values() {
         let decided = action.decided.as_ref().map(|(stamp, ..)| stamp);

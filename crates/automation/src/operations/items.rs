@@ -4,7 +4,6 @@ mod describe;
 mod hypothesis;
 
 pub(super) use describe::{Item, Kind, Preview, Status, describe_item};
-pub(super) use hypothesis::is_moot;
 
 use super::numbers::check_item;
 use super::results::{Reference, open_citation};

@@ -1,6 +1,5 @@
 //! Asks and answers questions.
 
-use super::items::is_moot;
 use super::numbers::{CheckedReceipt, check_item};
 use super::results::deserialize_evidence;
 use crate::context::{Context, Receipt, to_strings};
@@ -10,6 +9,7 @@ use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::model::command::{Command, CommandResult};
 use ledger::model::event::QuestionEnd;
 use ledger::model::state::State;
+use ledger::view::hypothesis_standing::needs_answer;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -38,7 +38,7 @@ pub(super) fn list_open_questions(state: &State, stream: Option<&StreamKey>) -> 
         .questions
         .values()
         .filter(|question| stream.is_none_or(|key| question.stream == *key));
-    own.filter(|question| state.is_open(question) && !is_moot(state, question))
+    own.filter(|question| needs_answer(state, question))
         .map(|question| question.id.into())
         .collect()
 }

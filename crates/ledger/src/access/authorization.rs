@@ -289,6 +289,7 @@ fn rule_for_attributes(item: Option<AnyId>, values: &[(Attribute, String)]) -> R
     let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause])
         || sets(&[Attribute::CustomerTitle, Attribute::CustomerText, Attribute::Conclusion])
         || sets(&[Attribute::Fixes, Attribute::ImpactPeriods, Attribute::ReportTitle])
+        || sets(&[Attribute::AbsorbedBy])
         || sets(&[Attribute::SetAside, Attribute::Level, Attribute::ReportEdit]);
     match (needs_coordinator, needs_person) {
         (true, true) => Rule::Coordinate,

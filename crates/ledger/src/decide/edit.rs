@@ -2,8 +2,8 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
-    Context, Decision, assignee, conclusion, duplicates, finding_links, incident, onset, question,
-    reopening, report, resolution, revision, set_aside, steps,
+    Context, Decision, assignee, conclusion, duplicates, finding_links, incident, merge, onset,
+    question, reopening, report, resolution, revision, set_aside, steps,
 };
 use crate::access::authorization::{Act, may};
 use crate::id::AnyId;
@@ -43,10 +43,13 @@ pub(super) fn set_attributes(
             events
         };
         let events = match (*attribute, item) {
+            // A finding for a hypothesis that was merged meanwhile joins the others of its survivor.
             (Attribute::AddedStep, Some(AnyId::HypothesisId(id))) => {
+                let id = context.state.find_survivor(id);
                 keep_hint(finding_links::add_step(context, id, steps::read_one(context, value)?)?)
             }
             (attribute, Some(AnyId::HypothesisId(id))) if attribute.links_finding() => {
+                let id = context.state.find_survivor(id);
                 keep_hint(finding_links::link(context, id, attribute, value)?)
             }
             (Attribute::Dispute, Some(AnyId::QuestionId(test))) => {
@@ -63,6 +66,9 @@ pub(super) fn set_attributes(
             }
             (Attribute::SupersededBy, Some(AnyId::HypothesisId(id))) => {
                 revision::supersede(context, id, value)?
+            }
+            (Attribute::AbsorbedBy, Some(AnyId::HypothesisId(id))) => {
+                merge::merge(context, id, value)?
             }
             (Attribute::Assignee, Some(AnyId::ActionId(id))) => {
                 assignee::assign(context, id, value)?

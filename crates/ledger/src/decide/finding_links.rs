@@ -4,9 +4,8 @@ use super::{Context, Decision, revision, steps};
 use crate::id::{FindingId, HypothesisId};
 use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
-use crate::rules::steps::{Step, StepRole};
+use crate::rules::steps::Step;
 use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
-use crate::text::skip_cited_lines;
 
 /// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
 pub(super) fn link(
@@ -36,8 +35,7 @@ pub(super) fn link(
     Ok(decision)
 }
 
-/// Inserts a step after the steps with the same or an earlier role. If a step already has the same
-/// finding, that step is moved and gets the new role.
+/// Adds a step. If a step already has the same finding, that step is moved and gets the new role.
 pub(super) fn add_step(
     context: &Context<'_>,
     id: HypothesisId,
@@ -51,14 +49,11 @@ pub(super) fn add_step(
     let mut decision = check_finding(context, id, finding)?;
     warn_of_dismissal(context, id, &mut decision)?;
     let mut all = state.steps(id);
-    decision.events.extend(rename_after_cause(context, id, &all, &step)?);
     if let Some(index) = all.iter().position(|other| other.finding == Some(finding)) {
         let old = all.remove(index);
         step = Step { role, at: step.at.or(old.at), ..old };
     }
-    let rank = |role| StepRole::ALL.iter().position(|other| *other == role);
-    let before = all.iter().rposition(|other| rank(other.role) <= rank(role));
-    all.insert(before.map_or(0, |index| index + 1), step);
+    steps::insert(&mut all, step);
     decision.events.extend(steps::write(context, id, &all)?);
     let is_symptom = !role.is_support();
     let attribute = if is_symptom { Attribute::UnlinkedFinding } else { Attribute::SupportedBy };
@@ -104,28 +99,6 @@ fn add_hint(decision: &mut Decision, hint: String) {
         Some(earlier) => format!("{earlier} {hint}"),
         None => hint,
     });
-}
-
-/// If a hypothesis copied its text from the finding of an earlier step, renames it after the
-/// finding of its first cause step. A marked or dismissed hypothesis keeps its text.
-fn rename_after_cause(
-    context: &Context<'_>,
-    id: HypothesisId,
-    earlier: &[Step],
-    step: &Step,
-) -> Result<Option<Event>, Refusal> {
-    let hypothesis = context.hypothesis(id)?;
-    let findings = &context.state.findings;
-    let text_of = |step: &Step| Some(skip_cited_lines(&findings.get(&step.finding?)?.text));
-    let is_renamed = step.role == StepRole::Cause
-        && hypothesis.cause.is_none()
-        && find_dismissal(context.state, hypothesis).is_none()
-        && earlier.iter().all(|other| other.role != StepRole::Cause)
-        && earlier.iter().any(|other| text_of(other) == Some(hypothesis.text.as_str()));
-    let Some(text) = text_of(step).filter(|text| is_renamed && *text != hypothesis.text) else {
-        return Ok(None);
-    };
-    Ok(super::edit::edit_text(context, id.into(), text)?.events.pop())
 }
 
 fn check_finding(

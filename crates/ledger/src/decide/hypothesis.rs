@@ -320,7 +320,13 @@ fn next_id(context: &Context<'_>) -> HypothesisId {
 }
 
 impl Context<'_> {
+    /// Refuses a hypothesis that a merge has absorbed, because no table would show the change.
     pub(super) fn hypothesis(&self, id: HypothesisId) -> Result<&Hypothesis, Refusal> {
+        let survivor = self.state.find_survivor(id);
+        if survivor != id {
+            let why = format!("{id} was merged into {survivor}");
+            return Err(self.conflict(why, format!("Use {survivor} instead.")));
+        }
         self.state.hypotheses.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 

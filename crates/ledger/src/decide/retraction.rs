@@ -37,7 +37,8 @@ fn check_retractable(context: &Context<'_>, claim: AnyId) -> Result<(), Refusal>
         {
             return Err(context.not_found(claim));
         }
-        AnyId::HypothesisId(_) | AnyId::MomentId(_) => context.require_active(claim)?,
+        AnyId::HypothesisId(id) => context.require_active(context.hypothesis(id)?.id)?,
+        AnyId::MomentId(_) => context.require_active(claim)?,
         AnyId::EvidenceId(id) => drop(context.usable_evidence(id)?),
         AnyId::ParagraphId(_) => {
             return refuse(

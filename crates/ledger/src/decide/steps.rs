@@ -18,6 +18,13 @@ pub(super) fn read_one(context: &Context<'_>, value: &str) -> Result<Step, Refus
     Step::parse(value).ok_or_else(|| context.invalid("the step cannot be read", Step::FORM_HINT))
 }
 
+/// Inserts a step after the steps with the same or an earlier role.
+pub(super) fn insert(steps: &mut Vec<Step>, step: Step) {
+    let rank = |role| StepRole::ALL.iter().position(|other| *other == role);
+    let before = steps.iter().rposition(|other| rank(other.role) <= rank(step.role));
+    steps.insert(before.map_or(0, |index| index + 1), step);
+}
+
 /// A step may keep a retracted finding, so that the others stay editable. Views flag it.
 pub(super) fn write(
     context: &Context<'_>,

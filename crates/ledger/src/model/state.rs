@@ -25,6 +25,7 @@ mod claim;
 mod document;
 mod hypothesis;
 mod lifecycle;
+mod merge;
 mod prediction;
 mod run;
 mod watch;
@@ -403,11 +404,6 @@ impl State {
             | AnyId::PredictionId(_)
             | AnyId::FollowUpId(_) => None,
         }
-    }
-
-    pub(crate) fn list_open_questions(&self) -> impl Iterator<Item = &Question> {
-        let all = self.questions.values().map(|question| &**question);
-        all.filter(|question| self.is_open(question))
     }
 
     pub(crate) fn list_open_contradictions(&self) -> impl Iterator<Item = &Contradiction> {

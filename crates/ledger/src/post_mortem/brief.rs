@@ -25,6 +25,7 @@ use crate::timeline::format_occurred;
 use crate::view::action_summary::action_summaries;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
+use crate::view::hypothesis_standing::list_waiting_questions;
 use crate::view::item_title::item_title;
 use crate::view::timeline_list::timeline_strip;
 use crate::view::wording::describe_question;
@@ -228,7 +229,7 @@ fn list_key_entries(state: &State) -> Vec<Block> {
 }
 
 fn list_open_questions(state: &State) -> Vec<Block> {
-    let rows = state.list_open_questions().map(|question| {
+    let rows = list_waiting_questions(state).map(|question| {
         let status = if question.taken.is_some() { "In progress" } else { "Not answered yet" };
         [
             question.id.to_string(),

@@ -274,7 +274,7 @@ fn check_findings(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
 
 fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     let explained = explanations(state);
-    for hypothesis in state.hypotheses.values() {
+    for hypothesis in state.list_hypotheses() {
         match state_of(state, hypothesis) {
             HypothesisState::Untested if state.superseded_by(hypothesis.id).is_none() => {
                 lints.push(Lint::NeverAttacked(hypothesis.id))

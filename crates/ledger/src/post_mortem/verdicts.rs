@@ -9,8 +9,8 @@ use super::wording::{cite_remaining, join_sentences, to_sentence};
 use crate::id::{EvidenceId, FindingId, HypothesisId};
 use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::rules::{
-    CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
-    find_dispute, ruling_findings, state_of, supporting_findings, test_result,
+    CausalRole, HypothesisState, TestResult, causal_role, choose_result, evidence_behind,
+    explanations, find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
 use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -123,21 +123,9 @@ fn describe_test(
     Some(VerdictRow { subject, tag: Some(tag), reason: Prose(observation.to_markdown(state)) })
 }
 
-/// A repeated test counts with its best result, as in the count on page one, or else its latest.
-pub(super) fn choose_result<'a>(
-    state: &State,
-    cause: &Hypothesis,
-    test: &'a Refuter,
-) -> Option<&'a RefuterTest> {
-    let find =
-        |wanted| test.looks.iter().rfind(|result| test_result(state, cause, result) == wanted);
-    find(TestResult::Passed).or_else(|| find(TestResult::Consistent)).or(test.looks.last())
-}
-
 /// Adds the findings that it gives as reasons to `quoted`.
 pub(super) fn list_ruled_out(state: &State, quoted: &mut BTreeSet<FindingId>) -> Option<Content> {
-    let hypotheses = state.hypotheses.values();
-    let refuted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Refuted);
+    let refuted = state.list_hypotheses().filter(|other| is_disproved(state, other));
     let rows = refuted.map(|hypothesis| VerdictRow {
         subject: Prose(state_hypothesis(state, hypothesis)),
         tag: None,
@@ -146,7 +134,15 @@ pub(super) fn list_ruled_out(state: &State, quoted: &mut BTreeSet<FindingId>) ->
     to_table(["Suspected cause", "Why not"], rows.collect())
 }
 
-/// Every finding and failed test that rules the hypothesis out.
+/// Versions from before the editor listed a trigger among the other hypotheses instead.
+pub(super) fn is_disproved(state: &State, hypothesis: &Hypothesis) -> bool {
+    match state_of(state, hypothesis) {
+        HypothesisState::Demoted => !state.predates_editor(),
+        other => other == HypothesisState::Refuted,
+    }
+}
+
+/// Every finding and failed test that rules the hypothesis out, and why it is only a trigger.
 fn explain_why_not(
     state: &State,
     hypothesis: &Hypothesis,
@@ -179,15 +175,19 @@ fn explain_why_not(
         all.evidence.extend(observation.evidence);
     }
     quoted.extend(given);
+    if let Some((_, why)) = &hypothesis.demoted {
+        all.text =
+            join_sentences([all.text, format!("**Kept as a trigger:** {}", to_sentence(why))]);
+    }
     all.to_markdown(state)
 }
 
-/// The hypotheses that were neither accepted nor ruled out, or that are only a trigger. Hunches matter
-/// only while nothing explains the incident.
+/// The hypotheses that were neither accepted nor disproved.
 pub(super) fn list_undecided(state: &State) -> Option<Content> {
     let causes = explanations(state);
     let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
-        let hypothesis = state.hypotheses.get(&summary.id)?;
+        let hypothesis =
+            state.hypotheses.get(&summary.id).filter(|found| !is_disproved(state, found))?;
         let label = match (summary.status, causal_role(state, summary.id)) {
             (_, Some(CausalRole::SupersededBy(successor)))
                 if !state.is_first_edition() && is_absorbed(state, hypothesis, successor) =>
@@ -196,7 +196,6 @@ pub(super) fn list_undecided(state: &State) -> Option<Content> {
             }
             (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
             (status @ HypothesisStatus::TriggerOnly, _) => status.label(),
-            (status @ HypothesisStatus::Hunch, _) if causes.is_empty() => status.label(),
             _ if !is_still_open(state, &causes, hypothesis) => return None,
             (status, _) => status.label(),
         };

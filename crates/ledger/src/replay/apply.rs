@@ -23,6 +23,7 @@ mod lifecycle;
 mod linked_run;
 mod links;
 mod member;
+mod merge;
 mod note;
 mod prediction;
 mod question;

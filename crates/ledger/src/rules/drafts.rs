@@ -266,7 +266,7 @@ fn draft_status(
     // Once there is an explanation, name only the eliminated hypotheses that the written status
     // relied on.
     let mut eliminated = if best.is_empty() {
-        let all = state.hypotheses.values().filter(|found| !state.is_retracted(found.id));
+        let all = state.list_hypotheses().filter(|found| !state.is_retracted(found.id));
         all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
     } else {
         written.map(|written| list_lapses(state, written, Purpose::Report)).unwrap_or_default()

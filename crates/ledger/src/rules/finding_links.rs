@@ -16,16 +16,39 @@ pub(crate) struct FindingLink<'a> {
     pub(crate) dispute: Option<&'a AuthoredText>,
 }
 
-/// Oldest first.
+/// Oldest first. A merge takes the links of the absorbed hypothesis to its survivor.
 pub(crate) fn list_links(state: &State, id: HypothesisId) -> impl Iterator<Item = FindingLink<'_>> {
+    let links = if state.absorbed_by(id).is_some() { Vec::new() } else { collect_links(state, id) };
+    links.into_iter()
+}
+
+fn collect_links(state: &State, id: HypothesisId) -> Vec<FindingLink<'_>> {
     let reopening = state.authored_attribute(Some(id.into()), Attribute::Dispute);
+    // A reopening covers only the rulings that the hypothesis had at that time.
+    let find_dispute = |rules_out: bool, since: &Stamp| {
+        reopening.filter(|dispute| rules_out && since.seq < dispute.stamp.seq)
+    };
     let attributes = state.item_attributes.get(&id.into()).into_iter().flatten();
-    attributes.filter(|(name, _)| name.links_finding()).filter_map(move |(name, value)| {
+    let own = attributes.filter(|(name, _)| name.links_finding()).filter_map(|(name, value)| {
         let finding = state.findings.get(&value.text.parse::<FindingId>().ok()?)?;
         let rules_out = *name == Attribute::RuledOutBy;
-        let dispute = reopening.filter(|dispute| rules_out && value.stamp.seq < dispute.stamp.seq);
+        let dispute = find_dispute(rules_out, &value.stamp);
         Some(FindingLink { finding, rules_out, stamp: &value.stamp, dispute })
-    })
+    });
+    let mut links: Vec<FindingLink<'_>> = own.collect();
+    for merge in state.list_merges_into(id) {
+        for link in collect_links(state, merge.absorbed) {
+            let is_same = |other: &FindingLink<'_>| {
+                other.finding.id == link.finding.id && other.rules_out == link.rules_out
+            };
+            if !links.iter().any(is_same) {
+                let dispute = link.dispute.or(find_dispute(link.rules_out, merge.stamp));
+                links.push(FindingLink { dispute, ..link });
+            }
+        }
+    }
+    links.sort_by_key(|link| link.stamp.seq);
+    links
 }
 
 /// Every finding that was linked to the hypothesis, oldest link first, with whether it rules it out.

@@ -43,7 +43,7 @@ pub fn are_fixes_drafted(state: &State) -> bool {
 /// Whether it cites hypotheses, and all of them are ruled out or retracted.
 pub(crate) fn has_lost_hypothesis(state: &State, action: &Action) -> bool {
     let cited = action.cites.iter().filter_map(|cite| match cite.id {
-        AnyId::HypothesisId(id) => state.hypotheses.get(&id),
+        AnyId::HypothesisId(id) => state.hypotheses.get(&state.find_survivor(id)),
         _ => None,
     });
     let mut dismissals = cited.map(|hypothesis| find_dismissal(state, hypothesis)).peekable();

@@ -1,7 +1,7 @@
 //! Picks the best-supported hypotheses.
 
 use super::{HypothesisState, count_tests, state_of};
-use crate::id::HypothesisId;
+use crate::id::{AnyId, HypothesisId};
 use crate::model::event::Attribute;
 use crate::model::state::{Contradiction, Hypothesis, State};
 use serde::{Deserialize, Serialize};
@@ -65,13 +65,14 @@ pub fn root_cause(state: &State) -> Option<&Hypothesis> {
     root_causes(state).pop()
 }
 
-/// The unexplained contradictions that have the hypothesis as a side.
+/// The unexplained contradictions that have the hypothesis, or one that it absorbed, as a side.
 pub(crate) fn list_open_contradictions(
     state: &State,
     id: HypothesisId,
 ) -> impl Iterator<Item = &Contradiction> {
     let all = state.contradictions.values().map(AsRef::as_ref);
-    all.filter(move |found| found.explained.is_none() && found.sides.contains(&id.into()))
+    let is_own = move |side: &AnyId| matches!(side, AnyId::HypothesisId(side) if state.find_survivor(*side) == id);
+    all.filter(move |found| found.explained.is_none() && found.sides.iter().any(is_own))
 }
 
 /// What speaks against a marked root cause, such as `Contradicted by X-1`. The mark stays until a
@@ -102,7 +103,8 @@ pub fn is_candidate(state: &State, hypothesis: &Hypothesis) -> bool {
 
 fn is_viable(state: &State, hypothesis: &Hypothesis) -> bool {
     use HypothesisState::{Demoted, Hunch, Refuted, Retracted};
-    !matches!(state_of(state, hypothesis), Hunch | Demoted | Refuted | Retracted)
+    state.absorbed_by(hypothesis.id).is_none()
+        && !matches!(state_of(state, hypothesis), Hunch | Demoted | Refuted | Retracted)
 }
 
 fn marked_seq(hypothesis: &Hypothesis) -> Option<u64> {

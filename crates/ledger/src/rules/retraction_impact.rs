@@ -198,12 +198,13 @@ fn is_settled(state: &State, citing: AnyId, cited: AnyId) -> bool {
 }
 
 /// Whether the item is a hypothesis that is no longer a possible cause. One that only repeated a
-/// retracted finding passes that retraction on, but needs no review itself.
+/// retracted finding, or that a merge absorbed, passes a retraction on, but needs no review itself.
 pub(crate) fn needs_no_review(state: &State, id: AnyId) -> bool {
     let AnyId::HypothesisId(id) = id else { return false };
     !state.is_first_edition()
         && state.hypotheses.get(&id).is_some_and(|found| {
             find_dismissal(state, found).is_some()
+                || state.absorbed_by(id).is_some()
                 || state_of(state, found) == HypothesisState::Retracted
         })
 }

@@ -242,7 +242,10 @@ fn find_root_cause_mark(state: &State) -> Option<Lapse<'_>> {
 /// The leading hypothesis, if it has overtaken a cited one that is still a candidate. Its newest
 /// finding or test result dates that.
 fn find_new_leader<'a>(state: &'a State, cites: &[Cite]) -> Option<Lapse<'a>> {
-    let is_cited = |found: &Hypothesis| cites.iter().any(|cite| cite.id == AnyId::from(found.id));
+    let is_cited = |found: &Hypothesis| {
+        let mut cited = cites.iter().map(|cite| cite.id);
+        cited.any(|id| matches!(id, AnyId::HypothesisId(id) if state.find_survivor(id) == found.id))
+    };
     let leader = leading_hypothesis(state)?;
     let names_rival =
         state.hypotheses.values().any(|rival| is_cited(rival) && is_candidate(state, rival));
@@ -261,10 +264,11 @@ fn check_hypothesis<'a>(
     text: &str,
 ) -> Option<Lapse<'a>> {
     let item = AnyId::from(hypothesis.id);
+    let survivor = state.hypotheses.get(&state.find_survivor(hypothesis.id))?;
     if !calls_ruled_out(text, item) {
-        return find_elimination(state, hypothesis);
+        return find_elimination(state, survivor);
     }
-    let reopening = find_reopening(state, hypothesis)?;
+    let reopening = find_reopening(state, survivor)?;
     Some(Lapse { item, verb: "reopened", stamp: &reopening.stamp })
 }
 

@@ -54,14 +54,23 @@ pub(crate) fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec
 }
 
 /// What someone tied to a hypothesis as support, outside its text: its steps, its supporting
-/// findings, and the latest result of each test that did not refute it. Includes retracted items.
+/// findings, the latest result of each test that did not refute it, and what the hypotheses that it
+/// absorbed cite. Includes retracted items. An absorbed hypothesis rests on its survivor alone.
 pub(crate) fn list_linked_support(state: &State, hypothesis: &Hypothesis) -> Vec<AnyId> {
     let id = hypothesis.id;
+    if let Some(survivor) = state.absorbed_by(id) {
+        return vec![survivor.into()];
+    }
     let steps = state.steps(id).into_iter();
     let mut support: Vec<AnyId> = steps.filter_map(|step| step.finding.map(AnyId::from)).collect();
     if let Some(steps) = state.authored_attribute(Some(id.into()), Attribute::Steps) {
         let cited = steps.cites.iter().filter(|cite| cite.is_evidential());
         support.extend(cited.map(|cite| cite.id));
+    }
+    for absorbed in state.list_all_absorbed(id) {
+        let cites = state.hypotheses.get(&absorbed).into_iter().flat_map(|found| &found.cites);
+        let cited = cites.filter(|cite| cite.is_evidential()).map(|cite| cite.id);
+        support.extend(cited.filter(|cited| !matches!(cited, AnyId::HypothesisId(_))));
     }
     let linked = linked_findings(state, id).filter(|(_, rules_out)| !rules_out);
     support.extend(linked.map(|(finding, _)| AnyId::from(finding.id)));

@@ -43,6 +43,11 @@ pub struct TestCount {
     pub passed: usize,
     /// Consistent with earlier evidence.
     pub consistent: usize,
+    pub(crate) failed: usize,
+    /// With a result that decides nothing.
+    pub(crate) inconclusive: usize,
+    /// Without a result.
+    pub(crate) untested: usize,
     pub total: usize,
     /// The supporting findings, which are not tests.
     pub findings: usize,
@@ -94,10 +99,19 @@ pub fn test_result(state: &State, hypothesis: &Hypothesis, test: &RefuterTest) -
     }
 }
 
+/// A repeated test counts with its best result, or else its latest.
+pub(crate) fn choose_result<'a>(
+    state: &State,
+    hypothesis: &Hypothesis,
+    test: &'a Refuter,
+) -> Option<&'a RefuterTest> {
+    let find =
+        |wanted| test.looks.iter().rfind(|result| test_result(state, hypothesis, result) == wanted);
+    find(TestResult::Passed).or_else(|| find(TestResult::Consistent)).or(test.looks.last())
+}
+
+/// Every count of a hypothesis's tests comes from here.
 pub fn count_tests(state: &State, hypothesis: &Hypothesis) -> TestCount {
-    let has = |refuter: &Refuter, result| {
-        refuter.looks.iter().any(|test| test_result(state, hypothesis, test) == result)
-    };
     let findings = backing_findings(state, hypothesis.id).len();
     let has_dispute = super::find_dispute(state, hypothesis.id.into()).is_some();
     let mut count = TestCount {
@@ -107,10 +121,13 @@ pub fn count_tests(state: &State, hypothesis: &Hypothesis) -> TestCount {
         ..TestCount::default()
     };
     for refuter in &hypothesis.refuters {
-        if has(refuter, TestResult::Passed) {
-            count.passed += 1;
-        } else if has(refuter, TestResult::Consistent) {
-            count.consistent += 1;
+        let result = choose_result(state, hypothesis, refuter);
+        match result.map(|result| test_result(state, hypothesis, result)) {
+            Some(TestResult::Passed) => count.passed += 1,
+            Some(TestResult::Consistent) => count.consistent += 1,
+            Some(TestResult::Failed) => count.failed += 1,
+            Some(_) => count.inconclusive += 1,
+            None => count.untested += 1,
         }
     }
     count

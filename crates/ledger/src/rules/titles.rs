@@ -1,8 +1,9 @@
 //! The names of hypotheses and actions.
 //!
-//! What a person wrote names an item: its title, or else its text. But a hypothesis that was made
-//! from a finding has only a copy of that finding as its text. Until a person concludes, its first
-//! current cause or trigger step names it, so that it follows an amendment or a retraction.
+//! What a person wrote names an item: its title, or else its text. That name changes only when somebody
+//! edits it. But a hypothesis that was made from a finding has only a copy of that finding as its text,
+//! and no report or draft may repeat words that were amended or retracted since. There, its first current
+//! cause or trigger step stands in until a person concludes.
 
 use crate::id::{AnyId, FindingId};
 use crate::model::event::Attribute;
@@ -59,6 +60,9 @@ impl Statement {
         let (cause, finding) = match (state.title(hypothesis.id), find_original(state, hypothesis))
         {
             (Some(title), _) => (escape_markdown(title), None),
+            (None, Some(original)) if still_says(state, original, &hypothesis.text) => {
+                (hypothesis.text.clone(), Some(original))
+            }
             (None, Some(original)) => {
                 match find_step(StepRole::Cause).or_else(|| find_step(StepRole::Trigger)) {
                     Some(step) => (step.text, step.finding),
@@ -69,6 +73,12 @@ impl Statement {
         };
         Self { cause, finding }
     }
+}
+
+/// Whether the finding stands with these words. Versions from before the editor always took a step's.
+fn still_says(state: &State, finding: FindingId, text: &str) -> bool {
+    let current = state.findings.get(&finding).map(|found| skip_cited_lines(&found.text));
+    current == Some(text) && !state.is_retracted(finding) && !state.predates_editor()
 }
 
 /// Whether nobody has typed the text of the hypothesis. The finding may have been amended since.
@@ -84,8 +94,8 @@ fn find_original(state: &State, hypothesis: &Hypothesis) -> Option<FindingId> {
     Some(original.id)
 }
 
-/// The title that the steps give a hypothesis, as plain text. `None` if a person has named it, or
-/// if its steps say no more than its text.
+/// The words of the step that stands in for a hypothesis, as plain text. `None` if a person has named
+/// it, or if its text still holds.
 pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     if state.title(hypothesis.id).is_some() || !is_copy_of_finding(state, hypothesis) {
         return None;
@@ -113,7 +123,7 @@ pub(crate) fn find_report_title(state: &State) -> Option<&str> {
 /// Whether every conclusion, if there was any, had fallen before the event `seq`.
 fn follows_all_conclusions(state: &State, seq: u64) -> bool {
     let mut concluded =
-        state.hypotheses.values().filter(|cause| state.find_conclusion(cause.id).is_some());
+        state.list_hypotheses().filter(|cause| state.find_conclusion(cause.id).is_some());
     concluded.all(|cause| {
         let retracted = state.retraction_of(cause.id).map(|retraction| &retraction.stamp);
         let eliminated = find_elimination(state, cause).map(|lapse| lapse.stamp);
@@ -135,6 +145,7 @@ pub(crate) fn short_title(state: &State, id: AnyId, text: &str) -> String {
         return title.to_owned();
     }
     if let AnyId::HypothesisId(id) = id
+        && state.predates_editor()
         && let Some(hypothesis) = state.hypotheses.get(&id)
         && let Some(title) = derive_title(state, hypothesis)
     {

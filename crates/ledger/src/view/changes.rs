@@ -515,7 +515,7 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
                 Attribute::SupportedBy => Some("supported by"),
                 Attribute::RuledOutBy => Some("ruled out by"),
                 Attribute::UnlinkedFinding => Some("unlinked from"),
-                Attribute::MergedInto => Some("merged into"),
+                Attribute::MergedInto | Attribute::AbsorbedBy => Some("merged into"),
                 Attribute::DismissedStreams => Some("agents dismissed"),
                 _ => None,
             };

@@ -7,6 +7,7 @@ use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, score_of, state_of};
 use crate::text::one_line;
 use crate::view::context::{describe_result, evidence_title, stream_link};
+use crate::view::hypothesis_standing::describe_standing;
 use crate::view::parts::{ResultDisplay, ResultKind, StreamLink, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -103,6 +104,26 @@ pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<
     items.sort_unstable_by_key(|item| Reverse((Some(item.id) == exact, item.at, item.id)));
     items.truncate(limit);
     items
+}
+
+/// A chip whose `kind` is worded for a screen. That of a hypothesis includes its state.
+pub fn preview_item(state: &State, id: AnyId) -> Option<Chip> {
+    let mut item = chip(state, id)?;
+    item.kind = match take_standing(state, &mut item) {
+        Some(standing) => format!("{} · {standing}", item.name_kind()),
+        None => item.name_kind().to_owned(),
+    };
+    Some(item)
+}
+
+/// The [state](describe_standing) of a hypothesis, and `None` for another item. It clears a status of
+/// the chip that would repeat those words.
+pub fn take_standing(state: &State, item: &mut Chip) -> Option<String> {
+    let AnyId::HypothesisId(id) = item.id else { return None };
+    if item.standing != ItemStatus::CitesFallen {
+        item.standing = ItemStatus::Stands;
+    }
+    Some(describe_standing(state, id))
 }
 
 fn list_ids(state: &State) -> Vec<AnyId> {

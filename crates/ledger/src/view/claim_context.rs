@@ -8,6 +8,7 @@ use crate::rules::steps::rows::{find_own_hypothesis, main_hypothesis};
 use crate::rules::{self, DismissalKind, SupportConflict};
 use crate::text::{one_line, skip_cited_lines};
 use crate::view::hypothesis_board::hypothesis_summaries;
+use crate::view::hypothesis_standing::describe_standing;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -184,7 +185,7 @@ fn list_choices(state: &State) -> Vec<HypothesisChoice> {
         let title = evidence::display::shorten(&summary.title, MAX_CHOICE_CHARS);
         choices.push(HypothesisChoice {
             id: summary.id,
-            label: format!("{title} ({}, {})", summary.label(state), summary.id),
+            label: format!("{title} ({}, {})", describe_standing(state, summary.id), summary.id),
             title,
             dismissal: dismissal.map(|dismissal| dismissal.kind.label().to_owned()),
             default_for: members.remove(&Some(summary.id)).unwrap_or_default(),

@@ -36,10 +36,11 @@ pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
     let mut uses = Vec::from_iter(state.describes_impact(id).then(|| "Impact".to_owned()));
     let mut supported = BTreeSet::new();
     let own_title = quote_title(state, id);
-    for (hypothesis_id, hypothesis) in &state.hypotheses {
-        let step = state.steps(*hypothesis_id).into_iter().find(|step| step.finding == Some(id));
-        let link = list_links(state, *hypothesis_id).find(|link| link.finding.id == id);
-        let title = || quote_title(state, *hypothesis_id);
+    for hypothesis in state.list_hypotheses() {
+        let hypothesis_id = hypothesis.id;
+        let step = state.steps(hypothesis_id).into_iter().find(|step| step.finding == Some(id));
+        let link = list_links(state, hypothesis_id).find(|link| link.finding.id == id);
+        let title = || quote_title(state, hypothesis_id);
         let support = match (step, link) {
             (_, Some(link)) if link.rules_out => {
                 let remark = if link.dispute.is_some() { " (disputed)" } else { "" };
@@ -52,7 +53,7 @@ pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
             (None, Some(_)) => format!("Supports {}", title()),
             (None, None) => continue,
         };
-        supported.insert(*hypothesis_id);
+        supported.insert(hypothesis_id);
         uses.push(match rules::find_dismissal(state, hypothesis) {
             Some(dismissal) => format!("{support} ({})", dismissal.kind.label()),
             None => support,
@@ -98,9 +99,9 @@ fn list_test_results(
 /// incident's findings.
 pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
     let mut listed = BTreeSet::new();
-    for id in state.hypotheses.keys() {
-        listed.extend(list_shown_steps(state, *id).into_iter().filter_map(|step| step.finding));
-        listed.extend(list_links(state, *id).map(|link| link.finding.id));
+    for id in state.list_hypotheses().map(|hypothesis| hypothesis.id) {
+        listed.extend(list_shown_steps(state, id).into_iter().filter_map(|step| step.finding));
+        listed.extend(list_links(state, id).map(|link| link.finding.id));
     }
     let others = state.findings.values().rev().filter(|finding| !listed.contains(&finding.id));
     others

@@ -11,6 +11,7 @@ use crate::rules::retraction_impact::needs_no_review;
 use crate::rules::{milestone_times, state_since};
 use crate::view::chip::newest_head;
 use crate::view::context::ViewContext;
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::parts::{Attribution, Person};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -201,7 +202,7 @@ pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
         let sender = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
         sender.by != *context.viewer
             && question.seen.is_none()
-            && state.is_open(question)
+            && needs_answer(state, question)
             && is_mine(&question.stream)
     });
     let is_author = |id: &AnyId| {

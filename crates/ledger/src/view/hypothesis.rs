@@ -9,6 +9,7 @@ use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::investigation::median;
 use crate::view::parts::{
     CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
@@ -115,7 +116,7 @@ pub struct HypothesisPage {
 
 pub fn hypotheses_page(state: &State, names: &Names, viewer: &ActorId) -> HypothesesPage {
     let context = ViewContext::new(state, names, viewer);
-    let all = state.hypotheses.values().map(|hypothesis| hypothesis_row(&context, hypothesis));
+    let all = state.list_hypotheses().map(|hypothesis| hypothesis_row(&context, hypothesis));
     let (hunches, rows): (Vec<_>, Vec<_>) =
         all.partition(|row| row.state == HypothesisState::Hunch);
     let mut retractions: Vec<RetractionRow> = state
@@ -236,7 +237,7 @@ pub(super) fn next_question(context: &ViewContext<'_>) -> Option<NextQuestion> {
         };
         expected.iter().enumerate().map(differ).sum::<usize>()
     };
-    let open = state.questions.values().filter(|question| state.is_open(question));
+    let open = state.questions.values().filter(|question| needs_answer(state, question));
     // The older question wins a tie.
     let best =
         open.map(|question| (pairs_of(question), question)).rev().max_by_key(|(pairs, _)| *pairs);

@@ -3,7 +3,6 @@
 use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::state::{Hypothesis, State};
-use crate::rules::titles::derive_title;
 use crate::rules::{self, CausalRole, HypothesisState};
 use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -141,8 +140,7 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
         passed: count(rules::passed_tests(state, hypothesis)),
         tests: count(hypothesis.refuters.len()),
     };
-    let mut summaries: Vec<_> =
-        state.hypotheses.values().map(AsRef::as_ref).map(summarize).collect();
+    let mut summaries: Vec<_> = state.list_hypotheses().map(summarize).collect();
     summaries.sort_by_cached_key(|summary| {
         let role = rules::causal_role(state, summary.id);
         let place = match role {
@@ -172,9 +170,8 @@ pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> Hypot
     let mut page = hypotheses_page(state, names, viewer);
     let build_card = |summary: HypothesisSummary| {
         let row = page.rows.iter().chain(&page.hunches).find(|row| row.id == summary.id)?;
-        let derived = derive_title(state, state.hypotheses.get(&row.id)?);
         Some(HypothesisCard {
-            title: state.title(row.id).map(str::to_owned).or(derived),
+            title: state.title(row.id).map(str::to_owned),
             status: summary.status,
             answers: collect_answers(state, row),
             earlier: earlier_texts(state, row.id.into()),

@@ -32,6 +32,12 @@ pub struct HypothesisReview {
     /// For a card that is shown without the evidence of its steps.
     #[serde(default)]
     pub steps: Vec<StepLine>,
+    /// The hypothesis that this one was merged into.
+    #[serde(default)]
+    pub absorbed_by: Option<HypothesisId>,
+    /// The hypotheses that were merged directly into this one.
+    #[serde(default)]
+    pub absorbed: Vec<HypothesisId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,6 +94,8 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
         standing: Some(Standing::of(state, hypothesis.id)),
         findings: linked.map(|link| describe_link(state, link)).collect(),
         steps: steps.iter().map(|step| describe_step(state, step)).collect(),
+        absorbed_by: state.absorbed_by(hypothesis.id),
+        absorbed: state.list_absorbed(hypothesis.id),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
         caveat: objections.map(|text| name_items(state, &text)).or_else(|| {

@@ -300,7 +300,8 @@ fn await_prediction(context: &ViewContext<'_>, prediction: &Prediction) -> OpenT
     }
 }
 
-/// Adds the findings of its steps, those that were linked to it, and those that its text cites.
+/// Adds the findings of its steps, those that were linked to it, and those that its text cites,
+/// or that of a hypothesis which it absorbed.
 fn add_findings(state: &State, hypothesis: &Hypothesis, row: &mut TableRow) {
     for step in list_shown_steps(state, hypothesis.id) {
         if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id)) {
@@ -316,6 +317,14 @@ fn add_findings(state: &State, hypothesis: &Hypothesis, row: &mut TableRow) {
         }
         add_once(if link.rules_out { &mut row.opposing } else { &mut row.supporting }, argument);
     }
+    let absorbed = state.list_all_absorbed(hypothesis.id);
+    let absorbed = absorbed.iter().filter_map(|id| state.hypotheses.get(id));
+    for source in std::iter::once(hypothesis).chain(absorbed.map(|found| &**found)) {
+        add_cited_findings(state, source, row);
+    }
+}
+
+fn add_cited_findings(state: &State, hypothesis: &Hypothesis, row: &mut TableRow) {
     // The reason for a demotion adds citations too, and those speak against the hypothesis.
     let in_text = citations(&hypothesis.text);
     for cite in hypothesis.cites.iter().filter(|cite| cite.is_evidential()) {

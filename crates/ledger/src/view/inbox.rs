@@ -9,7 +9,6 @@ use crate::id::{ActorId, AnyId, QuestionId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::IncidentState;
 use crate::model::state::{LifecycleChange, Stamp, State};
-use crate::rules::titles::derive_title;
 use crate::text::one_line;
 use crate::view::chip::newest_head;
 use crate::view::context::{ViewContext, claim_text};
@@ -259,10 +258,6 @@ impl<'a> Inbox<'a> {
     fn describe_item(&self, item: AnyId) -> String {
         let state = self.state;
         let source = match item {
-            AnyId::HypothesisId(id) => {
-                let Some(hypothesis) = state.hypotheses.get(&id) else { return String::new() };
-                return derive_title(state, hypothesis).unwrap_or_else(|| plain(&hypothesis.text));
-            }
             AnyId::ParagraphId(id) => {
                 let head = state.paragraphs.get(&id).and_then(|paragraph| newest_head(paragraph));
                 return one_line(head.map_or("", |head| &head.text), MAX_EXCERPT_CHARS);

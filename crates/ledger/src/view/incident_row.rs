@@ -5,6 +5,7 @@ use crate::model::event::IncidentState;
 use crate::model::state::State;
 use crate::rules::{HypothesisState, milestone_times, state_of};
 use crate::text::Prose;
+use crate::view::hypothesis_standing::needs_answer;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -38,7 +39,7 @@ pub struct IncidentRow {
 /// Returns `None` if the opening event is missing or unreadable.
 pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
     let incident = state.incident.as_ref()?;
-    let open = state.questions.values().filter(|question| state.is_open(question));
+    let open = state.questions.values().filter(|question| needs_answer(state, question));
     let (retracted, live): (Vec<_>, Vec<_>) =
         state.findings.values().partition(|finding| state.is_retracted(finding.id));
     let surviving = state

@@ -93,7 +93,7 @@ pub fn value(rating: Rating) -> Option<f64> {
 /// Builds the viewer's matrix. `ratings` must contain only the cells they have rated.
 pub fn matrix(state: &State, ratings: &Ratings, viewer: &ActorId) -> Matrix {
     let hypotheses: Vec<&Hypothesis> =
-        state.hypotheses.values().map(AsRef::as_ref).filter(|one| is_row(state, one)).collect();
+        state.list_hypotheses().filter(|one| is_row(state, one)).collect();
     let mut columns: Vec<Column> = collect_evidence(&hypotheses)
         .into_iter()
         .filter_map(|id| build_column(state, ratings, &hypotheses, id))

@@ -7,7 +7,7 @@ use crate::model::event::{Attribute, IncidentState};
 use crate::model::state::{Hypothesis, LifecycleChange, State};
 use crate::rules::drafts::{Drafts, draft_summary};
 use crate::rules::titles::short_title;
-use crate::rules::{self, CausalRole, HypothesisState};
+use crate::rules::{self, CausalRole};
 use crate::text::{Prose, drop_citations, one_line};
 use crate::view::action_summary::{ActionSummary, action_summaries};
 use crate::view::activity::{Activity, recent_activity};
@@ -15,8 +15,9 @@ use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
+use crate::view::hypothesis_standing::{Standing, needs_answer, remark_on_standing};
 use crate::view::investigation::{WrittenView, version_view, written_view};
-use crate::view::item_title::{describe_stale_summary, name_items};
+use crate::view::item_title::describe_stale_summary;
 use crate::view::note_feed::{NoteFeed, build_feed};
 use crate::view::parts::Attribution;
 use crate::view::question::{QuestionRow, question_row};
@@ -71,11 +72,13 @@ pub struct SetupProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HypothesisDetails {
-    /// The label of its [`CausalRole`], which takes the place of its status.
+    #[serde(default)]
+    pub standing: Standing,
+    /// The label of its [`CausalRole`].
     pub role: Option<String>,
     /// Whether it is ruled out, superseded or retracted.
     pub is_dismissed: bool,
-    /// What speaks against it, or else how it fared in its tests. Empty once it is dismissed.
+    /// The [remark](remark_on_standing) beside its state.
     pub tests: String,
     /// The plain text of a best explanation, if that says more than its title. Otherwise empty.
     pub statement: String,
@@ -88,30 +91,16 @@ pub fn describe_hypotheses(state: &State) -> Vec<(HypothesisId, HypothesisDetail
         let mut details = HypothesisDetails {
             role: rules::causal_role(state, id).map(CausalRole::label).map(str::to_owned),
             is_dismissed: rules::find_dismissal(state, hypothesis).is_some(),
-            ..HypothesisDetails::default()
+            standing: Standing::of(state, id),
+            tests: remark_on_standing(state, id),
+            statement: String::new(),
         };
-        if !details.is_dismissed {
-            details.tests = describe_tests(state, hypothesis);
-        }
         if explanations.iter().any(|best| best.id == id) {
-            if let Some(objections) = rules::describe_objections(state, hypothesis) {
-                details.tests = name_items(state, &objections);
-            }
             details.statement = find_statement(state, hypothesis).unwrap_or_default();
         }
         (id, details)
     };
-    state.hypotheses.values().map(AsRef::as_ref).map(describe).collect()
-}
-
-/// "0 of 1 test passed" would read as a failure of a test that nobody has run.
-fn describe_tests(state: &State, hypothesis: &Hypothesis) -> String {
-    let count = rules::count_tests(state, hypothesis);
-    match (rules::state_of(state, hypothesis), count.total) {
-        (HypothesisState::Untested, 1) => "Its test has no result yet".to_owned(),
-        (HypothesisState::Untested, 2..) => "Its tests have no results yet".to_owned(),
-        _ => count.describe(),
-    }
+    state.list_hypotheses().map(describe).collect()
 }
 
 /// A text that was only copied from the first finding may describe the trigger, and not the cause.
@@ -131,7 +120,7 @@ pub fn build_overview(
 ) -> Overview {
     let context = ViewContext::new(state, names, viewer);
     let questions: Vec<QuestionRow> = (state.questions.values().rev())
-        .filter(|question| state.is_open(question))
+        .filter(|question| needs_answer(state, question))
         .map(|question| question_row(&context, question))
         .collect();
     let mut contradictions = contradictions(&context);

@@ -3,6 +3,7 @@
 use crate::model::state::State;
 use crate::rules::{HypothesisState, state_of};
 use crate::text::single_line;
+use crate::view::hypothesis_standing::list_waiting_questions;
 use crate::view::wording::describe_question;
 use serde::{Deserialize, Serialize};
 
@@ -35,8 +36,7 @@ pub fn pass_draft(state: &State) -> PassDraft {
     let disputed = state
         .list_open_contradictions()
         .map(|open| format!("- {}: which is correct? {}", open.id, single_line(&open.text)));
-    let questions = state
-        .list_open_questions()
+    let questions = list_waiting_questions(state)
         .map(|open| format!("- {} {}", open.id, describe_question(open)));
     let lines = |lines: Vec<String>| lines.join("\n");
     PassDraft {

@@ -8,8 +8,9 @@ use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::event::Observed;
 use crate::model::state::{Answer, Hypothesis, Question, RefuterTest, State};
-use crate::rules::{HypothesisState, TestResult, state_of, test_result};
+use crate::rules::{CausalRole, HypothesisState, TestResult, causal_role, state_of, test_result};
 use crate::text::one_line;
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::item_title::quote_title;
 use serde::{Deserialize, Serialize};
 
@@ -31,6 +32,7 @@ pub enum StatusKind {
     Stands,
     Inconclusive,
     Disputed,
+    /// It needs no answer, because it was withdrawn or its hypothesis is ruled out.
     Withdrawn,
 }
 
@@ -38,7 +40,7 @@ pub fn list_statuses(state: &State, names: &Names) -> Vec<QuestionStatus> {
     state.questions.values().filter_map(|question| find_status(state, names, question)).collect()
 }
 
-/// `None` unless the question is withdrawn, or is a test that has a result.
+/// `None` unless the question is withdrawn, or is a test that has a result or no longer needs one.
 pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<QuestionStatus> {
     let build = |kind, label, details| QuestionStatus { id: question.id, kind, label, details };
     if state.is_withdrawn(question) {
@@ -46,6 +48,10 @@ pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<
         return Some(build(StatusKind::Withdrawn, "Withdrawn".to_owned(), reason));
     }
     let (hypothesis, results) = find_results(state, question)?;
+    if state.is_open(question) && !needs_answer(state, question) {
+        let reason = format!("{} is ruled out.", quote_title(state, hypothesis.id));
+        return Some(build(StatusKind::Withdrawn, "Needs no answer".to_owned(), vec![reason]));
+    }
     let latest = results.last()?;
     if let Some(dispute) = state.dispute(question.id)
         && latest.stamp.seq < dispute.stamp.seq
@@ -64,6 +70,7 @@ pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<
     let result = test_result(state, hypothesis, latest);
     let kind = match result {
         TestResult::Failed => StatusKind::RulesOut,
+        _ if is_superseded(state, hypothesis.id) => StatusKind::Inconclusive,
         TestResult::Passed | TestResult::Consistent => StatusKind::Stands,
         _ => StatusKind::Inconclusive,
     };
@@ -91,6 +98,9 @@ fn describe_verdict(state: &State, result: TestResult, id: HypothesisId) -> Stri
     let title = quote_title(state, id);
     match result {
         TestResult::Failed => format!("Rules out {title}"),
+        TestResult::Passed | TestResult::Consistent if is_superseded(state, id) => {
+            format!("Does not count, because {title} was superseded")
+        }
         TestResult::Passed => format!("{title} passed this test"),
         TestResult::Consistent => format!("Fits {title}, on evidence from before it was written"),
         TestResult::NeedsControl => format!("Inconclusive for {title}: needs a control query"),
@@ -98,6 +108,11 @@ fn describe_verdict(state: &State, result: TestResult, id: HypothesisId) -> Stri
         TestResult::Disputed => format!("Disputed, so it does not count for or against {title}"),
         TestResult::EvidenceRetracted => format!("Inconclusive for {title}: evidence retracted"),
     }
+}
+
+/// A test stays with a superseded hypothesis, whose successor may have nearly the same words.
+fn is_superseded(state: &State, id: HypothesisId) -> bool {
+    matches!(causal_role(state, id), Some(CausalRole::SupersededBy(_)))
 }
 
 fn describe_earlier_answer(state: &State, question: &Question, result: &RefuterTest) -> String {

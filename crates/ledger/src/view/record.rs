@@ -155,7 +155,8 @@ impl<'a> Contents<'a> {
         let unsent = state.tries.iter().filter(|attempt| attempt.stream == *stream);
         let mut queries = group_runs(evidence.clone());
         queries.extend(unsent.map(|attempt| vec![Attempt::Unsent(attempt)]));
-        let hypotheses: Vec<&Hypothesis> = (state.hypotheses.values().map(|found| &**found))
+        let hypotheses: Vec<&Hypothesis> = state
+            .list_hypotheses()
             .filter(|hypothesis| draws_on(state, hypothesis, stream))
             .collect();
         let is_own = |claim: AnyId| match claim {

@@ -68,7 +68,7 @@ pub fn list_reversals(
         let entry = describe_retraction(&context, retraction);
         by_seq.extend(entry.map(|entry| (retraction.stamp.seq, entry)));
     }
-    for hypothesis in state.hypotheses.values() {
+    for hypothesis in state.list_hypotheses() {
         if let Some(ruling) = find_ruling(state, hypothesis).filter(|found| found.stamp.seq > start)
         {
             by_seq.push((ruling.stamp.seq, describe_ruling(&context, hypothesis, &ruling)));

@@ -8,6 +8,7 @@ use crate::view::context::{
     ReferencedIds, ViewContext, chart_title, describe_result, evidence_title, without_answer,
 };
 use crate::view::finding::{FindingView, collect_ids, finding_view};
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::parts::{Attribution, Person, ResultDisplay, ResultKind, count};
 use crate::view::prediction::{self, PredictionRow, prediction_of_run};
@@ -194,7 +195,7 @@ pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamC
     let open = state
         .questions
         .values()
-        .filter(|question| question.stream == stream.key && state.is_open(question));
+        .filter(|question| question.stream == stream.key && needs_answer(state, question));
     let pending =
         state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| {
             let run = record.run().filter(|run| run.progress == Progress::Pending)?;

@@ -6,11 +6,11 @@
 
 use crate::id::{ActionId, ActorId, AnyId};
 use crate::model::actor::Names;
-use crate::model::state::{Action, Assignment, Question, State};
+use crate::model::state::{Action, Assignment, State};
 use crate::rules::action_status::pending_actions;
-use crate::rules::find_dismissal;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::one_line;
+use crate::view::hypothesis_standing::needs_answer;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -106,13 +106,6 @@ pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
     }
     rows.sort_by_key(|row| row.person.is_none());
     rows
-}
-
-/// As in the inbox, nobody has to test a hypothesis that is ruled out, superseded or retracted.
-fn needs_answer(state: &State, question: &Question) -> bool {
-    let tested = question.refutes.and_then(|id| state.hypotheses.get(&id));
-    state.is_open(question)
-        && tested.is_none_or(|hypothesis| find_dismissal(state, hypothesis).is_none())
 }
 
 fn add_task(rows: &mut Vec<Work>, names: &Names, person: Option<ActorId>, task: Task) {

@@ -6,6 +6,7 @@ use crate::model::state::State;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::finding::{FindingView, collect_ids, finding_view};
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::question::{QuestionRow, question_row};
 use crate::view::stream::{HistoryRow, StreamCard, evidence_row, stream_card, unsent_row};
@@ -44,7 +45,7 @@ pub fn build_workspace(
     let card = stream_card(&context, state.stream(key)?);
     let resolved: Vec<_> = (state.questions.values().rev())
         .filter(|question| question.stream == *key)
-        .filter(|question| !state.is_open(question))
+        .filter(|question| !needs_answer(state, question))
         .map(|question| question_row(&context, question))
         .collect();
     let all_findings = state.findings.values().rev().filter(|finding| finding.stream == *key);

@@ -36,6 +36,7 @@ mod lifecycle;
 mod markdown;
 mod matrix;
 mod members;
+mod merges;
 mod overview;
 mod own_agents;
 mod permits;

@@ -224,19 +224,13 @@ fn an_action_and_the_step_that_calls_for_it_share_the_warning_until_it_is_approv
 }
 
 #[test]
-fn the_title_and_the_status_name_the_cause_in_any_order() {
-    let trigger = (StepRole::Trigger, "Flag `retry_all` was enabled");
+fn a_later_step_changes_neither_the_title_nor_the_status() {
+    let trigger = (StepRole::Trigger, "The flag was enabled.");
     let cause = (StepRole::Cause, "The consumer retries each record.");
-    let impact = (StepRole::Impact, "No mail is sent.");
-    for steps in [[trigger, cause, impact], [cause, impact, trigger], [impact, trigger, cause]] {
-        let fixture = explain(&steps);
-        assert_eq!(
-            hypothesis_summaries(&fixture.state)[0].title,
-            "The consumer retries each record."
-        );
-        let expected = "Leading hypothesis: The consumer retries each record (H-1).".to_owned();
-        assert_eq!(draft_summary(&fixture.state).status, Some(expected));
-    }
+    let fixture = explain(&[trigger, cause]);
+    assert_eq!(hypothesis_summaries(&fixture.state)[0].title, "The flag was enabled.");
+    let expected = "Leading hypothesis: The flag was enabled (H-1).".to_owned();
+    assert_eq!(draft_summary(&fixture.state).status, Some(expected));
 }
 
 #[test]
@@ -309,7 +303,7 @@ fn a_long_cause_is_shortened_in_the_title_and_whole_in_the_root_cause_note() {
     let cause = "The mailer still reads optedIn, which the shop no longer sends; it defaults to \
                  false, so all 3 workers skip every message";
     let trigger = "Release 4.13.0 includes 1fdc17d9b29d, which renames optedIn to consent";
-    let mut fixture = explain(&[(StepRole::Trigger, trigger), (StepRole::Cause, cause)]);
+    let mut fixture = explain(&[(StepRole::Cause, cause), (StepRole::Trigger, trigger)]);
     assert_eq!(
         hypothesis_summaries(&fixture.state)[0].title,
         "The mailer still reads optedIn, which the shop no longer sends; it defaults to false…"

@@ -1,6 +1,6 @@
 //! One representation for every kind of item.
 
-use super::hypothesis::{Test, TestBrief, find_rank, find_status, is_moot};
+use super::hypothesis::{Test, TestBrief, find_rank, find_status};
 use crate::context::{Context, non_empty, to_strings};
 use crate::operations::actions::ActionEffect;
 use crate::operations::numbers::Measurement;
@@ -13,6 +13,7 @@ use ledger::model::state::{self, EvidenceKind, Stamp};
 use ledger::rules;
 use ledger::text::one_line;
 use ledger::view::chip::{ItemStatus, chip};
+use ledger::view::hypothesis_standing::needs_answer;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
@@ -250,7 +251,7 @@ fn describe_question(context: &Context, question: &state::Question) -> Item {
     let is_open = context.state.is_open(question);
     let warning = if context.state.is_withdrawn(question) {
         Some("Withdrawn: it needs no answer.")
-    } else if is_open && is_moot(&context.state, question) {
+    } else if is_open && !needs_answer(&context.state, question) {
         Some("Needs no answer: its hypothesis is no longer a candidate.")
     } else {
         None
@@ -328,6 +329,7 @@ fn describe_hypothesis(context: &Context, hypothesis: &state::Hypothesis) -> Ite
         rank: find_rank(state, hypothesis),
         details: state.attribute(Some(id.into()), Attribute::ContributingFactor).map(str::to_owned),
         superseded_by: state.superseded_by(id).map(String::from),
+        merged_into: state.absorbed_by(id).map(|_| state.find_survivor(id).into()),
         cites: list_citations(&hypothesis.cites),
         supported_by,
         ruled_out_by,

@@ -92,7 +92,10 @@ fn find_dispute(state: &State, test: QuestionId) -> Option<String> {
     state.dispute(test).map(|dispute| dispute.text.clone())
 }
 
+/// A hypothesis that a merge has absorbed has the status of its survivor.
 pub(super) fn find_status(state: &State, hypothesis: &Hypothesis) -> Status {
+    let survivor = state.hypotheses.get(&state.find_survivor(hypothesis.id));
+    let hypothesis = survivor.map_or(hypothesis, |survivor| survivor.as_ref());
     match (rules::causal_role(state, hypothesis.id), rules::state_of(state, hypothesis)) {
         (Some(CausalRole::SupersededBy(_)), _) => Status::Superseded,
         (Some(CausalRole::ContributingFactor), _) => Status::ContributingFactor,
@@ -112,14 +115,4 @@ pub(super) fn find_rank(state: &State, hypothesis: &Hypothesis) -> Option<&'stat
         return (rules::leading_hypothesis(state)?.id == hypothesis.id).then_some("leading");
     }
     causes.iter().any(|cause| cause.id == hypothesis.id).then_some("root_cause")
-}
-
-/// Whether the question tests a hypothesis that is already out of the running.
-pub(crate) fn is_moot(state: &State, question: &Question) -> bool {
-    question.refutes.and_then(|id| state.hypotheses.get(&id)).is_some_and(|hypothesis| {
-        matches!(
-            find_status(state, hypothesis),
-            Status::Refuted | Status::Retracted | Status::Trigger | Status::Superseded
-        )
-    })
 }

@@ -182,6 +182,15 @@ pub enum Attribute {
     Simulated,
     /// The [`DrillRecord`](crate::model::drill::DrillRecord) of an incident that is an exercise.
     Drill,
+    /// The ID of the hypothesis that this one was merged into, with its tests and findings.
+    AbsorbedBy,
+    /// The reverse of [`Self::AbsorbedBy`], once for each merge. No event has it, because the fold
+    /// derives it.
+    Absorbs,
+    /// The ID of the hypothesis from which a merge took a test or prediction. The fold derives it too.
+    WrittenFor,
+    /// The positions of the steps that a merge copied from this hypothesis, as a JSON array.
+    CopiedSteps,
 }
 
 impl Attribute {
@@ -212,6 +221,10 @@ impl Attribute {
             Self::Dispute => "dispute",
             Self::ContributingFactor => "contribution",
             Self::SupersededBy => "replacement",
+            Self::AbsorbedBy => "merge",
+            Self::Absorbs => "merged hypothesis",
+            Self::WrittenFor => "original hypothesis",
+            Self::CopiedSteps => "list of copied steps",
             Self::MergedInto => "original entry",
             Self::DismissedStreams => "list of dismissed streams",
             Self::EntryType => "entry type",
@@ -337,6 +350,9 @@ impl Attribute {
             }
             Self::ContributingFactor
             | Self::SupersededBy
+            | Self::AbsorbedBy
+            | Self::Absorbs
+            | Self::CopiedSteps
             | Self::Steps
             | Self::AddedStep
             | Self::Conclusion
@@ -357,6 +373,7 @@ impl Attribute {
             | Self::SetAside => {
                 matches!(item, Some(AnyId::MomentId(_)))
             }
+            Self::WrittenFor => matches!(item, Some(AnyId::QuestionId(_) | AnyId::PredictionId(_))),
             Self::AgentAmendment => matches!(item, Some(AnyId::ContradictionId(_))),
             Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
             Self::Outcome | Self::OutcomeNote | Self::Assignee | Self::Assessment => {
@@ -400,6 +417,7 @@ impl Attribute {
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
             || matches!(self, Self::ReportEdit | Self::ReportOutline)
             || matches!(self, Self::Simulated | Self::Drill)
+            || matches!(self, Self::Absorbs | Self::WrittenFor | Self::CopiedSteps)
             || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
             || self.is_keyed()
     }

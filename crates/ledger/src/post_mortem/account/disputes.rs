@@ -8,8 +8,8 @@ use crate::post_mortem::Block;
 use crate::post_mortem::appendix::to_appendix;
 use crate::post_mortem::report::ReportSection;
 use crate::post_mortem::sections::{prose, section};
-use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{cite_remaining, to_sentence};
+use crate::rules::choose_result;
 use crate::rules::{TestResult, evidence_behind, explanations, list_disputes, test_result};
 use crate::text::single_line;
 

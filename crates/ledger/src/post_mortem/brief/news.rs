@@ -13,6 +13,7 @@ use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
+use crate::view::hypothesis_standing::list_waiting_questions;
 use crate::view::wording::describe_question;
 use evidence::display::format_count;
 use evidence::time::Micros;
@@ -220,7 +221,7 @@ fn list_retractions(state: &State) -> Vec<Item> {
 }
 
 fn list_questions(state: &State) -> Vec<Item> {
-    let items = state.list_open_questions().map(|question| {
+    let items = list_waiting_questions(state).map(|question| {
         let text = format!("**Unanswered:** {}", quote(&describe_question(question)));
         Item::new(question.id, &question.asked, text)
     });

@@ -9,19 +9,20 @@ use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::cite;
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
-use crate::post_mortem::verdicts::choose_result;
+use crate::post_mortem::verdicts::is_disproved;
 use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
 use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::steps::StepRole;
 use crate::rules::steps::rows::{list_shown_steps, list_steps};
 use crate::rules::titles::{self, is_copy_of_finding};
 use crate::rules::{
-    HypothesisState, TestResult, contributing_factors, evidence_behind, explanations,
-    find_key_times, has_tested_rival, is_candidate, list_fixes, root_causes, state_of,
-    supporting_findings, test_result,
+    CausalRole, HypothesisState, TestCount, causal_role, contributing_factors, count_tests,
+    evidence_behind, explanations, find_key_times, has_tested_rival, is_candidate, list_fixes,
+    root_causes, state_of, supporting_findings,
 };
 use crate::text::{escape_markdown, single_line};
 use crate::view::hypothesis_board::HypothesisStatus;
+use crate::view::hypothesis_standing::{Standing, StandingCount};
 use evidence::display::format_duration;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
@@ -55,13 +56,23 @@ pub(in crate::post_mortem) fn state_hypothesis(state: &State, hypothesis: &Hypot
     }
 }
 
-/// Whether it may still be a cause, without being one of the `causes` that the report gives.
+/// Whether it is open, without being one of the `causes` or the contributing factors that the report
+/// gives. Versions from before the editor left out the hunches once something explained the incident.
 pub(in crate::post_mortem) fn is_still_open(
     state: &State,
     causes: &[&Hypothesis],
     hypothesis: &Hypothesis,
 ) -> bool {
-    is_candidate(state, hypothesis) && causes.iter().all(|cause| cause.id != hypothesis.id)
+    let is_left_out =
+        state.predates_editor() && hypothesis.proposed.is_none() && !causes.is_empty();
+    Standing::of(state, hypothesis.id) == Standing::Open
+        && !is_left_out
+        && !is_given(state, causes, hypothesis)
+}
+
+fn is_given(state: &State, causes: &[&Hypothesis], hypothesis: &Hypothesis) -> bool {
+    causes.iter().any(|cause| cause.id == hypothesis.id)
+        || causal_role(state, hypothesis.id) == Some(CausalRole::ContributingFactor)
 }
 
 /// The explanations' written steps that have this role and rest on nothing retracted. A step
@@ -126,13 +137,13 @@ fn describe_triggers(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Sta
         last.remark = describe_late_trigger(state).unwrap_or_default();
         return statements;
     }
-    let hypotheses = state.hypotheses.values();
+    let hypotheses = state.list_hypotheses();
     let demoted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Demoted);
     let describe = |hypothesis: &Hypothesis| Statement {
         tag: Some(Tag::new(HypothesisStatus::TriggerOnly.label(), TagTone::Neutral)),
         ..Statement::new(state_hypothesis(state, hypothesis) + &cite([hypothesis.id]))
     };
-    demoted.map(AsRef::as_ref).map(describe).collect()
+    demoted.map(describe).collect()
 }
 
 fn describe_factors(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Statement> {
@@ -214,16 +225,8 @@ fn has_measured_fix(state: &State, cause: &Hypothesis) -> bool {
 
 /// For example, `Passed 1 test; 1 test only fits earlier evidence.`
 fn describe_tests(state: &State, cause: &Hypothesis) -> String {
-    let (mut passed, mut failed, mut consistent, mut inconclusive, mut untested) = (0, 0, 0, 0, 0);
-    for test in &cause.refuters {
-        match choose_result(state, cause, test).map(|result| test_result(state, cause, result)) {
-            Some(TestResult::Passed) => passed += 1,
-            Some(TestResult::Failed) => failed += 1,
-            Some(TestResult::Consistent) => consistent += 1,
-            Some(_) => inconclusive += 1,
-            None => untested += 1,
-        }
-    }
+    let TestCount { passed, failed, consistent, inconclusive, untested, .. } =
+        count_tests(state, cause);
     let mut parts = vec![match passed {
         0 if has_measured_fix(state, cause) && !state.predates_editor() => {
             "A measured improvement followed its repair, but it has not passed a test of its own"
@@ -245,20 +248,28 @@ fn describe_tests(state: &State, cause: &Hypothesis) -> String {
     format!("{}.", parts.join("; "))
 }
 
-/// For example, `3 other causes were ruled out; 1 hypothesis is still open.`
+/// For example, `3 other hypotheses were ruled out; 1 hypothesis is still open.` They are not called
+/// causes, because a team also tests hypotheses about side effects.
 fn count_alternatives(state: &State, explained: &[&Hypothesis]) -> String {
-    let hypotheses = || state.hypotheses.values();
-    let is_refuted = |other: &Hypothesis| state_of(state, other) == HypothesisState::Refuted;
-    let ruled_out = hypotheses().filter(|other| is_refuted(other)).count();
-    let open = hypotheses().filter(|other| is_still_open(state, explained, other)).count();
-    let kind = if explained.is_empty() { "possible" } else { "other" };
-    let causes = count_of(ruled_out, &format!("{kind} cause"), &format!("{kind} causes"));
-    let was = if ruled_out == 1 { "was" } else { "were" };
-    let still_open = count_of(open, "hypothesis is still open", "hypotheses are still open");
-    match (ruled_out, open) {
+    let is_rebuilt = state.predates_editor();
+    let count = StandingCount::of(state, |other| {
+        let was_counted = is_disproved(state, other) || is_candidate(state, other);
+        !is_given(state, explained, other) && (was_counted || !is_rebuilt)
+    });
+    let (singular, plural) = match (is_rebuilt, explained.is_empty()) {
+        (false, false) => ("other hypothesis", "other hypotheses"),
+        (false, true) => ("hypothesis", "hypotheses"),
+        (true, false) => ("other cause", "other causes"),
+        (true, true) => ("possible cause", "possible causes"),
+    };
+    let was = if count.ruled_out == 1 { "was" } else { "were" };
+    let ruled_out =
+        format!("{} {was} {}", count_of(count.ruled_out, singular, plural), count.name_exits());
+    let still_open = count_of(count.open, "hypothesis is still open", "hypotheses are still open");
+    match (count.ruled_out, count.open) {
         (0, 0) => String::new(),
-        (_, 0) => format!("{causes} {was} ruled out."),
+        (_, 0) => format!("{ruled_out}."),
         (0, _) => format!("{still_open}."),
-        _ => format!("{causes} {was} ruled out; {still_open}."),
+        _ => format!("{ruled_out}; {still_open}."),
     }
 }

@@ -1,7 +1,7 @@
 //! Applies changes to optional fields, texts and overview pins.
 
 use super::links::{link_all, unlink_all};
-use super::{Touched, get_mut, not_found};
+use super::{Touched, get_mut, merge, not_found};
 use crate::id::AnyId;
 use crate::model::authoring::make_room_for;
 use crate::model::event::{Attribute, Cite, Event};
@@ -27,7 +27,16 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 state.attributes.push((*attribute, Arc::new(AuthoredText { stamp, text, cites })));
             }
         }
+        Event::AttributeSet {
+            item: Some(AnyId::HypothesisId(id)),
+            attribute: Attribute::AbsorbedBy,
+            value,
+            ..
+        } => merge::apply(state, stamp, *id, value)?,
         Event::AttributeSet { item, attribute, value, cites } => {
+            if let (true, Some(AnyId::HypothesisId(id))) = (attribute.links_finding(), item) {
+                merge::override_links(state, *id, *attribute, value);
+            }
             let attributes = match item {
                 Some(id) if !state.has(*id) => return Err(not_found(id)),
                 Some(id) => state.item_attributes.entry(*id).or_default(),

@@ -18,7 +18,7 @@ use crate::view::item_title::name_items;
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;
     let mut news = Vec::new();
-    for hypothesis in state.hypotheses.values() {
+    for hypothesis in state.list_hypotheses() {
         if !state.is_retracted(hypothesis.id) {
             news.extend(announce_hypothesis(inbox, hypothesis));
         }

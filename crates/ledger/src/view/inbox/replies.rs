@@ -63,7 +63,10 @@ fn announce_answer(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     };
     let status = find_status(state, inbox.context.names, question)?;
     let latest = results.last().map(|result| &result.stamp);
-    if status.kind == StatusKind::Disputed || ruled_out_at(state, hypothesis) == latest {
+    if state.is_open(question)
+        || status.kind == StatusKind::Disputed
+        || ruled_out_at(state, hypothesis) == latest
+    {
         return None;
     }
     let message = inbox.announce(Kind::Answer, item, &answer.stamp, status.label)?;

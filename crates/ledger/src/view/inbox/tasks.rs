@@ -7,9 +7,10 @@ use crate::id::AnyId;
 use crate::model::event::Role;
 use crate::model::state::{Action, Contradiction, Question, Stamp, State};
 use crate::rules::action_status::pending_actions;
-use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
+use crate::rules::{list_support_conflicts, root_causes, score_of};
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
+use crate::view::hypothesis_standing::needs_answer;
 use crate::view::item_title::quote_title;
 use crate::view::question_status::{StatusKind, find_results, find_status};
 
@@ -111,13 +112,10 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
 /// dispute also returns to whoever answered.
 fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
-    if !state.is_open(question) {
+    if !needs_answer(state, question) {
         return None;
     }
     let tested = find_results(state, question);
-    if tested.is_some_and(|(hypothesis, _)| find_dismissal(state, hypothesis).is_some()) {
-        return None;
-    }
     let stream = state.stream(&question.stream)?;
     let owns = stream.owner.as_ref() == Some(inbox.me);
     let may_query = viewer_role(state, inbox.me).asks.contains(&question.stream);
