@@ -15,8 +15,11 @@ use std::mem::take;
 
 /// Longer entries are folded.
 const MAX_FINDING_CHARS: usize = 160;
-const MAX_NOTE_CHARS: usize = 240;
+/// An update of about 150 words, such as who does what, is read whole. Reports and pasted output are longer.
+const MAX_NOTE_CHARS: usize = 1_000;
 const MAX_FOLDED_CHARS: usize = 60;
+/// A folded note keeps a few sentences, because its first one seldom says what follows.
+const MAX_FOLDED_NOTE_CHARS: usize = 240;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoteFeed {
@@ -109,13 +112,14 @@ pub(super) fn build_feed(context: &ViewContext<'_>, limit: usize) -> NoteFeed {
 /// What stands for a long entry until it is unfolded: its title, or else its start.
 pub fn folded_text(entry: &NoteEntry) -> Option<Prose> {
     let text = &entry.text.0;
-    let start = lead(text, MAX_FOLDED_CHARS);
+    let limit = if is_note(entry) { MAX_FOLDED_NOTE_CHARS } else { MAX_FOLDED_CHARS };
+    let start = lead(text, limit);
     if !is_long(entry) || start == text {
         return None;
     }
     // A title is complete in itself, so it gets no ellipsis.
     let is_title = start.starts_with("**") && start.ends_with("**");
-    Some(if is_title { start.into() } else { Prose(abridge(text, MAX_FOLDED_CHARS)) })
+    Some(if is_title { start.into() } else { Prose(abridge(text, limit)) })
 }
 
 /// What each of the newest `limit` findings was used for, such as `Rules out H-2`. Findings without
@@ -130,7 +134,10 @@ pub fn list_verdicts(state: &State, limit: usize) -> Vec<(FindingId, String)> {
 /// A note is written to be read whole, so it may be longer than a finding. Screenshots stay
 /// visible.
 fn is_long(entry: &NoteEntry) -> bool {
-    let is_note = matches!(entry.id, AnyId::ParagraphId(_));
-    let limit = if is_note { MAX_NOTE_CHARS } else { MAX_FINDING_CHARS };
+    let limit = if is_note(entry) { MAX_NOTE_CHARS } else { MAX_FINDING_CHARS };
     entry.text.0.chars().count() > limit && !entry.text.0.contains("![")
+}
+
+fn is_note(entry: &NoteEntry) -> bool {
+    matches!(entry.id, AnyId::ParagraphId(_))
 }

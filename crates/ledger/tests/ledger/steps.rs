@@ -245,6 +245,21 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
 }
 
 #[test]
+fn an_update_is_shown_whole_and_only_a_long_note_is_folded() {
+    let fold = |text: String| {
+        let mut fixture = Fixture::open();
+        fixture.execute(&person("carla"), Command::WriteParagraph { text });
+        let note = build_overview(&fixture.state, &names(), &"max".into(), 1).note;
+        let Some(NoteRow::Entry(entry)) = note.rows.last() else { panic!("{note:?}") };
+        folded_text(entry).map(|text| text.0)
+    };
+    let assignment = "Max takes the metrics, and checks whether the lag grows on every partition. ";
+    assert_eq!(fold(format!("Carla coordinates. {}", assignment.repeat(8))), None);
+    let start = fold(format!("Carla coordinates. {}", assignment.repeat(30))).expect("it is long");
+    assert!(start.contains("Max takes the metrics") && start.ends_with('…'), "{start}");
+}
+
+#[test]
 fn removing_an_id_leaves_a_correct_sentence() {
     for (written, expected) in [
         ("The disk filled (H-1, high confidence).", "The disk filled (high confidence)."),
