@@ -80,6 +80,7 @@ describe("the ticket shop", () => {
     const short = await agent.call("get_briefing", { incident, max_bytes: 4000 });
     assert.deepEqual([short.shortened, short.streams, short.leads.summary], [undefined, briefing.streams, overview.headline]);
     assert.ok(short.omitted_changes > 0);
+    assert.ok(short.changes.some(({ title }) => title === "pricing 3.5.0 deployed"));
   });
 
   test("the signals that did not fit are one small call away", async () => {
@@ -88,6 +89,21 @@ describe("the ticket shop", () => {
     assert.deepEqual([one.services.length, one.services[0].omitted], [1, undefined]);
     assert.ok(countSignals(one) > countSignals(await agent.call("analyze_changes", { incident })));
     assert.match((await agent.refuse("analyze_changes", { incident, service: "prizing" })).hint, /`services`/);
+  });
+
+  test("the faulty release stays in a briefing that is full of work, and after a root cause", async () => {
+    const listChanges = async () => (await agent.call("get_briefing", { incident })).changes.map(({ title }) => title);
+    const detail = "It was measured on every instance of the service, and compared with the hour before the alert. ".repeat(4);
+    let hypothesis;
+    for (const suspect of ["cache", "database", "network", "release", "proxy"]) {
+      const tests = [{ stream: "metrics", refuted_if: `The ${suspect} is as it was. ${detail}` }];
+      ({ hypothesis } = await agent.call("propose_hypothesis", { incident, text: `The ${suspect} is at fault. ${detail}`, tests }));
+      await agent.call("propose_action", { incident, text: `Replace the ${suspect}. ${detail}` });
+    }
+    assert.ok((await listChanges()).includes("pricing 3.5.0 deployed"));
+    await visitor.send("annotate-item", { slug: incident, item: hypothesis.id, attribute: "conclusion", value: "The proxy slowed the seat maps." });
+    assert.equal((await agent.call("get_briefing", { incident })).leads, undefined);
+    assert.ok((await listChanges()).includes("pricing 3.5.0 deployed"));
   });
 });
 

@@ -7,6 +7,10 @@ use evidence::time::Micros;
 pub const FIRST_ROWS: usize = 3;
 /// The points of a first look's scan are closer than this, unless data is missing.
 const MAX_GAP_SECS: i64 = 60;
+/// A rollout, or a backlog that builds up, takes up to about this long to be felt.
+const MAX_LEAD_SECS: i64 = 900;
+/// A change may seem to follow the fault that it caused by a scrape or two.
+const MAX_LAG_SECS: i64 = 120;
 
 impl ServicesView {
     /// The first few rows, without unchanged services. If no service stands out, the services that
@@ -47,6 +51,15 @@ impl ServicesView {
             (!is_answer, is_symptom(change.kind), is_late && !last_deploys.contains(change))
         });
         changes
+    }
+}
+
+impl Event {
+    /// Whether somebody made this change just before `time`, or as good as at that time.
+    pub fn was_made_around(&self, time: Micros) -> bool {
+        !is_symptom(self.kind)
+            && self.at >= time.plus_secs(-MAX_LEAD_SECS)
+            && self.at.plus_secs(-self.uncertainty_secs) <= time.plus_secs(MAX_LAG_SECS)
     }
 }
 

@@ -37,6 +37,8 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 const MAX_ITEMS: usize = 5;
+/// For the names of the fields among which join_incident returns the briefing.
+const WRAPPER_BYTES: usize = 50;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
@@ -58,7 +60,8 @@ pub(super) struct Briefing {
     scope: Option<IncidentScope>,
     /// From the latest scans, until a person marks a root cause.
     leads: Option<Leads>,
-    /// The most relevant deploys, flags, settings and restarts, in the order of time.
+    /// The most relevant deploys, flags, settings and restarts, in the order of time. Those at the
+    /// onset are listed whatever the size limit.
     changes: Option<Vec<RecentChange>>,
     /// How many more analyze_changes has.
     omitted_changes: Option<usize>,
@@ -128,7 +131,7 @@ pub(super) async fn build_briefing(
     let briefing = describe_investigation(context)?;
     let room = context.pager.max_bytes.saturating_sub(measure(&briefing));
     let opening = build_opening(context, room, scans).await?;
-    Ok(Briefing {
+    let mut briefing = Briefing {
         alert: opening.alert,
         history: opening.history,
         leads: opening.leads,
@@ -137,7 +140,21 @@ pub(super) async fn build_briefing(
         lessons: opening.lessons,
         earlier_incidents: opening.earlier_incidents,
         ..briefing
-    })
+    };
+    shorten_digests(&mut briefing, context.pager.max_bytes.saturating_sub(WRAPPER_BYTES));
+    Ok(briefing)
+}
+
+/// Drops the last entries of the longest digests until the briefing fits. Otherwise every list would
+/// be cut, including the changes at the onset.
+fn shorten_digests(briefing: &mut Briefing, max_bytes: usize) {
+    while measure(&*briefing) > max_bytes {
+        let digests = [&mut briefing.hypotheses, &mut briefing.actions, &mut briefing.findings];
+        match digests.into_iter().max_by_key(|digest| digest.latest.len()) {
+            Some(longest) if longest.latest.len() > 1 => longest.latest.pop(),
+            _ => return,
+        };
+    }
 }
 
 /// Everything but the opening.

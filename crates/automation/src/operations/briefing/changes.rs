@@ -17,6 +17,9 @@ use utoipa::ToSchema;
 
 /// More would crowd out the leads, and analyze_changes has them all.
 pub(super) const MAX_CHANGES: usize = 8;
+/// The overview's first changes stay in any case, because a slow fault has its trigger long before
+/// the onset.
+const MIN_CHANGES: usize = 2;
 /// Each list of commits costs a query, so only as many deploys get one as there are leading services.
 const MAX_FETCHED_DEPLOYS: usize = 3;
 /// A first look or a first fetch that takes longer goes on while the agent reads its briefing.
@@ -56,6 +59,28 @@ pub(super) struct LoadedChange {
     cite: Option<String>,
     commits: Option<CommitList>,
     commits_query: Option<String>,
+    /// It is listed however little room the briefing has.
+    is_essential: bool,
+}
+
+impl LoadedChange {
+    /// What happened and when, without details or commits.
+    fn outline(&self) -> RecentChange {
+        let event = &self.event;
+        RecentChange {
+            at: event.at.rfc3339(),
+            uncertainty_secs: Some(event.uncertainty_secs).filter(|secs| *secs > 0),
+            kind: event.kind,
+            title: event.title.clone(),
+            detail: None,
+            before: non_empty(&event.before),
+            after: non_empty(&event.after),
+            cite: self.cite.clone(),
+            commits: None,
+            all_commits: None,
+            commits_query: None,
+        }
+    }
 }
 
 struct CommitList {
@@ -81,17 +106,34 @@ pub(super) async fn load_changes(context: &Context, scans: &LatestScans) -> Vec<
         context.find_source_of(stream).is_some_and(|source| source.descriptor().has_code())
     });
     let mut changes = Vec::new();
-    for event in rank_changes(state, scans).into_iter().take(MAX_CHANGES) {
-        let commits = read_commits(context, event).await;
+    let ranked = rank_changes(state, scans);
+    let at_onset = list_at_onset(state, &ranked);
+    for (rank, event) in ranked.into_iter().enumerate() {
+        let is_essential = rank < MIN_CHANGES || at_onset.contains(&event);
+        if rank >= MAX_CHANGES && !is_essential {
+            continue;
+        }
+        let commits = if rank < MAX_CHANGES { read_commits(context, event).await } else { None };
         let needs_query = has_code && commits.is_none();
         changes.push(LoadedChange {
             event: event.clone(),
             cite: scans.rows.cite_event(event).or(event.entry.map(String::from)),
             commits_query: if needs_query { event.write_commit_query() } else { None },
             commits,
+            is_essential,
         });
     }
     changes
+}
+
+/// The most relevant changes at the onset. The onset of a recurring fault may be that of an earlier
+/// episode, so the changes at the opening of the incident count too.
+fn list_at_onset<'a>(state: &State, ranked: &[&'a Event]) -> Vec<&'a Event> {
+    let opened = state.incident.as_ref().map(|incident| incident.opened.at);
+    let starts = [timeline::onset(state), opened];
+    let is_at_onset =
+        |event: &&Event| starts.iter().flatten().any(|start| event.was_made_around(*start));
+    ranked.iter().copied().filter(is_at_onset).take(MAX_CHANGES).collect()
 }
 
 fn find_commit_list(state: &State, deploy: &Event) -> Option<EvidenceId> {
@@ -127,6 +169,7 @@ fn describe_commit(evidence: EvidenceId, line: &Line, is_reversed: bool) -> Stri
 }
 
 /// The most relevant `max_changes`, in the order of time. They share `max_commits` by relevance.
+/// The other essential changes are among them, but without details.
 pub(super) fn describe_changes(
     changes: &[LoadedChange],
     max_changes: usize,
@@ -134,20 +177,15 @@ pub(super) fn describe_changes(
 ) -> Vec<RecentChange> {
     let mut commits_left = max_commits;
     let mut described = Vec::new();
-    let changes = changes.get(..max_changes).unwrap_or(changes);
-    for LoadedChange { event, cite, commits, commits_query } in changes {
+    let (changes, others) = changes.split_at(max_changes.min(changes.len()));
+    let essential = others.iter().filter(|other| other.is_essential);
+    described.extend(essential.map(|other| (other.event.at, other.outline())));
+    for loaded in changes {
+        let LoadedChange { event, commits, commits_query, .. } = loaded;
         let mut change = RecentChange {
-            at: event.at.rfc3339(),
-            uncertainty_secs: Some(event.uncertainty_secs).filter(|secs| *secs > 0),
-            kind: event.kind,
-            title: event.title.clone(),
             detail: non_empty(&shorten(&event.detail, MAX_DETAIL_CHARS)),
-            before: non_empty(&event.before),
-            after: non_empty(&event.after),
-            cite: cite.clone(),
-            commits: None,
-            all_commits: None,
             commits_query: commits_query.clone(),
+            ..loaded.outline()
         };
         if let Some(list) = commits
             && is_listed_before(changes, event, list)

@@ -2,6 +2,7 @@
 //!
 //! It gets the room that the rest of the briefing leaves, and takes the first of [`SIZES`] that fits.
 //! So a new incident has all of it, and one with many findings only its summary and first lead.
+//! The changes at the onset are part of every size.
 
 use self::OrderDetail::{Omitted, Titles, Whole};
 use super::alert::{FirstLookProgress, OpeningAlert, describe_alert};
@@ -79,21 +80,28 @@ pub(super) async fn build_opening(
     if has_root_cause || is_closed {
         opening.lessons = describe_lessons(state);
     }
-    // Like the overview, the briefing omits the leads once there is a root cause.
-    if has_root_cause {
-        return Ok(opening);
-    }
     let scans = match loaded {
         Some(scans) => Some(Ok(*scans)),
         None => context.limit_to_deadline(LatestScans::load(context)).await,
     };
     // The rest of the briefing needs no scan, so it must not fail with them.
     let Some(Ok(scans)) = scans else {
-        opening.leads = Some(Leads::unreadable(FirstLookProgress::of(context), &report.skipped));
+        opening.leads = (!has_root_cause)
+            .then(|| Leads::unreadable(FirstLookProgress::of(context), &report.skipped));
         return Ok(opening);
     };
     let change_count = rank_changes(state, &scans).len();
     let changes = load_changes(context, &scans).await;
+    let set_changes = |opening: &mut Opening, shown: Vec<RecentChange>| {
+        opening.omitted_changes = Some(change_count - shown.len()).filter(|count| *count > 0);
+        // An empty list says that the scans found none.
+        opening.changes = scans.summarize(state).map(|_| shown);
+    };
+    // Like the overview, the briefing omits the leads once there is a root cause.
+    if has_root_cause {
+        set_changes(&mut opening, describe_changes(&changes, 0, 0));
+        return Ok(opening);
+    }
     let mut earlier = list_earlier(context).await?;
     let fixed_bytes = FRAME_BYTES + measure(&(&opening.alert, &opening.history, &opening.lessons));
     for size in SIZES {
@@ -108,10 +116,8 @@ pub(super) async fn build_opening(
         let shown = describe_changes(&changes, size.changes, size.commits);
         earlier.truncate(size.earlier);
         let bytes = fixed_bytes + measure(&(&leads, &shown, &earlier));
-        opening.omitted_changes = Some(change_count - shown.len()).filter(|count| *count > 0);
         opening.leads = Some(leads);
-        // An empty list says that the scans found none.
-        opening.changes = scans.summarize(state).map(|_| shown);
+        set_changes(&mut opening, shown);
         if bytes <= max_bytes {
             break;
         }
