@@ -23,6 +23,7 @@ pub(crate) mod markdown;
 pub(crate) mod menu;
 pub(crate) mod numbers;
 pub mod outcome;
+pub(crate) mod owner_form;
 pub(crate) mod page;
 pub(crate) mod pager;
 pub(crate) mod picker;

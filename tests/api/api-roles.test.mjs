@@ -74,6 +74,8 @@ const TOOLS = {
   record_test_result: [WRITERS, async () => ({ id: (await owner.call("/hypotheses", hypothesis)).hypothesis.tests[0].question, result: "observed", text, evidence })],
   write_steps: [COORDINATORS, async () => ({ id: (await owner.call("/hypotheses", hypothesis)).hypothesis.id, steps: [{ role: "cause", text }] })],
   record_prediction: [WRITERS, { stream, subject: "The next dump", expected: text }],
+  // An agent scores only its own predictions, and this one is the investigator's.
+  score_prediction: [OWNER.with(6, 200), async () => ({ id: await create("/predictions", { stream, subject: "The next dump", expected: text }), outcome: "not_decidable", reason: text })],
   propose_action: [WRITERS, { text }],
   add_timeline_entry: [WRITERS, { text, at: window.from }],
   set_source_mode: [COORDINATORS, { stream, mode: "normal" }],
@@ -194,7 +196,7 @@ test("the tables cover every route, and each role is offered exactly the tools i
   assert.deepEqual(routes.map((route) => route.operationId).sort(), Object.keys({ ...TOOLS, ...REST_ONLY }).sort());
   for (const role of ["reader", "investigator", "coordinator"]) {
     const { tools } = await agents[role].client.listTools();
-    const permitted = Object.keys(TOOLS).filter((name) => TOOLS[name][0][ROLES.indexOf(role)] !== 403);
+    const permitted = Object.keys(TOOLS).filter((name) => (name === "score_prediction" ? WRITERS : TOOLS[name][0])[ROLES.indexOf(role)] !== 403);
     assert.deepEqual(tools.map((tool) => tool.name).sort(), permitted.sort());
     assert.doesNotMatch(JSON.stringify(tools), /\$ref|oneOf|allOf/);
   }

@@ -451,6 +451,7 @@ const queries = [
   ["personal-tokens", "", ACCOUNTS],
   ["agent-credentials", "", ACCOUNTS],
   ["member-agents", "", MEMBERS],
+  ["barred-owners", "", MEMBERS],
   ["accounts", "", ADMINS],
   ["audit-log", "", ADMINS],
   ["account-access", "", ACCOUNTS],

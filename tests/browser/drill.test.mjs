@@ -28,7 +28,7 @@ async function waitForDrill(you) {
 }
 
 async function openStream(you, name, search = "") {
-  const path = await you.sidebar.getByRole("link", { name, exact: true }).getAttribute("href");
+  const path = await you.sidebar.getByRole("link", { name: new RegExp(`^${name}\\b`) }).getAttribute("href");
   await you.page.goto(new URL(path + search, you.page.url()).href);
   await hydrated(you.page);
 }

@@ -4,6 +4,7 @@
 //! Each of `owners` is `STREAM:MEMBER`, or `STREAM:` to leave that stream without an owner. A
 //! choice never takes a stream from a member whom the change does not concern.
 
+use super::codec::Text;
 use api::error::ApiError;
 use api::records::JoinLink;
 use ledger::id::{ActorId, CommandId, Slug, StreamKey};
@@ -11,11 +12,15 @@ use ledger::model::command::CommandResult;
 use ledger::model::event::Role;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
 use super::load_snapshot;
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, non_blank, request_context};
+#[cfg(feature = "ssr")]
+use ledger::access::agents::is_barred_from_streams;
 #[cfg(feature = "ssr")]
 use ledger::access::authorization::{Act, may};
 #[cfg(feature = "ssr")]
@@ -25,7 +30,7 @@ use ledger::model::refusal::{Refusal, RefusalKind};
 #[cfg(feature = "ssr")]
 use ledger::model::state::{State, Stream};
 #[cfg(feature = "ssr")]
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The links that one submission of the form created.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -195,4 +200,38 @@ fn belongs_to_bystander(state: &State, stream: &Stream, change: &Command) -> boo
         _ => state.incident.as_ref().map(|incident| &incident.coordinator),
     };
     stream.owner.is_some() && stream.owner.as_ref() != releasing
+}
+
+/// For each stream, the members to whom it cannot be given, whatever their role.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BarredOwners(BTreeMap<StreamKey, Vec<ActorId>>);
+
+impl BarredOwners {
+    pub(crate) fn permits(&self, stream: &StreamKey, member: &ActorId) -> bool {
+        self.0.get(stream).is_none_or(|barred| !barred.contains(member))
+    }
+}
+
+/// Only someone who may assign streams learns of the members' tokens and of their access to sources.
+#[server(prefix = "/rpc", endpoint = "barred-owners", input = GetUrl, output = Text)]
+pub async fn list_barred_owners(slug: Slug) -> Result<BarredOwners, ApiError> {
+    let (backend, session) = request_context().await?;
+    let state = load_snapshot(&slug, None).await?.state;
+    let mut barred = BarredOwners::default();
+    let Ok(administration) = backend.administration() else { return Ok(barred) };
+    for stream in &state.streams {
+        for member in state.members.keys() {
+            let key = &stream.key;
+            let is_refused =
+                match administration.check_stream_owner(&session, &slug, key, member).await {
+                    Ok(()) => false,
+                    Err(ApiError::Refused { refusal }) => refusal.kind == RefusalKind::Invalid,
+                    Err(error) => return Err(error),
+                };
+            if is_refused || is_barred_from_streams(&state, member) {
+                barred.0.entry(key.clone()).or_default().push(member.clone());
+            }
+        }
+    }
+    Ok(barred)
 }

@@ -61,7 +61,7 @@ pub(super) struct StreamEntry {
     pub(super) name: String,
     #[serde(default)]
     source: Option<String>,
-    owner: Option<Name>,
+    pub(super) owner: Option<Name>,
     /// Only released clients read it.
     open_questions: usize,
 }

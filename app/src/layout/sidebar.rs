@@ -7,6 +7,7 @@ use crate::ui::dialog::{dialog_icon_button, dialog_url};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use ledger::model::actor::Name;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
@@ -14,11 +15,14 @@ use leptos_router::hooks::use_location;
 pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
     let navigation = use_navigation();
     let links = move |menu| menu_links(menu, &page.slug().to_string());
+    let has_company = Memo::new(move |_| !page.is_alone());
     let streams = move || {
         let navigation = navigation.read();
         let links = navigation.streams.iter().map(|stream| {
             let href = page.path(&format!("s/{}", stream.key));
-            nav_link(navigation.find_icon(stream), stream.name.clone(), href)
+            let is_current = *use_location().pathname.read_untracked() == href;
+            let owner = has_company.get().then(|| name_owner(stream.owner.as_ref()));
+            render_link(navigation.find_icon(stream), stream.name.clone(), owner, href, is_current)
         });
         links.collect_view()
     };
@@ -31,7 +35,7 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
         let is_current = tabs.iter().any(|(.., href)| *href == path);
         let (symbol, _, href) = tabs.into_iter().next()?;
         let is_shown = is_current || navigation.read().shows_kafka;
-        is_shown.then(|| render_link(symbol.class(), "Kafka".to_owned(), href, is_current))
+        is_shown.then(|| render_link(symbol.class(), "Kafka".to_owned(), None, href, is_current))
     };
     let analyses = navigation.get_untracked().analyses.into_iter();
     let analyses: Vec<AnyView> = analyses
@@ -63,13 +67,31 @@ pub(super) fn menu_links(menu: Menu, slug: &str) -> AnyView {
 
 fn nav_link(icon_class: String, label: String, href: String) -> AnyView {
     let is_current = *use_location().pathname.read_untracked() == href;
-    render_link(icon_class, label, href, is_current)
+    render_link(icon_class, label, None, href, is_current)
 }
 
-fn render_link(icon_class: String, label: String, href: String, is_current: bool) -> AnyView {
+/// Marks guests, because they choose their own names.
+fn name_owner(owner: Option<&Name>) -> String {
+    let Some(Name { name, by_link, agent }) = owner else { return "Unassigned".to_owned() };
+    let mark = match (agent, by_link) {
+        (true, _) if !name.ends_with(" agent") => " (agent)",
+        (false, true) => " (guest)",
+        _ => "",
+    };
+    format!("{name}{mark}")
+}
+
+fn render_link(
+    icon_class: String,
+    label: String,
+    owner: Option<String>,
+    href: String,
+    is_current: bool,
+) -> AnyView {
+    let owner = owner.map(|name| view! { <span class="nav-owner">{name}</span> }.into_any());
     view! {
         <a class="nav-item" href=href aria-current=is_current.then_some("page")>
-            <span class=icon_class></span> {label}
+            <span class=icon_class></span> {label} {owner}
         </a>
     }
     .into_any()

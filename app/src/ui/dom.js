@@ -34,6 +34,14 @@ export function showModal(dialog) {
   if (dialog.matches(".dialog")) findAll(dialog, FIELDS)[0]?.focus();
 }
 
+/** Focuses the first field of a dialog whose form arrives after it has opened. */
+export function focusLoadedDialog() {
+  requestAnimationFrame(() => {
+    const dialog = document.querySelector("dialog.dialog:modal");
+    if (dialog && !document.activeElement?.closest(".dialog-form")) findAll(dialog, FIELDS)[0]?.focus();
+  });
+}
+
 /**
  * Closes the dialog around an element. A drawer stays open.
  * @param {Element} inside

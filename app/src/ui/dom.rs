@@ -11,6 +11,8 @@ extern "C" {
     pub(crate) fn install_widgets();
     #[wasm_bindgen(js_name = showModal)]
     pub(crate) fn show_modal(dialog: &Element);
+    #[wasm_bindgen(js_name = focusLoadedDialog)]
+    pub(crate) fn focus_loaded_dialog();
     #[wasm_bindgen(js_name = closeDialog)]
     pub(crate) fn close_dialog(inside: &Element);
     #[wasm_bindgen(js_name = showBeside)]

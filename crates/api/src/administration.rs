@@ -50,7 +50,7 @@ pub trait Administration: Send + Sync {
     async fn list_alert_tokens(&self, _session: &Session) -> Result<Vec<AlertTokenInfo>, ApiError> {
         Ok(Vec::new())
     }
-    /// Fails if `owner` would have no access to the source of `stream`.
+    /// Fails if `owner` would have no access to the source of `stream`, or has a token for another.
     async fn check_stream_owner(
         &self,
         _session: &Session,

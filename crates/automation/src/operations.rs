@@ -19,8 +19,10 @@ mod items;
 pub(crate) mod lessons;
 mod logs;
 mod meaning;
+mod moves;
 mod note;
 mod numbers;
+mod predictions;
 mod queries;
 mod questions;
 mod related;
@@ -85,6 +87,7 @@ fn list_groups(analyses: &[Descriptor]) -> Vec<(&'static str, Vec<Operation>)> {
         ("Findings", updates::operations()),
         ("Traps", traps::operations()),
         ("Hypotheses", hypotheses::operations()),
+        ("Hypotheses", predictions::operations()),
         ("Hypotheses", steps::operations()),
         ("Hypotheses", conclusion::operations()),
         ("Actions and timeline", actions::operations()),

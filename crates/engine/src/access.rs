@@ -12,6 +12,7 @@ pub(crate) mod seats;
 pub(crate) mod setup;
 pub(crate) mod sign_in;
 pub(crate) mod source_access;
+pub(crate) mod stream_moves;
 pub(crate) mod tokens;
 pub(crate) mod visibility;
 

@@ -50,6 +50,7 @@ mod traps;
 pub use access::alert_tokens::AlertSender;
 pub use access::command_line_session;
 pub use access::seats::{Bearer, CredentialCaller, Seat};
+pub use access::stream_moves::StreamMove;
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
 pub use access::tokens::{Caller, is_budget_exhausted};
 pub use alerts::related::{AlertRoute, RoutedIncident};

@@ -313,6 +313,13 @@ impl<T: Dialect> Ledgers for T {
         found.into_iter().map(rows::to_record).collect()
     }
 
+    async fn read_kind_in(&self, ledger: &LedgerId, kind: &str) -> Result<Vec<Record>, StoreError> {
+        let text = select_events!("where ledger_id = $1 and kind = $2 order by seq");
+        let select = sql("read events", text).bind(&ledger.0).bind(kind);
+        let found = select.fetch_all(self.database()).await?;
+        found.into_iter().map(rows::to_record).collect()
+    }
+
     async fn count_deletions_and_kind(&self, kind: &str) -> Result<(u64, u64), StoreError> {
         let text =
             concat!("select (select count(*) from deletions), count(*) from events ", of_kind!());

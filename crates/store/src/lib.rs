@@ -231,6 +231,13 @@ pub trait Ledgers: Send + Sync {
         Ok(found)
     }
 
+    /// Returns one ledger's records of one kind, in sequence order.
+    async fn read_kind_in(&self, ledger: &LedgerId, kind: &str) -> Result<Vec<Record>, StoreError> {
+        let mut records = self.read_after(ledger, 0, u32::MAX).await?;
+        records.retain(|record| record.kind == kind);
+        Ok(records)
+    }
+
     /// Counts the deleted incidents, and the records that [`read_kind`](Self::read_kind) returns.
     /// The pair only grows, and shows whether those records have changed.
     async fn count_deletions_and_kind(&self, kind: &str) -> Result<(u64, u64), StoreError> {

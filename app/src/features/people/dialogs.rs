@@ -11,8 +11,10 @@ use crate::format::count;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{RadioGroup, SelectField, hidden, options};
 use crate::ui::icon::Icon;
+use crate::ui::owner_form::render_owner_form;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
+use ledger::access::agents::find_stream_to_give_up;
 use ledger::id::ActorId;
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
@@ -75,19 +77,31 @@ fn assign_stream(request: &DialogRequest<'_>) -> Option<Dialog> {
     let mut streams: Vec<_> = request.state.streams.iter().collect();
     streams.retain(|one| one.owner.as_ref() != Some(&id) && (can_query || one.source.is_none()));
     streams.sort_by_key(|stream| stream.owner.is_some());
-    if streams.is_empty() {
-        let add = dialog_button("Add stream", "button", "add-stream", &[]);
-        let text = "No other stream fits this member's role.";
-        return Some(Dialog::new(title, empty_state(Icon::Path, "No streams", text, Some(add))));
-    }
-    let options: Vec<_> =
-        streams.iter().map(|one| (one.key.0.clone(), describe_stream(request, one))).collect();
-    let form = view! {
-        <DialogForm action={Submission::to::<OwnStream>()} name="assign-member" submit="Assign">
-            {hidden("owner", id)}
-            <SelectField name="stream" label="Stream" options/>
-        </DialogForm>
-    };
+    let choices: Vec<_> =
+        streams.iter().map(|one| (one.key.clone(), describe_stream(request, one))).collect();
+    let loss = find_stream_to_give_up(request.state, &id)
+        .map(|left| format!("An agent has one stream, so it gives up {}.", left.name));
+    let form = render_owner_form(request.page, move |barred| {
+        let options: Vec<_> = (choices.iter())
+            .filter(|(stream, _)| barred.permits(stream, &id))
+            .map(|(stream, label)| (stream.0.clone(), label.clone()))
+            .collect();
+        if options.is_empty() {
+            let add = dialog_button("Add stream", "button", "add-stream", &[]);
+            let text = "No other stream fits this member's role.";
+            return empty_state(Icon::Path, "No streams", text, Some(add));
+        }
+        let field = hidden("owner", &id);
+        let loss = loss.clone().map(|text| view! { <p class="meta">{text}</p> });
+        view! {
+            <DialogForm action={Submission::to::<OwnStream>()} name="assign-member" submit="Assign">
+                {field}
+                <SelectField name="stream" label="Stream" options/>
+                {loss}
+            </DialogForm>
+        }
+        .into_any()
+    });
     Some(Dialog::new(title, form))
 }
 
@@ -138,19 +152,23 @@ fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
     };
     let title = format!("Remove {}", name_of(request, &id));
     let solo = request.state.incident.as_ref().filter(|incident| incident.solo);
-    let owners = render_owner_fields(propose_owners(
+    let choices = propose_owners(
         request,
         &list_streams(request, &id),
         solo.map(|incident| &incident.coordinator),
         &list_investigators(request, Some(&id)),
-    ));
-    let action = Submission::to::<RemoveMemberWithStreams>();
-    let form = view! {
-        <DialogForm action name="remove-member" submit="Remove" danger=true>
-            {hidden("member", id)}
-            <p>{effect} " Everything they recorded stays."</p>
-            {owners}
-        </DialogForm>
-    };
+    );
+    let form = render_owner_form(request.page, move |barred| {
+        let (field, owners) = (hidden("member", &id), render_owner_fields(&choices, &barred));
+        let action = Submission::to::<RemoveMemberWithStreams>();
+        view! {
+            <DialogForm action name="remove-member" submit="Remove" danger=true>
+                {field}
+                <p>{effect} " Everything they recorded stays."</p>
+                {owners}
+            </DialogForm>
+        }
+        .into_any()
+    });
     Some(Dialog::new(title, form))
 }

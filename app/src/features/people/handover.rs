@@ -3,10 +3,11 @@
 
 use super::dialogs::name_of;
 use super::owners::{OwnerChoice, list_investigators, propose_owners, render_owner_fields};
-use crate::api::team::{EndSoloWithStreams, HandOverWithStreams};
+use crate::api::team::{BarredOwners, EndSoloWithStreams, HandOverWithStreams};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::SelectField;
 use crate::ui::icon::Icon;
+use crate::ui::owner_form::render_owner_form;
 use crate::ui::reactive::For;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
@@ -45,18 +46,23 @@ pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
     let plan = |id: &String| plan_handover(request, incident, &ActorId(id.clone()));
     let plans: BTreeMap<String, Handover> =
         options.iter().map(|(id, _)| (id.clone(), plan(id))).collect();
-    let render = move |id: String| plans.get(&id).cloned().map(Handover::render);
-    let brief = request.page.path("brief");
-    let action = Submission::to::<HandOverWithStreams>();
-    let form = view! {
-        <DialogForm action name="hand-over" submit="Hand over">
-            <div on:change=move |event| successor.set(event_target_value(&event))>
-                <SelectField name="to" label="New coordinator" options value/>
-            </div>
-            <For each=move || [successor.get()] key=String::clone children=render/>
-            <p class="meta"><a class="link" href=brief>"Read the handover brief"</a></p>
-        </DialogForm>
-    };
+    let page = request.page;
+    let form = render_owner_form(page, move |barred| {
+        let (plans, options, value) = (plans.clone(), options.clone(), value.clone());
+        let render = move |id: String| plans.get(&id).map(|plan| plan.render(&barred));
+        let brief = page.path("brief");
+        let action = Submission::to::<HandOverWithStreams>();
+        view! {
+            <DialogForm action name="hand-over" submit="Hand over">
+                <div on:change=move |event| successor.set(event_target_value(&event))>
+                    <SelectField name="to" label="New coordinator" options value/>
+                </div>
+                <For each=move || [successor.get()] key=String::clone children=render/>
+                <p class="meta"><a class="link" href=brief>"Read the handover brief"</a></p>
+            </DialogForm>
+        }
+        .into_any()
+    });
     Some(Dialog::new(title, form))
 }
 
@@ -68,8 +74,9 @@ struct Handover {
 }
 
 impl Handover {
-    fn render(self) -> AnyView {
-        view! { <p>{self.effect}</p> {render_owner_fields(self.owners)} }.into_any()
+    fn render(&self, barred: &BarredOwners) -> AnyView {
+        let (effect, owners) = (self.effect.clone(), render_owner_fields(&self.owners, barred));
+        view! { <p>{effect}</p> {owners} }.into_any()
     }
 }
 
@@ -101,14 +108,18 @@ pub(super) fn end_solo(request: &DialogRequest<'_>) -> Dialog {
     let mut streams: Vec<&Stream> = request.state.streams.iter().map(AsRef::as_ref).collect();
     streams.retain(|stream| stream.source.is_some() && stream.owner.as_ref() == coordinator);
     let investigators = list_investigators(request, None);
-    let fields = render_owner_fields(propose_owners(request, &streams, None, &investigators));
-    let action = Submission::to::<EndSoloWithStreams>();
-    let form = view! {
-        <DialogForm action name="end-solo" submit="End solo mode">
-            <p>"From now on the coordinator asks questions, and stream owners run the queries."</p>
-            {fields}
-        </DialogForm>
-    };
+    let choices = propose_owners(request, &streams, None, &investigators);
+    let form = render_owner_form(request.page, move |barred| {
+        let fields = render_owner_fields(&choices, &barred);
+        let action = Submission::to::<EndSoloWithStreams>();
+        view! {
+            <DialogForm action name="end-solo" submit="End solo mode">
+                <p>"From now on the coordinator asks questions, and stream owners run the queries."</p>
+                {fields}
+            </DialogForm>
+        }
+        .into_any()
+    });
     Dialog::new("Switch to a team", form)
 }
 

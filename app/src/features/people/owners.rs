@@ -1,12 +1,13 @@
 //! Asks who gets each stream that a member gives up.
 
 use super::dialogs::name_of;
+use crate::api::team::BarredOwners;
 use crate::format::count;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{render_options, with_label};
 use crate::ui::list::CollectView;
 use ledger::access::solo::is_idle_opener;
-use ledger::id::ActorId;
+use ledger::id::{ActorId, StreamKey};
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
 use ledger::view::hypothesis_standing::needs_answer;
@@ -15,10 +16,12 @@ use leptos::prelude::*;
 /// The choice of a new owner for one stream.
 #[derive(Clone)]
 pub(super) struct OwnerChoice {
+    stream: StreamKey,
     label: String,
     hint: String,
-    options: Vec<(String, String)>,
-    proposed: String,
+    /// The ID and name of each member whose role fits.
+    candidates: Vec<(ActorId, String)>,
+    proposed: Option<ActorId>,
 }
 
 /// The people who can run queries, without the member who gives up the streams.
@@ -52,18 +55,13 @@ pub(super) fn propose_owners(
             present.min_by_key(|id| owners.iter().filter(|owner| *owner == id).count());
         let proposed = preferred.or(least_busy);
         owners.extend(proposed);
-        let value = |owner: Option<&ActorId>| {
-            format!("{}:{}", stream.key, owner.map_or("", |owner| owner.0.as_str()))
-        };
         let candidates = preferred.into_iter().chain(investigators);
-        let mut options: Vec<_> =
-            candidates.map(|id| (value(Some(id)), name_of(request, id))).collect();
-        options.push((value(None), "Nobody, until someone takes it".to_owned()));
         choices.push(OwnerChoice {
+            stream: stream.key.clone(),
             label: format!("New owner of {}", stream.name),
             hint: describe_questions(request, stream),
-            options,
-            proposed: value(proposed),
+            candidates: candidates.map(|id| (id.clone(), name_of(request, id))).collect(),
+            proposed: proposed.cloned(),
         });
     }
     choices
@@ -85,11 +83,20 @@ fn describe_questions(request: &DialogRequest<'_>, stream: &Stream) -> String {
     }
 }
 
-pub(super) fn render_owner_fields(choices: Vec<OwnerChoice>) -> AnyView {
-    let render = |OwnerChoice { label, hint, options, proposed }| {
-        let options = render_options(options, &proposed);
+/// If the proposed owner is barred, the first remaining one is selected.
+pub(super) fn render_owner_fields(choices: &[OwnerChoice], barred: &BarredOwners) -> AnyView {
+    let render = |choice: &OwnerChoice| {
+        let OwnerChoice { stream, label, hint, candidates, proposed } = choice;
+        let value = |owner: Option<&ActorId>| {
+            format!("{stream}:{}", owner.map_or("", |owner| owner.0.as_str()))
+        };
+        let options = (candidates.iter())
+            .filter(|(member, _)| barred.permits(stream, member))
+            .map(|(member, name)| (value(Some(member)), name.clone()))
+            .chain([(value(None), "Nobody, until someone takes it".to_owned())]);
+        let options = render_options(options.collect(), &value(proposed.as_ref()));
         let select = view! { <select class="input" name="owners[]">{options}</select> };
-        with_label(label, hint, select.into_any())
+        with_label(label.clone(), hint.clone(), select.into_any())
     };
-    choices.into_iter().map(render).collect_view().into_any()
+    choices.iter().map(render).collect_view().into_any()
 }

@@ -59,7 +59,7 @@ fn member_row(page: PageContext, row: &MemberRow) -> AnyView {
         view! { {(index > 0).then_some(", ")} <a href=href>{name.clone()}</a> }
     });
     let last_active = member.last_active.map(time_ago);
-    let actions = list_actions(page, member, row.can_manage);
+    let actions = list_actions(page, row);
     view! {
         <tr>
             <td><b>{name}</b> {detail}</td>
@@ -114,7 +114,8 @@ fn role_label(member: &RosterMember) -> AnyView {
     }
 }
 
-fn list_actions(page: PageContext, member: &RosterMember, can_manage: bool) -> Vec<MenuItem> {
+fn list_actions(page: PageContext, row: &MemberRow) -> Vec<MenuItem> {
+    let (member, can_manage) = (&row.member, row.can_manage);
     let item = |text, dialog| MenuItem::dialog(text, dialog, &[("member", &member.id.0)]);
     let is_editable = can_manage && member.role != Role::Coordinator;
     let can_write = member.role != Role::Reader;
@@ -123,6 +124,12 @@ fn list_actions(page: PageContext, member: &RosterMember, can_manage: bool) -> V
     if is_editable && !matches!(member.kind, MemberKind::Agent(_)) {
         items.extend(can_write.then(|| item("Assign a stream", "assign-member")));
         items.push(item("Change role", "change-role"));
+    }
+    let seat = row.own_agent.as_ref().and_then(|agent| agent.role.as_ref());
+    let is_movable_agent =
+        matches!(member.kind, MemberKind::Agent(_)) && matches!(seat, Some(SeatRole::Team { .. }));
+    if is_editable && is_movable_agent {
+        items.push(item("Assign a stream", "assign-member"));
     }
     if is_editable && can_write && !member.kind.is_agent() {
         items.push(item("Make coordinator", "hand-over"));

@@ -6,6 +6,7 @@ use crate::api::team::HandOverWithStreams;
 use crate::layout::status_rights::can_take_over;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::hidden;
+use crate::ui::owner_form::render_owner_form;
 use crate::ui::submission::Submission;
 use ledger::access::absence::{AWAY_MINUTES, find_stand_in_time, is_open_to_takeover};
 use ledger::access::team::streams_to_release;
@@ -25,21 +26,25 @@ fn offer_takeover(request: &DialogRequest<'_>, coordinator: &str) -> Dialog {
     let me = request.page.me();
     let streams = streams_to_release(request.state, &me);
     let investigators = list_investigators(request, Some(&me));
-    let owners = render_owner_fields(propose_owners(request, &streams, None, &investigators));
+    let choices = propose_owners(request, &streams, None, &investigators);
     let reason = format!(
         "{coordinator} coordinates only as the owner of the alert token, and will be told that you \
          took over."
     );
-    let successor = hidden("to", me.0);
-    let action = Submission::to::<HandOverWithStreams>();
-    let form = view! {
-        <DialogForm action name="take-over" submit="Take over">
-            {successor}
-            <p>{reason}</p>
-            <p>"You will write the status and resolve the incident. In a team, the others run the queries."</p>
-            {owners}
-        </DialogForm>
-    };
+    let form = render_owner_form(request.page, move |barred| {
+        let (successor, reason) = (hidden("to", &me), reason.clone());
+        let owners = render_owner_fields(&choices, &barred);
+        let action = Submission::to::<HandOverWithStreams>();
+        view! {
+            <DialogForm action name="take-over" submit="Take over">
+                {successor}
+                <p>{reason}</p>
+                <p>"You will write the status and resolve the incident. In a team, the others run the queries."</p>
+                {owners}
+            </DialogForm>
+        }
+        .into_any()
+    });
     Dialog::new("Take over as coordinator", form)
 }
 

@@ -1,16 +1,20 @@
 //! One message with its controls.
 
+use crate::api::write::OwnStream;
 use crate::features::actions::controls::render_action_controls;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
+use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
+use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge};
 use ledger::id::AnyId;
-use ledger::view::inbox::{Kind, Message};
+use ledger::view::inbox::{Kind, Message, Vacancy};
 use leptos::prelude::*;
+use server_fn::ServerFn;
 
 pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
     let is_actionable = matches!(
@@ -48,6 +52,15 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
     let id = message.item.map(|id| id.to_string()).unwrap_or_default();
     let open = |text, dialog| render_link(text, dialog_url(dialog, &[("item", &id)]));
     let mut controls = Vec::new();
+    if let Some(Vacancy { stream, applicant, .. }) = &message.vacancy {
+        if let Some(applicant) = applicant {
+            let fields = options(&[("stream", &stream.0), ("owner", &applicant.id.0)]);
+            let label = applicant.offer.clone();
+            controls.push(render_command(label, "button primary", OwnStream::url(), &fields));
+        }
+        let url = dialog_url("assign-stream", &[("stream", &stream.0)]);
+        controls.push(render_link("Choose an owner", url));
+    }
     if let Some(stream) = &message.stream {
         controls.push(render_link("Run a query", page.path(&format!("s/{stream}?q={id}"))));
     }

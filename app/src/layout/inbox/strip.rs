@@ -63,8 +63,8 @@ pub(crate) fn render_strip(inbox: Inbox, tab: Tab) -> AnyView {
 
 /// A row is drawn, and announced, again only when what it says changes.
 fn identify(message: &Message) -> String {
-    let Message { key, heading, text, details, stream, .. } = message;
-    format!("{key}{heading}{text}{}{}", details.concat(), stream.is_some())
+    let Message { key, heading, text, details, stream, vacancy, .. } = message;
+    format!("{key}{heading}{text}{}{}{}", details.concat(), stream.is_some(), vacancy.is_some())
 }
 
 /// The most urgent task stays until it is done. Later news takes its place until it is read, because

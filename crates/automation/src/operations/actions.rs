@@ -36,7 +36,7 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .describe(
             "Propose a change to production, or a manual step such as taking a thread dump. \
-                 Nothing is executed: a person decides, acts and records it.",
+                 A person decides, acts and records it.",
         ),
         Operation::new(
             "measure_action",

@@ -31,10 +31,7 @@ pub(super) fn operations() -> Vec<Operation> {
             Access::Contribute,
             create_upload_url,
         )
-        .describe(
-            "For a file too large to write out: get a URL to PUT it to as evidence, valid for 15 \
-             minutes.",
-        ),
+        .describe("For a file too large to write out: get a URL to PUT it to as evidence."),
     ]
 }
 

@@ -12,10 +12,7 @@ pub(super) fn operations() -> Vec<Operation> {
     let route = Route::Post("/evidence/{id}/diagnosis");
     vec![
         Operation::new("diagnose_empty", route, Access::Query, diagnose_empty)
-            .describe(
-                "Find why a query found nothing, with up to four small queries. Returns the cause \
-                 and any corrected query.",
-            )
+            .describe("Find why a query found nothing, with up to four small queries.")
             .sized(),
     ]
 }

@@ -40,8 +40,8 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .destructive()
         .describe(
-            "Retract a wrong or overstated finding, hypothesis, timeline entry or evidence. It \
-             stays visible. What depends on it is flagged and returned.",
+            "Retract a wrong or overstated finding, hypothesis, timeline entry or evidence. What \
+             depends on it is flagged.",
         ),
     ]
 }

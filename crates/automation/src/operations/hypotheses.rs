@@ -45,9 +45,7 @@ pub(super) fn operations() -> Vec<Operation> {
             Access::Contribute,
             record_prediction,
         )
-        .describe(
-            "Predict a measurement before anyone looks. A person scores it against later evidence.",
-        ),
+        .describe("Predict a measurement before anyone looks. Later, call score_prediction."),
     ]
 }
 

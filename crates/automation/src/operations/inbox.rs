@@ -2,6 +2,7 @@
 
 use super::incidents::IncidentStatus;
 use super::items::{Item, Preview, describe_item, preview_hypotheses};
+use super::moves::{Move, Position, advise, describe_moves, load_moves};
 use super::questions::list_open_questions;
 use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
@@ -26,9 +27,8 @@ pub(super) fn operations() -> Vec<Operation> {
             wait_for_questions,
         )
         .describe(
-            "Wait for work. An investigator gets its stream's open questions, and stops if \
-             `dismissed`. Others get answers and other news since `after`. If nothing came, call \
-             again.",
+            "Wait for work: your stream's open questions, or else answers and news since `after`. \
+             Stop if `dismissed`. If nothing came, call again.",
         )
         .sized(),
         Operation::new(
@@ -45,7 +45,7 @@ pub(super) fn operations() -> Vec<Operation> {
 struct WaitForQuestions {
     /// Wait for this stream's questions. Default: your stream.
     stream: Option<String>,
-    /// For answers: the last `next_after`.
+    /// The last `next_after`.
     #[serde(default)]
     after: u64,
     /// For answers: wait until no question is open.
@@ -58,6 +58,10 @@ struct WaitForQuestions {
 
 #[derive(Serialize, ToSchema)]
 struct Inbox {
+    /// What to do if your stream has changed, or if you have none.
+    hint: Option<String>,
+    /// The streams that others gave to you or took from you since `after`.
+    moves: Option<Vec<Move>>,
     /// When waiting for answers, each has only the answers since `after`.
     questions: Vec<Item>,
     /// Other items that someone else added or changed since `after`.
@@ -78,6 +82,8 @@ impl Inbox {
     fn new(state: &State, questions: Vec<Item>, has_more: bool) -> Result<Self, Problem> {
         let incident = state.incident.as_ref().ok_or(ApiError::Missing)?;
         Ok(Self {
+            hint: None,
+            moves: None,
             questions,
             updates: None,
             hypotheses: None,
@@ -94,23 +100,37 @@ async fn wait_for_questions(
     mut context: Context,
     input: WaitForQuestions,
 ) -> Result<Inbox, Problem> {
-    let stream = match input.stream {
-        None => context.own_stream().cloned(),
-        key => Some(context.find_stream_key(key)?),
-    };
+    let named = input.stream.map(|key| context.find_stream_key(Some(key))).transpose()?;
+    let stream = named.clone().or_else(|| context.own_stream().cloned());
     let me = context.actor()?.id.clone();
-    let is_ready = |state: &State| match &stream {
+    let has_work = |state: &State| match &stream {
         Some(key) => state.is_dismissed(key) || !list_open_questions(state, Some(key)).is_empty(),
         None if input.until_all_answered => list_open_questions(state, None).is_empty(),
         None => !list_news(state, input.after, &me).is_empty(),
     };
+    // Without `after`, the agent may know of its earlier moves, so they must not end every wait.
+    let has_missed_move = input.after > 0 && !load_moves(&context, input.after).await?.is_empty();
+    let position = context.is_agent(&me).then(|| Position::find(&context.state, &me));
+    let is_ready = |state: &State| {
+        let has_moved = position.as_ref().is_some_and(|old| *old != Position::find(state, &me));
+        has_missed_move || has_moved || has_work(state)
+    };
     context.wait_until(input.wait_secs.unwrap_or(DEFAULT_WAIT_SECS), &is_ready).await?;
     context.refresh().await?;
     context.client.reauthenticate().await?;
-    match &stream {
-        Some(key) => collect_work(&context, key),
-        None => collect_news(&context, input.after, &me),
+    context.client = context.client.clone().enter(&context.slug).await?;
+
+    let moved = load_moves(&context, input.after).await?;
+    let (hint, moves) = (advise(&context, !moved.is_empty()), describe_moves(&context, &moved));
+    context.pager = context.pager.reserve(&(&hint, &moves));
+    let mut inbox = match named.as_ref().or(context.own_stream()) {
+        Some(key) => collect_work(&context, key)?,
+        None => collect_news(&context, input.after, &me)?,
+    };
+    if !inbox.has_more {
+        inbox.next_after = inbox.next_after.max(moved.last().map(|last| last.stamp.seq));
     }
+    Ok(Inbox { hint, moves, ..inbox })
 }
 
 fn collect_work(context: &Context, stream: &StreamKey) -> Result<Inbox, Problem> {
@@ -120,7 +140,8 @@ fn collect_work(context: &Context, stream: &StreamKey) -> Result<Inbox, Problem>
     let (questions, rest) =
         context.pager.page(open.into_iter().filter_map(|id| describe_item(context, id)));
     let inbox = Inbox::new(&context.state, questions, rest.is_some())?;
-    Ok(Inbox { dismissed: Some(dismissed), ..inbox })
+    let next_after = context.own_stream().map(|_| context.state.seq);
+    Ok(Inbox { dismissed: Some(dismissed), next_after, ..inbox })
 }
 
 fn collect_news(context: &Context, after: u64, me: &ActorId) -> Result<Inbox, Problem> {

@@ -22,7 +22,7 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("list_items", Route::Get("/items"), Access::Read, list_items)
-            .describe("List the items of one kind, oldest first, with their status and citations.")
+            .describe("List the items of one kind, oldest first.")
             .paged(),
         Operation::new("get_item", Route::Get("/items/{id}"), Access::Read, get_item)
             .describe("Read one item of any kind. For evidence's data, use get_evidence.")

@@ -36,7 +36,7 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .describe(
             "Verify a zero or no-data result: repeat its query over a window known to have such an \
-             event. If that finds nothing either, the query is at fault.",
+             event.",
         )
         .sized(),
     ]

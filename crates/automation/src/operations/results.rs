@@ -20,6 +20,7 @@ pub(super) use query::{Outcome, RepeatArguments, TimeRange};
 pub(super) use reference::{Reference, deserialize_evidence};
 
 use super::diagnosis::Diagnosis;
+use super::predictions::remind_to_score;
 use super::traps::{TrapWarning, list_warnings};
 use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
@@ -203,6 +204,7 @@ async fn describe_selection(
         result.hints.extend(logs::find_search_hint(run));
         return Ok(result);
     }
+    result.hints.extend(remind_to_score(context, id));
     // Models that must fill in every field send 0.
     if logs::is_summary(run) && selection.index.is_none_or(|index| index == 0) {
         return logs::add_summary(context, id, result).await;

@@ -20,8 +20,7 @@ pub(super) fn operations() -> Vec<Operation> {
             .describe("Search the known traps: queries that succeed but mislead.")
             .paged(),
         Operation::new("save_trap", Route::Post("/traps"), Access::Contribute, save_trap).describe(
-            "After a misleading query led to a retraction, save a warning for similar ones. It \
-             applies here at once, and to all incidents once a person confirms it.",
+            "After a misleading query led to a retraction, save a warning for similar ones.",
         ),
         Operation::new("update_trap", Route::Post("/traps/{id}"), Access::PeopleOnly, update_trap)
             .describe("Mute a trap in this incident, or confirm a saved trap for every incident.")

@@ -22,8 +22,8 @@ pub(super) fn operations() -> Vec<Operation> {
         Operation::new("update_item", Route::Post("/items/{id}"), Access::Contribute, update_item)
             .destructive()
             .describe(
-                "Correct, title or reclassify an item. Earlier texts stay visible. If a claim \
-                 itself is wrong, use retract_claim. To change an action, propose another.",
+                "Correct, title or reclassify an item. If a claim itself is wrong, use \
+                 retract_claim. To change an action, propose another.",
             ),
         Operation::new("set_onset", Route::Post("/onset"), Access::Coordinate, set_onset)
             .destructive()

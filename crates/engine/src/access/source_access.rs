@@ -69,7 +69,7 @@ impl Engine {
         stream: &StreamKey,
         owner: &ActorId,
     ) -> Result<(), ApiError> {
-        let (_, state, names) = self.authorize_read(session, slug).await?;
+        let (ledger, state, names) = self.authorize_read(session, slug).await?;
         // Only someone who coordinates, or may take over, learns about a colleague's access.
         let actor = &signed_in(session)?.actor;
         let takeover = Command::TransferCommand { to: actor.id.clone(), streams_to: None };
@@ -81,7 +81,8 @@ impl Engine {
             let why = format!("{name} has no access to the source of the stream {stream}");
             return Err(refuse("could not assign the stream", why, "Choose another owner for it."));
         }
-        Ok(())
+        let assignment = Event::StreamOwned { stream: stream.clone(), owner: Some(owner.clone()) };
+        self.check_new_owners(&ledger, &[assignment]).await
     }
 
     /// The events that make the author of a query the owner of its stream, if that has none.

@@ -9,7 +9,7 @@
 //!
 //! For example, Ada's agent joins an incident that she opened. It is alone, and its first query
 //! starts solo mode for her. Then Ben joins. Now the agent must take one stream, hers or a free one,
-//! and only a person can move it to another.
+//! and only a person can move it to another. It asks for that by putting a question to a free stream.
 
 use crate::access::solo::works_alone;
 use crate::id::{ActorId, StreamKey};
@@ -178,17 +178,46 @@ pub fn plan_leaving(state: &State, agent: &ActorId) -> Vec<Event> {
         .collect()
 }
 
+/// Whether `member` is a person's own agent whose role lets it own no stream.
+pub fn is_barred_from_streams(state: &State, member: &ActorId) -> bool {
+    let owner = state.find_agent_owner(member);
+    owner.is_some_and(|owner| find_agent_role(state, &owner) != Some(Role::Investigator))
+}
+
+/// The stream that `member` gives up for another one. Only a person's own agent has to.
+pub fn find_stream_to_give_up<'a>(state: &'a State, member: &ActorId) -> Option<&'a Stream> {
+    state.find_agent_owner(member)?;
+    state.streams.iter().find(|stream| stream.owner.as_ref() == Some(member)).map(AsRef::as_ref)
+}
+
+/// What an agent that is refused the stream `wanted` can do, if it has another.
+pub(crate) fn advise_on_second_stream(wanted: Option<&Stream>) -> String {
+    match wanted {
+        Some(Stream { key, owner: None, source: Some(_), .. }) => format!(
+            "To ask for it, call ask_question with `stream` set to {key} and what you want to \
+             check there. The coordinator can then move you, which wait_for_questions reports."
+        ),
+        Some(Stream { key, .. }) => {
+            format!("Use your own stream, or call ask_question with `stream` set to {key}.")
+        }
+        None => "Use your own stream, or ask a person to add one for that source.".to_owned(),
+    }
+}
+
 /// Whether `events` give a person's own agent a second stream, or one that its role cannot use.
 pub(crate) fn gives_too_many_streams(state: &State, events: &[Event]) -> bool {
+    let is_freed = |held: &Stream| {
+        events.contains(&Event::StreamOwned { stream: held.key.clone(), owner: None })
+    };
     let mut served = BTreeSet::new();
     for event in events {
         if let Event::StreamOwned { owner: Some(agent), .. }
         | Event::StreamOpened { owner: Some(agent), .. } = event
-            && let Some(owner) = state.find_agent_owner(agent)
+            && state.find_agent_owner(agent).is_some()
         {
-            let has_one = state.streams.iter().any(|stream| stream.owner.as_ref() == Some(agent));
-            let can_query = find_agent_role(state, &owner) == Some(Role::Investigator);
-            if has_one || !can_query || !served.insert(agent) {
+            let keeps_one = (state.streams.iter())
+                .any(|stream| stream.owner.as_ref() == Some(agent) && !is_freed(stream));
+            if keeps_one || is_barred_from_streams(state, agent) || !served.insert(agent) {
                 return true;
             }
         }

@@ -127,7 +127,8 @@ enum Rule<'a> {
     Direct,
     /// Any member except readers.
     Contribute,
-    /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement.
+    /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement. An agent
+    /// may still score its own prediction.
     Judge,
     /// Like [`Rule::Contribute`]. An upload token may also add files and images to its stream.
     AddEvidence(&'a StreamKey, &'a Material),
@@ -367,7 +368,7 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         None => access_level(state, actor),
     };
     if let Some(seat) = &seat {
-        seat.check(act)?;
+        seat.check(state, act)?;
     }
     let is_solo_agent = matches!(access, AccessLevel::SoloAgent { .. });
     let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
@@ -414,7 +415,10 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         }
         Rule::Direct => directs,
         Rule::Contribute => contributes,
-        Rule::Judge => contributes && actor.nature == ActorKind::Person,
+        Rule::Judge => {
+            contributes
+                && (actor.nature == ActorKind::Person || scores_own_prediction(state, actor, act))
+        }
         Rule::AddEvidence(stream, material) => match &actor.via {
             AuthMethod::Upload { stream: own } if access == AccessLevel::Upload => {
                 own == stream
@@ -582,6 +586,14 @@ fn is_escalation(state: &State, actor: &Actor, act: Act<'_>) -> bool {
         && (was_replaced(state, &actor.id) || was_taken_over_from(state, &actor.id))
 }
 
+/// Whether the actor scores a prediction that they made, and that nobody else has scored.
+fn scores_own_prediction(state: &State, actor: &Actor, act: Act<'_>) -> bool {
+    let Act::Write(Command::ScorePrediction { prediction, .. }) = act else { return false };
+    state.predictions.get(prediction).is_some_and(|found| {
+        found.sealed.by == actor.id && found.scores.iter().all(|score| score.stamp.by == actor.id)
+    })
+}
+
 /// For a contributor who does not coordinate.
 fn may_assign(state: &State, actor: &Actor, id: ActionId, person: &str) -> bool {
     // `decide` reports a missing action.
@@ -724,6 +736,10 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
         (Rule::Coordinate, _) if is_self_appointment(actor, act) => (
             "a member with an account can take over only from an alert token's owner who has not worked on the incident, and only if it is not private",
             "Ask the coordinator or an administrator to hand over.",
+        ),
+        (Rule::Judge, _) if matches!(act, Act::Write(Command::ScorePrediction { .. })) => (
+            "an agent can score only its own prediction, and only until a person has scored it",
+            "Record what you measured as a finding, and ask a person to decide.",
         ),
         (Rule::Judge, _) => (
             "this requires human judgement, so an agent cannot do it",

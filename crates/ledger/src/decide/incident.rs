@@ -2,10 +2,11 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, edit};
-use crate::access::authorization::Audience;
+use crate::access::agents::find_stream_to_give_up;
+use crate::access::authorization::{Act, Audience, may};
 use crate::id::{ActorId, StreamKey, slug_of};
 use crate::model::actor::{ActorKind, AuthMethod};
-use crate::model::command::{NewIncident, NewStream};
+use crate::model::command::{Command, NewIncident, NewStream};
 use crate::model::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::model::refusal::Refusal;
 use crate::rules::action_status::describe_pending_actions;
@@ -275,6 +276,7 @@ fn stream_opened_event(
     })
 }
 
+/// A person's own agent gives up its other stream, if the actor may take that from it.
 pub(super) fn own_stream(
     context: &Context<'_>,
     stream: &StreamKey,
@@ -291,7 +293,15 @@ pub(super) fn own_stream(
         return Err(context
             .missing("the new owner is not a member of this incident", "Let them join first."));
     }
-    Ok(Event::StreamOwned { stream: stream.clone(), owner: owner.cloned() }.into())
+    let mut decision = Decision::default();
+    if let Some(left) = owner.and_then(|new| find_stream_to_give_up(context.state, new)) {
+        let release = Command::OwnStream { stream: left.key.clone(), owner: None };
+        may(context.state, context.permit.actor(), Act::Write(&release))?;
+        decision.events.push(Event::StreamOwned { stream: left.key.clone(), owner: None });
+        decision.hint = Some(format!("Now unassigned: {}.", left.name));
+    }
+    decision.events.push(Event::StreamOwned { stream: stream.clone(), owner: owner.cloned() });
+    Ok(decision)
 }
 
 pub(super) fn set_update_due(

@@ -1,7 +1,8 @@
 //! Lets a person's own agent join an incident, and take or open a stream.
 
 use crate::access::agents::{
-    SeatRole, find_agent_role, find_seat, is_open_to_solo_agent, list_takeable, may_open_stream,
+    SeatRole, advise_on_second_stream, find_agent_role, find_seat, is_open_to_solo_agent,
+    list_takeable, may_open_stream,
 };
 use crate::access::authorization::{Act, may};
 use crate::decide::decide;
@@ -81,7 +82,7 @@ fn plan_stream(
             return Ok(Vec::new());
         }
         let why = format!("in a team you have one stream, and yours is {own}");
-        return Err(forbid(&why, "Ask the other stream a question."));
+        return Err(forbid(&why, &advise_on_second_stream(existing)));
     }
     let is_alone = seat == Some(SeatRole::Alone);
     match (existing, wanted) {

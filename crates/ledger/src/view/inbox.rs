@@ -20,6 +20,9 @@ mod decisions;
 mod replies;
 mod report;
 mod tasks;
+mod vacancy;
+
+pub use vacancy::{Applicant, Vacancy};
 
 /// About three lines. It applies to notes and comments, which can be pages long.
 const MAX_EXCERPT_CHARS: usize = 300;
@@ -45,6 +48,9 @@ pub struct Message {
     pub stream: Option<StreamKey>,
     /// The test whose result the viewer may dispute.
     pub test: Option<QuestionId>,
+    /// For the coordinator, if the question's stream has no owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vacancy: Option<Vacancy>,
 }
 
 /// The investigation's tasks come first, the most urgent at the top.
@@ -213,6 +219,7 @@ impl<'a> Inbox<'a> {
             details: Vec::new(),
             stream: None,
             test: None,
+            vacancy: None,
         }
     }
 

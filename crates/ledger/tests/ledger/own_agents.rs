@@ -231,7 +231,7 @@ fn when_someone_joins_it_must_choose_one_stream() {
 }
 
 #[test]
-fn in_a_team_it_cannot_move_between_streams() {
+fn in_a_team_it_cannot_move_itself_between_streams() {
     for id in ["carla-1", "rita-1"] {
         let mut fixture = open_team();
         assert!(take(&mut fixture, id, "metrics").is_err(), "Max owns it");
@@ -246,10 +246,47 @@ fn in_a_team_it_cannot_move_between_streams() {
         {
             assert!(!may_write(&fixture, id, &command), "{command:?}");
         }
-        let second = fixture.try_execute(&person("carla"), &assign("traces", Some(id)));
-        assert_eq!(second.expect_err("it has one").kind, RefusalKind::Conflict);
         assert_eq!(describe_command(&fixture), ("carla", false));
     }
+}
+
+#[test]
+fn a_second_stream_replaces_its_first_if_the_giver_may_take_that() {
+    let mut fixture = open_team();
+    take(&mut fixture, "rita-1", "logs").expect("the stream is free");
+    let by_colleague = fixture.try_execute(&person("max"), &assign("metrics", Some("rita-1")));
+    assert_eq!(by_colleague.expect_err("Max cannot free its stream").kind, RefusalKind::Forbidden);
+
+    fixture.execute(&person("carla"), assign("traces", Some("rita-1")));
+    let owners = ["metrics", "logs", "traces"].map(|stream| find_owner(&fixture, stream));
+    assert_eq!(owners, [Some("max"), None, Some("rita-1")]);
+    assert!(ask(&mut fixture, &agent("rita-1"), "logs").is_err());
+}
+
+#[test]
+fn its_question_to_a_free_stream_offers_the_coordinator_to_move_it_while_it_may_query() {
+    let mut fixture = open_team();
+    take(&mut fixture, "rita-1", "logs").expect("the stream is free");
+    let question = Command::AskQuestion {
+        stream: "traces".into(),
+        text: "Which span is slow?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
+    fixture.execute(&agent("rita-1"), question);
+    let list_offers = |fixture: &Fixture, viewer: &str| -> Vec<Option<String>> {
+        let messages = list_messages(&fixture.state, &names(), &viewer.into()).into_iter();
+        let vacancies = messages.filter_map(|message| message.vacancy);
+        vacancies.map(|vacancy| vacancy.applicant.map(|applicant| applicant.offer)).collect()
+    };
+    assert_eq!(list_offers(&fixture, "carla"), [Some("Give traces to rita-1".to_owned())]);
+    assert!(list_offers(&fixture, "max").is_empty());
+
+    set_role(&mut fixture, "rita-1", Some(Role::Responder));
+    assert_eq!(list_offers(&fixture, "carla"), [None]);
+    fixture.execute(&person("carla"), assign("traces", Some("max")));
+    assert!(list_offers(&fixture, "carla").is_empty());
 }
 
 #[test]

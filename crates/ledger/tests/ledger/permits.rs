@@ -358,8 +358,8 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         // Only people decide between cause and trigger.
         (Command::DemoteHypothesis { hypothesis: h1, why: text() }, "nnnyyyyyyn"),
         (Command::ProposeCause { hypothesis: h1, rival: h2, text: text() }, "nnnyyyyyyn"),
-        // Only people score, waive controls and explain. Agents may predict and note
-        // contradictions.
+        // Only people score the predictions of others, waive controls and explain. Agents may
+        // predict and note contradictions.
         (
             Command::ScorePrediction {
                 prediction: PredictionId(1),

@@ -84,7 +84,7 @@ pub(super) fn operation(names: Vec<String>, analyses: &[Descriptor]) -> Operatio
     let mut operation = Operation::new("run_analysis_queries", route, Access::Query, run)
         .describe(
             "Collect an analysis's evidence: `changes` scans your stream's metrics or logs. \
-             Inquest writes the queries; each counts against your budget. Then call the matching \
+             Each query counts against your budget. Then call the matching \
              analyze_ tool.",
         )
         .with_fields(&options);

@@ -96,7 +96,7 @@ impl Engine {
             return Ok(());
         }
         let operation = format!("write to the stream {stream}");
-        let hint = "Use your own stream, or ask this one a question.";
+        let hint = "Use your own stream, or put a question to this one with ask_question.";
         Err(forbid(operation, "the token does not cover this stream", hint))
     }
 

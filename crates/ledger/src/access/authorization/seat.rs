@@ -1,7 +1,7 @@
 //! What the [seat](crate::access::agents) of a person's own agent adds to the rules of its role.
 
 use super::{AccessLevel, Act, describe_act};
-use crate::access::agents::{SeatRole, find_agent_role, find_seat};
+use crate::access::agents::{SeatRole, advise_on_second_stream, find_agent_role, find_seat};
 use crate::id::{ActorId, StreamKey};
 use crate::model::actor::{Actor, AuthMethod};
 use crate::model::command::Command;
@@ -44,7 +44,7 @@ impl Seat {
     }
 
     /// Keeps it from changing its own seat, and in a team from using another stream than its own.
-    pub(super) fn check(&self, act: Act<'_>) -> Result<(), Refusal> {
+    pub(super) fn check(&self, state: &State, act: Act<'_>) -> Result<(), Refusal> {
         let forbid = |why: &str, next_step: &str| {
             Err(Refusal::new(RefusalKind::Forbidden, describe_act(act), why, next_step))
         };
@@ -60,7 +60,7 @@ impl Seat {
             Some(own) if own == used => Ok(()),
             Some(own) => forbid(
                 &format!("in a team you have one stream, and yours is {own}"),
-                "Use your own stream, or ask this one a question.",
+                &advise_on_second_stream(state.stream(used).map(AsRef::as_ref)),
             ),
             None => forbid(
                 "a team works on this incident, and you have no stream in it",

@@ -1,6 +1,6 @@
 //! What waits for the viewer.
 
-use super::{Inbox, Kind, Message, report};
+use super::{Inbox, Kind, Message, report, vacancy};
 use crate::access::agents::list_queryable;
 use crate::access::solo::is_idle_opener;
 use crate::id::AnyId;
@@ -108,8 +108,8 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
     Some(address(finding.id.into(), heading).with_detail("Reason", text))
 }
 
-/// A question goes to its stream's owner, or without one to everyone who may take the stream. A
-/// dispute also returns to whoever answered.
+/// A question goes to its stream's owner, or without one to the coordinator and to everyone who may
+/// take the stream. A dispute also returns to whoever answered.
 fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
     if !needs_answer(state, question) {
@@ -120,14 +120,15 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     let owns = stream.owner.as_ref() == Some(inbox.me);
     let may_query = viewer_role(state, inbox.me).asks.contains(&question.stream);
     let is_taken_by_other = question.taken.as_ref().is_some_and(|taken| taken.by != *inbox.me);
-    let may_take = stream.owner.is_none() && may_query && !is_taken_by_other;
+    let is_vacant = stream.owner.is_none() && !is_taken_by_other;
+    let may_fill = is_vacant && (may_query || inbox.coordinates());
     let item = Some(question.id.into());
     let mut task = match find_status(state, inbox.context.names, question) {
         None if is_agents_own_test(state, question) => return None,
-        None if (owns || may_take) && question.asked.by != *inbox.me => {
+        None if (owns || may_fill) && question.asked.by != *inbox.me => {
             let asker = inbox.name(&question.asked.by);
             let heading = match question.refutes {
-                _ if may_take => format!("{asker} asks, and nobody has {}", stream.name),
+                _ if may_fill => format!("{asker} asks, and nobody has {}", stream.name),
                 Some(_) => format!("{asker} asks you to test a hypothesis"),
                 None => format!("{asker} asks you"),
             };
@@ -150,6 +151,9 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     if let Some((hypothesis, _)) = tested {
         let claim = inbox.describe_item(hypothesis.id.into());
         task.details.insert(0, format!("If so, it rules out: {claim}"));
+    }
+    if is_vacant && inbox.coordinates() && task.kind == Kind::Question {
+        vacancy::offer(inbox, &mut task, stream, &question.asked.by);
     }
     if may_query {
         task.stream = Some(question.stream.clone());

@@ -1,0 +1,55 @@
+//! A question to a stream without an owner asks the coordinator to give that stream one.
+//!
+//! For example, Ben's agent owns Logs and asks Code a question. Carla, who coordinates, is offered
+//! `Give Code to Ben's agent`. The agent then gives up Logs, and finds its question in its new stream.
+
+use super::{Inbox, Message};
+use crate::access::agents::{SeatRole, find_seat, find_stream_to_give_up, is_barred_from_streams};
+use crate::id::{ActorId, StreamKey};
+use crate::model::event::Role;
+use crate::model::state::Stream;
+use serde::{Deserialize, Serialize};
+
+/// A stream that has a question, but nobody to answer it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Vacancy {
+    pub stream: StreamKey,
+    /// Whoever asked, if owning the stream would let them find the answer.
+    pub applicant: Option<Applicant>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Applicant {
+    pub id: ActorId,
+    /// The label of the button that gives them the stream.
+    pub offer: String,
+}
+
+/// Lets the coordinator give `stream` an owner from the `task` for a question of `asker`.
+pub(super) fn offer(inbox: &Inbox<'_>, task: &mut Message, stream: &Stream, asker: &ActorId) {
+    let mut applicant = None;
+    if stream.source.is_some() && could_query(inbox, asker) {
+        let name = inbox.name(asker);
+        if let Some(left) = find_stream_to_give_up(inbox.state, asker) {
+            task.details.push(format!("To get {}, {name} gives up {}.", stream.name, left.name));
+        }
+        let offer = format!("Give {} to {name}", stream.name);
+        applicant = Some(Applicant { id: asker.clone(), offer });
+    }
+    task.vacancy = Some(Vacancy { stream: stream.key.clone(), applicant });
+}
+
+fn could_query(inbox: &Inbox<'_>, asker: &ActorId) -> bool {
+    let state = inbox.state;
+    if let Some(owner) = state.find_agent_owner(asker) {
+        // An agent that works alone queries a free stream without owning it.
+        let is_in_team = matches!(find_seat(state, asker, &owner), Some(SeatRole::Team { .. }));
+        return is_in_team && !is_barred_from_streams(state, asker);
+    }
+    // An agent's token covers only the stream for which it was made.
+    let person = inbox.context.person(asker);
+    let has_token = person.agent && person.by_link;
+    !has_token && state.members.get(asker).is_some_and(|member| member.role == Role::Investigator)
+}
