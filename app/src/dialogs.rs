@@ -1,6 +1,5 @@
 //! Every dialog of an incident, and the item drawer. The browser loads their code on first use.
 
-use crate::features::items::body::name_item;
 use crate::features::items::drawer::ItemDetails;
 use crate::ui::dialog::{Dialog, DialogRequest};
 use crate::ui::icon::{Icon, icon};
@@ -11,7 +10,7 @@ use ledger::view::item_title::item_title;
 use leptos::prelude::*;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-/// The dialogs whose title names an item by its ID, and whose form does not quote that item.
+/// The dialogs whose title names an item by its ID or kind, and whose form does not quote that item.
 const NEED_SUBJECT: [&str; 17] = [
     "action-time",
     "action-outcome",
@@ -88,7 +87,9 @@ fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {
         </div>
         {render_toasts(true)}
     };
-    Some(Dialog { class: "drawer", ..Dialog::new(name_item(id), content) })
+    let kind = id.name_kind();
+    let title = if id.is_shown() { format!("{kind} {id}") } else { kind.to_owned() };
+    Some(Dialog { class: "drawer", ..Dialog::new(title, content) })
 }
 
 pub(crate) async fn load(kind: Kind) -> Option<Builder> {

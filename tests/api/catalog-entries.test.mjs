@@ -47,7 +47,7 @@ test("the entry for a hostile name is accepted, and covers only that metric", as
     const pasted = await describe(entry);
     assert.match(pasted.output, new RegExp(`the meaning of ${names.length - 1} metrics[^]*# Known\n# +Go\\b`), entry);
   }
-  assert.match((await describe(output)).output, /with nothing to guess/);
+  assert.match((await describe(output)).output, /Scanned \d+ services?(?![\w,])/);
 });
 
 test("a configured entry precedes a more specific built-in one", async (t) => {

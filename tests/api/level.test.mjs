@@ -39,7 +39,7 @@ test("a level on a file", async (context) => {
   await context.test("a correction replaces the episodes, and a healthy end is no recovery", async () => {
     await setLevel("100");
     assert.deepEqual(await listBars(), ["cleared 13:05 13:06"]);
-    assert.match(await loadScreen(), /Unknown after 10 Sep 13:08/);
+    assert.match(await loadScreen(), /No data since 10 Sep 13:08/);
     assert.deepEqual(Object.keys((await site.loadState(slug)).moments), ["M-1"]);
   });
 
@@ -70,9 +70,9 @@ test("the demo's CPU bursts line up with only two of its episodes", async (conte
   context.after(() => demo.stop());
   const visitor = desk(demo.address, await demo.be("demo-metrics"));
   // The lab models the five days, two evenings, three rebalances and the afternoon of 10 September.
-  assert.match(await readText(visitor, "/i/lock-convoy"), /7th time since 2 Sep/);
+  assert.match(await readText(visitor, "/i/lock-convoy"), /7 episodes since 2 Sep/);
   assert.match(await readText(visitor, "/i/lock-convoy/E-115"), /\?↑↑––––/);
-  assert.match(await readText(visitor, "/i/lock-convoy"), /title="Broker latency[^"]*">7th time/);
+  assert.match(await readText(visitor, "/i/lock-convoy"), /title="Broker latency[^"]*">7 episodes/);
   assert.match(await readText(visitor, "/i/lock-convoy/H-2"), /<ul class="tests">(?:(?!<\/ul>).)*bursts coincided with/s);
   assert.doesNotMatch(await readText(visitor, "/i/lock-convoy/post-mortem.md"), /F-31 has numbers/);
 });

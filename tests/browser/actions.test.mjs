@@ -75,7 +75,7 @@ test("an action is added, done and measured", async () => {
   await drawer.getByRole("link", { name: "Compare another metric" }).click();
   await dialog(page, "Compare another metric").getByLabel("Metric").fill("sum(requests)");
   await page.keyboard.press("Enter");
-  await page.getByText("the median rose from 12,370 to 33,600").waitFor();
+  await page.getByText(/rose from 12,370.* to 33,600/).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });

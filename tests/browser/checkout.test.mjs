@@ -148,7 +148,8 @@ async function rollBack({ ada, cleo }) {
 
 async function confirmCause({ ada, ben }) {
   await navigate(ben, "Overview");
-  await chooseFromMenu(await showWork(ben), "Actions for Q-3", "Answer");
+  const question = (await showWork(ben)).locator("li.question", { has: ben.locator('[data-item="Q-3"]') });
+  await chooseFromMenu(question, "Actions for this question", "Answer");
   await pickItem(dialog(ben), "E-1");
   assert.equal(await dialog(ben).locator("[name=observed]:invalid").count(), 3, "a verdict is required");
   await dialog(ben).getByLabel("It agrees with").check();

@@ -112,12 +112,12 @@ test("a question is closed on its own page", async () => {
   await page.keyboard.press("q");
   await dialog(page).locator("[name=text]").fill("Did anybody restart a broker before 13:00?");
   await page.keyboard.press("Control+Enter");
-  const said = page.getByRole("status").filter({ hasText: /Q-\d+ saved/ });
+  const said = page.getByRole("status").filter({ hasText: "Question saved" });
   await said.waitFor();
-  const [id] = (await said.innerText()).match(/Q-\d+/);
+  const id = await said.getByRole("link").getAttribute("data-item");
   await page.goto(`${demo.address}/i/lock-convoy/${id}`);
   await hydrated(page);
-  await chooseFromMenu(page, `Actions for ${id}`, "Close question");
+  await chooseFromMenu(page, "Actions for this question", "Close question");
   await dialog(page).locator("[value=could_not_look]").check();
   await dialog(page).getByLabel("Reason").fill("The log of that morning is gone.");
   await submitDialog(dialog(page), "Close question");

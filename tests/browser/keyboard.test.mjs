@@ -57,7 +57,7 @@ test("shortcuts are plain letters in a field, and Ctrl-Enter submits it", async 
   await page.keyboard.type("q n t ? f");
   assert.equal(await page.locator("#note-text").inputValue(), "q n t ? f");
   await press("Control+Enter");
-  await page.locator(".toast", { hasText: /N-\d+ saved/ }).waitFor();
+  await page.locator(".toast", { hasText: "Note saved" }).waitFor();
   await press("Escape");
 });
 

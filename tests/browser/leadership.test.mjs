@@ -33,7 +33,7 @@ test("the demo shows the ranking of the account, its states and who did not repo
   // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
   assert.match(text, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
   // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
-  assert.match(text, /Related items.*M-14.*As a stall ended.*A-2.*As a stall ended/);
+  assert.match(text, /Related items.*Timeline entry.*As a stall ended.*A-2.*As a stall ended/);
   // The proof is on record.
   assert.match(text, /F-17.*From thread dumps.*E-61.*E-62.*E-63/);
   assert.deepEqual(complaints, []);

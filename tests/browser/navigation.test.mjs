@@ -114,6 +114,7 @@ test("the palette finds every command that moved into a menu", async (t) => {
   const titles = {
     "longest gaps": "Longest gaps", "edit episodes": "Mark what is unrelated", "predict a result": "Predict",
     "attach to metrics": "Attach to Metrics", "invite": "Invite people", "connect an agent": "Connect an agent", "add a person": "Add a person",
+    "new pass": "Start a new pass",
   };
   for (const [text, title] of Object.entries(titles)) {
     await openFromPalette(page, text);

@@ -127,7 +127,7 @@ test("text written offline is kept, and the page catches up afterwards", async (
 });
 
 test("concurrent edits are both kept until someone chooses one", async () => {
-  await chooseFromMenu(page, "Actions for N-9", "Edit");
+  await chooseFromMenu(page.locator("#N-9"), "Actions for this note", "Edit");
   await colleague.page.goto(`${demo.address}${OVERVIEW}?edit=N-9#N-9`);
   await hydrated(colleague.page);
   const texts = ["The first edit.", "The second edit."];
@@ -167,13 +167,13 @@ test("a question is asked, reassigned, and closed with what would be needed", as
   await dialog(page).getByRole("textbox", { name: "Question" }).fill("Was broker-a swapping at 13:18?");
   await submitDialog(dialog(page), "Ask");
   const row = page.getByRole("listitem").filter({ hasText: "swapping" });
-  const id = await row.getByRole("link").first().innerText();
-  await chooseFromMenu(row, `Actions for ${id}`, "Reassign");
+  const id = await row.getByRole("link", { name: "Details" }).getAttribute("data-item");
+  await chooseFromMenu(row, "Actions for this question", "Reassign");
   const streams = dialog(page).getByLabel("Stream");
   await streams.selectOption(await streams.locator("option", { hasText: "Code review (" }).getAttribute("value"));
   await submitDialog(dialog(page), "Reassign");
   await row.getByText("Code review").waitFor();
-  await chooseFromMenu(row, `Actions for ${id}`, "Close question");
+  await chooseFromMenu(row, "Actions for this question", "Close question");
   await dialog(page).getByLabel("Cannot tell from this source").check();
   await dialog(page).getByLabel("Reason").fill("Needs node metrics.");
   await submitDialog(dialog(page), "Close question");

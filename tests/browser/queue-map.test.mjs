@@ -50,7 +50,7 @@ test("the demo shows the slow stage, its evidence and what to ask next", async (
   const row = page.getByRole("row", { name: /Disk wait of broker-a/ });
   await row.getByRole("link", { name: "Ask" }).click();
   await submitDialog(dialog(page), "Ask");
-  await row.getByText(/Asked Q-\d+/).waitFor();
+  await row.getByRole("link", { name: "Asked" }).waitFor();
   assert.deepEqual(complaints, []);
 });
 

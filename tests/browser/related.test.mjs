@@ -48,7 +48,7 @@ test("a responder merges a related incident, its member follows, and one alert m
   await ada.page.goto(`${server.address}/i/${errors}/timeline`);
   await hydrated(ada.page);
   const { id } = (await site.listAlerts(errors))[1];
-  await chooseFromMenu(ada.page, `Actions for ${id}`, "Move to its own incident");
+  await chooseFromMenu(ada.page.locator("li.entry", { has: ada.page.locator(`[data-item="${id}"]`) }), /^Actions for/, "Move to its own incident");
   await submitDialog(dialog(ada.page), "Move");
   await card.getByText("An alert was moved there from this incident.").waitFor();
   assert.deepEqual([...ben.complaints, ...ada.complaints], []);

@@ -56,7 +56,7 @@ test("an ID in any case leads to its item", async () => {
   await page.waitForURL("**/i/lock-convoy/E-55");
 });
 
-test("a claim of another incident is copied as a hunch", async () => {
+test("a claim of another incident is copied as a hypothesis", async () => {
   const form = { command_id: "search-test", title: "Again", severity: 2, onset: "", description: "", labels: "" };
   await page.request.post(`${demo.address}/rpc/create-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
   await visit("/search?q=F-21&into=again");

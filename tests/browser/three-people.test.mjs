@@ -275,7 +275,7 @@ step("a question reaches only the owner of its stream", async () => {
   await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: `${METRICS} (Max)` }, submit: "Ask" });
 
   await expectInboxes({ forMax: [["Ada asks you", QUESTION]] });
-  await expectWork(ada, [`${MAX} ${QUESTION} Q-1`], ["Lena"]);
+  await expectWork(ada, [`${MAX} ${QUESTION}`], ["Lena"]);
 });
 
 step("its answer, a wrong claim, reaches only the coordinator", async () => {

@@ -18,7 +18,7 @@ const rows = (page, name, hasText) => page.getByRole("region", { name, exact: tr
 const entry = (page, text) => rows(page, "Entries", text);
 const marks = (page) => page.locator(".timeline a title").allTextContents();
 const waitForRange = (page, name) => page.getByRole("region", { name: "Timeline chart" }).getByRole("heading", { name }).waitFor();
-const pin = (page, id, pressed) => page.getByRole("button", { name: `Include ${id} in post-mortem`, pressed });
+const pin = (page, id, pressed) => page.getByRole("button", { name: /^Include the entry of .* in post-mortem$/, pressed }).and(page.locator(`[value="${id}"]`));
 
 /** Waits until the browser has redrawn the chart at the available width. */
 const fitted = (page) => page.waitForFunction(() => document.querySelector(".timeline svg").clientWidth === document.querySelector(".timeline").clientWidth);
@@ -89,7 +89,7 @@ test("keys, the wheel and dragging change the range and the URL", async (t) => {
 
   await page.locator(".timeline").press("Tab");
   await page.keyboard.press("Enter");
-  await dialog(page, "M-12").getByRole("button", { name: "Close" }).click();
+  await dialog(page, "Timeline entry").getByRole("button", { name: "Close" }).click();
   await page.locator(".timeline").press("0");
   await page.waitForURL((url) => !url.search.includes("from"));
 });
@@ -185,7 +185,7 @@ test("a gap is sent to a stream as a question, once", async (t) => {
   await gap.getByRole("link", { name: "Ask a stream" }).click();
   await submitDialog(dialog(page), "Ask");
   await showGaps();
-  await gap.getByRole("link", { name: /^Q-\d+/ }).waitFor();
+  await gap.getByRole("link", { name: "Asked" }).waitFor();
   assert.equal(await gap.getByText("Ask a stream").count(), 0);
 });
 
@@ -196,7 +196,7 @@ test("an entry is added, edited, made a milestone and merged", async (t) => {
   await page.getByLabel("Timeline entry").fill("Pager fired");
   await page.keyboard.press("Enter");
   await entry(page, /13:10.*Alert.*Pager fired/s).waitFor();
-  const choose = (item) => chooseFromMenu(page, "Actions for M-20", item);
+  const choose = (item) => chooseFromMenu(entry(page, "Pager fired").first(), /^Actions for the entry of/, item);
   await choose("Edit");
   await dialog(page).getByLabel("Time (UTC)").fill("13:18");
   await dialog(page).getByLabel("End (optional)").fill("13:40");
@@ -214,16 +214,16 @@ test("an entry is added, edited, made a milestone and merged", async (t) => {
     await choose("Clear “Detected”");
     await rows(page, "Milestones", /Detected.*Set time/s).waitFor();
   }
-  await entry(page, "Pager fired").getByRole("link", { name: "M-20" }).click();
-  await dialog(page, "M-20").getByText("10 Sep 13:10: Pager fired").waitFor();
+  await entry(page, "Pager fired").getByRole("link", { name: "Details" }).click();
+  await dialog(page, "Timeline entry").getByText("10 Sep 13:10: Pager fired").waitFor();
 
   await page.keyboard.press("Escape");
   await page.getByLabel("Time (UTC)").fill("10 Sep 13:18");
   await page.getByLabel("Timeline entry").fill("The pager fired again");
   await page.keyboard.press("Enter");
-  await page.getByText("It may duplicate M-20").waitFor();
-  await chooseFromMenu(page, "Actions for M-21", "Merge into another entry");
-  assert.ok(await dialog(page).getByLabel("M-20").isChecked());
+  await page.getByText("It may duplicate “Pager fired”").waitFor();
+  await chooseFromMenu(entry(page, "The pager fired again"), /^Actions for the entry of/, "Merge into another entry");
+  assert.ok(await dialog(page).getByLabel(/· Pager fired/).isChecked());
   await submitDialog(dialog(page), "Merge");
   await entry(page, "The pager fired again").waitFor({ state: "detached" });
 });

@@ -70,9 +70,9 @@ test("a person saves a trap from a retracted finding, finds it, confirms it and 
   await page.getByRole("searchbox", { name: "Search traps" }).fill("PODS useless");
   await page.getByText(/^1 of \d+ traps$/).waitFor();
   const row = page.getByRole("article").filter({ hasText: "Useless on <b>our</b>" });
-  await chooseFromMenu(row, "Actions for R-6", "Confirm for every incident");
+  await chooseFromMenu(row, "Actions for this trap", "Confirm for every incident");
   await row.getByText("Every incident", { exact: true }).waitFor();
-  await chooseFromMenu(row, "Actions for R-6", "Mute in this incident");
+  await chooseFromMenu(row, "Actions for this trap", "Mute in this incident");
   await row.getByText("Muted").waitFor();
   assert.deepEqual(complaints, []);
   await context.close();

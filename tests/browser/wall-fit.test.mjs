@@ -116,7 +116,7 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
 
   await pinChart(incident, replay.server.ada, "sum(queue_depth)");
   await chart.filter({ hasNotText: "mail-3" }).waitFor();
-  for (const text of ["3rd time in", "Quiet for"]) await see(page, text);
+  for (const text of ["3 episodes in", "Quiet for"]) await see(page, text);
   await assertFits(page);
   await page.close();
 });

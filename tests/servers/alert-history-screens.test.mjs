@@ -42,7 +42,7 @@ async function assertSaidEverywhere(incident, pattern) {
 }
 
 test("a third episode is counted everywhere, and a short history says so", async () => {
-  await assertSaidEverywhere(incidents.Stalls, /3rd time since 7 Sep/);
+  await assertSaidEverywhere(incidents.Stalls, /3 episodes since 7 Sep/);
   await assertSaidEverywhere(incidents.Stalls, /The history covers only 4 d[^,]*, because the source has no older data/);
   const { episodes } = await loadHistory(incidents.Stalls);
   for (const [index, start] of STALLS.entries()) assertNear(episodes[index].began, start, 600, "an episode's start");
@@ -60,7 +60,7 @@ test("the strip replaces the rule's lane, links its evidence, and outlasts the f
 test("an episode from before the incident can be set aside and restored", async () => {
   const choices = (await read(incidents.Stalls, "?dialog=set-aside")).match(/(?<=value=")M-\d+ 2026[^"]+/g);
   assert.equal(choices.length, 3);
-  for (const [field, count] of [["unrelated[]", /2nd time since 9 Sep/], ["earlier[]", /3rd time since 7 Sep/]]) {
+  for (const [field, count] of [["unrelated[]", /2 episodes since 9 Sep/], ["earlier[]", /3 episodes since 7 Sep/]]) {
     await ada.send("set-alerts-aside", { slug: incidents.Stalls.slug(), [field]: choices[0] });
     assert.match((await loadScreen(incidents.Stalls)).history, count);
   }

@@ -41,7 +41,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   assert.match(crossed.state, /^Beyond the level since/);
   assertNear(crossed.rules[0].episodes.at(-1).began, ACTION - 30 * MINUTE, MINUTE, "the crossing");
   const screen = await loadScreen();
-  assert.match(screen.history, /3rd time since/);
+  assert.match(screen.history, /3 episodes since/);
   assert.doesNotMatch(JSON.stringify(screen), CLAIMS_ALERT);
 
   await replay.playUntil(ACTION + HOUR);
@@ -53,13 +53,13 @@ test("a level gets a history and verdicts, and can be corrected", async (context
 
   await replay.playUntil(ACTION + 100 * MINUTE);
   await waitForStatus("firing");
-  assert.match((await loadScreen()).history, /4th time since/);
+  assert.match((await loadScreen()).history, /4 episodes since/);
   assert.match(await loadVerdict(), /^Only a usual pause/);
   assert.doesNotMatch(await (await ada.get(`/i/${slug}/post-mortem.md`)).text(), CLAIMS_ALERT);
 
   await setLevel("2 s");
   assert.deepEqual((await waitForStatus("clear")).rules.map(({ name }) => name), ["Wait above 2 s"]);
-  assert.match((await loadScreen()).history, /2nd time since/);
+  assert.match((await loadScreen()).history, /2 episodes since/);
   assert.match(await loadVerdict(), /^Recovered \(/);
 
   await ada.send("retract-claim", { slug, claim: evidence, killed_by: "", why: "It is another queue." });

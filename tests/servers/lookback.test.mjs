@@ -107,7 +107,7 @@ test("the episodes of a workload are those that outlast the rule's wait, and a g
     assert.match((await call("/briefing")).alert.worst, /^2[12]\d\b.*up from 2\d\b/);
   });
   await context.test("the chat's summary has them", async () => {
-    assert.match(await shared.server.chat.waitForReport(slug), /4th time since 21 Feb/);
+    assert.match(await shared.server.chat.waitForReport(slug), /4 episodes since 21 Feb/);
   });
 });
 

@@ -109,7 +109,7 @@ fn edit(header: Header, state: &State) -> Dialog {
         (state.call_link().unwrap_or_default().to_owned(), milestone_times(state));
     let hint = marked
         .moment
-        .map(|id| format!("{id} on the timeline takes precedence."))
+        .map(|_| "The onset on the timeline takes precedence.".to_owned())
         .unwrap_or_default();
     let onset = header.onset.map(Micros::rfc3339).unwrap_or_default();
     let fields = view! {

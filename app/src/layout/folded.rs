@@ -42,5 +42,8 @@ pub(super) fn list_folded(page: PageContext) -> Vec<MenuItem> {
             MenuItem::dialog("Connect an agent", "connect-agent", &[]),
         ]);
     }
+    if page.coordinates() {
+        items.push(MenuItem::dialog("Running note: Start a new pass", "start-pass", &[]));
+    }
     items
 }

@@ -266,7 +266,8 @@ fn later_retractions(live: Live, page: PageContext) -> Option<AnyView> {
     let more =
         (ids.len() > MAX_RETRACTIONS).then(|| format!("and {} more", ids.len() - MAX_RETRACTIONS));
     let links = ids.iter().take(MAX_RETRACTIONS).map(|id| {
-        view! { <a class="chip retracted" href=page.path(&id.to_string())>{id.to_string()}</a> " " }
+        let text = if id.is_shown() { id.to_string() } else { id.name_kind().to_owned() };
+        view! { <a class="chip retracted" href=page.path(&id.to_string())>{text}</a> " " }
     });
     Some(("Retracted since: ", links.collect_view(), more).into_any())
 }

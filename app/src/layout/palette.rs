@@ -74,7 +74,13 @@ fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
 fn item_link(page: PageContext, item: &Chip) -> MenuItem {
     let status =
         status_label(item.standing).map(|status| format!(" ({status})")).unwrap_or_default();
-    MenuItem::link(&format!("{}{status} {}", item.id, item.text), page.path(&item.id.to_string()))
+    let (id, text) = (item.id, &item.text);
+    let label = if id.is_shown() {
+        format!("{id}{status} {text}")
+    } else {
+        format!("{}{status}: {text}", id.name_kind())
+    };
+    MenuItem::link(&label, page.path(&id.to_string()))
 }
 
 fn list_commands(page: PageContext) -> Vec<MenuItem> {

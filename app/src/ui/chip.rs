@@ -11,7 +11,8 @@ use leptos::prelude::*;
 #[doc(hidden)]
 pub use crate::compat::widgets::chip::*;
 
-/// A citation, styled by the current status of the cited item.
+/// A citation, styled by the current status of the cited item. An ID that lists do not show gives
+/// way to the item's kind.
 #[component]
 pub fn Chip(
     #[prop(into)] id: AnyId,
@@ -23,11 +24,16 @@ pub fn Chip(
     let slug = use_context::<Slug>();
     move || {
         let status = chips.read().get(&id).map_or(ItemStatus::Stands, |item| item.standing);
-        render(slug.as_ref(), id, line, status)
+        let text = match line {
+            Some(line) => format!("{id}:{line}"),
+            None if id.is_shown() => id.to_string(),
+            None => id.name_kind().to_owned(),
+        };
+        render(slug.as_ref(), id, line, status, text)
     }
 }
 
-/// An item in words, followed by its ID. `chips` must include the item.
+/// An item in words, followed by its [`Chip`]. `chips` must include the item.
 pub(crate) fn named_item(id: impl Into<AnyId>, chips: Signal<Chips>) -> AnyView {
     fn render(id: AnyId, chips: Signal<Chips>) -> AnyView {
         let title = move || Some(format!("{}{NBSP}", chips.read().get(&id)?.text));
@@ -36,20 +42,26 @@ pub(crate) fn named_item(id: impl Into<AnyId>, chips: Signal<Chips>) -> AnyView 
     render(id.into(), chips)
 }
 
-/// A row's own ID. The row shows the status.
+/// A row's link to its own item: the ID, if lists show it. The row shows the status.
 pub(crate) fn id_chip(id: impl Into<AnyId>) -> AnyView {
-    render(use_context::<Slug>().as_ref(), id.into(), None, ItemStatus::Stands)
+    let id = id.into();
+    worded_chip(id, if id.is_shown() { id.to_string() } else { "Details".to_owned() })
+}
+
+/// A link to an item, with `text` in place of its ID.
+pub(crate) fn worded_chip(id: AnyId, text: String) -> AnyView {
+    render(use_context::<Slug>().as_ref(), id, None, ItemStatus::Stands, text)
 }
 
 pub fn chip_list(ids: impl IntoIterator<Item = impl Into<AnyId>>, chips: Signal<Chips>) -> AnyView {
     ids.into_iter().map(|id| view! { <Chip id chips/> " " }).collect_view().into_any()
 }
 
-fn render(slug: Option<&Slug>, id: AnyId, line: Option<u32>, status: ItemStatus) -> AnyView {
+fn render(slug: Option<&Slug>, id: AnyId, line: Option<u32>, status: ItemStatus, text: String) -> AnyView {
     let base = slug.map(|slug| format!("/i/{slug}/")).unwrap_or_default();
-    let (href, text) = match line {
-        Some(line) => (format!("{base}{id}#line-{line}"), format!("{id}:{line}")),
-        None => (format!("{base}{id}"), id.to_string()),
+    let href = match line {
+        Some(line) => format!("{base}{id}#line-{line}"),
+        None => format!("{base}{id}"),
     };
     let label = status_label(status)
         .map(|label| view! { <span class="sr-only">{format!(" ({label})")}</span> });

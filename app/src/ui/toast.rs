@@ -122,6 +122,15 @@ fn describe_saved(id: AnyId) -> AnyView {
         Some(format!(" at {} UTC", at.short()))
     });
     let href = use_context::<Slug>().map(|slug| format!("/i/{slug}/{id}"));
-    view! { <a href=href data-item=id.to_string()>{id.to_string()}</a> " saved" {time} {uses} }
-        .into_any()
+    let text = move || match id {
+        AnyId::RetractionId(id) => {
+            let find_kind = || {
+                Some(live?.room.read().as_ref()?.state.retractions.get(&id)?.claim.name_kind())
+            };
+            format!("{} retracted", find_kind().unwrap_or("Claim"))
+        }
+        _ if id.is_shown() => format!("{id} saved"),
+        _ => format!("{} saved", id.name_kind()),
+    };
+    view! { <a href=href data-item=id.to_string()>{text}</a> {time} {uses} }.into_any()
 }

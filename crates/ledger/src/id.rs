@@ -133,6 +133,43 @@ short_ids! {
     FollowUpId(FollowUpId) = "U";
 }
 
+impl AnyId {
+    /// What screens call an item of this kind, such as `Timeline entry`.
+    pub fn name_kind(self) -> &'static str {
+        match self {
+            Self::EvidenceId(_) => "Evidence",
+            Self::FindingId(_) => "Finding",
+            Self::HypothesisId(_) => "Hypothesis",
+            Self::QuestionId(_) => "Question",
+            Self::RetractionId(_) => "Retraction",
+            Self::ParagraphId(_) => "Note",
+            Self::MomentId(_) => "Timeline entry",
+            Self::PredictionId(_) => "Test",
+            Self::ContradictionId(_) => "Contradiction",
+            Self::ActionId(_) => "Action",
+            Self::FollowUpId(_) => "Follow-up",
+        }
+    }
+
+    /// Whether lists, dialogs and messages show this ID. People seldom cite the other kinds, whose
+    /// IDs appear only on their own pages and where somebody has cited them.
+    pub fn is_shown(self) -> bool {
+        !matches!(
+            self,
+            Self::QuestionId(_) | Self::RetractionId(_) | Self::ParagraphId(_) | Self::MomentId(_)
+        )
+    }
+
+    /// Refers to the item inside a sentence, as `F-3` or as `the timeline entry`.
+    pub fn mention(self) -> String {
+        if self.is_shown() {
+            self.to_string()
+        } else {
+            format!("the {}", self.name_kind().to_ascii_lowercase())
+        }
+    }
+}
+
 macro_rules! text_ids {
     ($($(#[$doc:meta])* $name:ident;)*) => {$(
         $(#[$doc])*

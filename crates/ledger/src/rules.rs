@@ -56,7 +56,7 @@ pub(crate) use duplicates::find_similar;
 pub use duplicates::likely_duplicate;
 pub use effect::{
     SeriesChange, Unmeasured, Verdict, compare_series, current_verdict, describe_change,
-    describe_effect, effect_title, format_measured, verdict_of,
+    describe_change_plainly, describe_effect, effect_title, format_measured, verdict_of,
 };
 pub(crate) use effect::{early_verdict, latest_possible_time, measured_verdict, stated_afterwards};
 pub use effect_windows::{

@@ -51,7 +51,7 @@ step("a new incident has its first leads after two clicks", async () => {
 step("a deploy goes to the timeline, and a service becomes a finding that cites its rows", async () => {
   await findDeploy().locator("summary").click();
   await findDeploy().getByRole("button", { name: "Add to timeline" }).click();
-  await findDeploy().getByRole("link", { name: /^M-\d+$/ }).waitFor();
+  await findDeploy().locator('a[data-item^="M-"]').waitFor();
 
   await faultyRow().getByRole("heading").getByRole("link", { name: leak.cause_service }).click();
   await faultyRow().getByRole("link", { name: "Record finding" }).click();

@@ -167,10 +167,11 @@ fn render_medians(changes: &[SeriesChange<'_>], chips: Signal<Chips>) -> AnyView
         .into_any()
     };
     let series = changes.iter().map(|change| {
-        let heading = (!change.name.is_empty()).then(|| format!("{}: {}", change.name, change.difference()));
+        let name = if change.name.is_empty() { "Change of the median" } else { change.name };
+        let heading = format!("{name}: {}", change.difference());
         view! {
             <tbody>
-                {heading.map(|text| view! { <tr><th scope="rowgroup" colspan="5">{text}</th></tr> })}
+                <tr><th scope="rowgroup" colspan="5">{heading}</th></tr>
                 {render_window("Before", change.before)} {render_window("After", change.after)}
             </tbody>
         }

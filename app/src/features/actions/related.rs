@@ -107,7 +107,7 @@ pub(super) fn render_predictions(
         view! { <p>{text} " " {id_chip(id)} " " {score_badge(Some(score))}</p> }
     };
     (!predictions.is_empty()).then(|| {
-        section("Predictions", predictions.into_iter().map(render).collect_view().into_any())
+        section("Tests", predictions.into_iter().map(render).collect_view().into_any())
     })
 }
 

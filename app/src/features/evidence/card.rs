@@ -20,7 +20,7 @@ use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
 use crate::live::{Live, live_view};
-use crate::ui::chip::id_chip;
+use crate::ui::chip::{id_chip, worded_chip};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{ShownResult, can_write, is_in_drawer};
 use crate::ui::item::details::Properties;
@@ -60,7 +60,8 @@ pub(crate) fn ResultCard(
         Memo::new(move |_| is_ready.get() && record.read().fallen.is_none() && can_write());
     let question = Memo::new(move |_| suggest_question(&record.read()));
     let purpose = record.read_untracked().question.as_ref().map(|(question, _)| {
-        view! { <span class="meta result-purpose">"for " {id_chip(*question)}</span> }
+        let link = worded_chip((*question).into(), "For a question".to_owned());
+        view! { <span class="result-purpose">{link}</span> }
     });
     let open = Memo::new(move |_| record.read().open.clone());
     let prediction = Memo::new(move |_| record.read().prediction.clone());

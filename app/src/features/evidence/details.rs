@@ -44,7 +44,7 @@ pub(crate) fn render_provenance(record: &EvidencePage, is_simulated: bool) -> An
     let (mut list, mut more) = (Properties::default(), Properties::default());
     list.add_view("Stream", stream_link(&record.stream));
     if let Some((id, text)) = &record.question {
-        list.add_view("Question", (id_chip(*id), " ", one_line(&text.0, MAX_QUESTION_CHARS)));
+        list.add_view("Question", (one_line(&text.0, MAX_QUESTION_CHARS), " ", id_chip(*id)));
     }
     match &record.body {
         EvidenceBody::Run(run) => {

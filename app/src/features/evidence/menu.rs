@@ -168,5 +168,5 @@ pub(crate) fn build_rerun(
 pub(crate) fn build_answer(evidence: EvidenceId, question: QuestionId) -> MenuItem {
     let (evidence, question) = (evidence.to_string(), question.to_string());
     let fields = [("question", question.as_str()), ("evidence", evidence.as_str()), ("text", "")];
-    MenuItem::command(&format!("Use as answer to {question}"), AnswerQuestion::url(), &fields)
+    MenuItem::command("Use as the question's answer", AnswerQuestion::url(), &fields)
 }

@@ -44,10 +44,8 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 /// Shows which item the dialog is about.
 fn quote(state: &State, id: AnyId) -> Option<AnyView> {
     let text = chip(state, id)?.text;
-    Some(
-        view! { <p class="claim">{text} " " <span class="chip">{id.to_string()}</span></p> }
-            .into_any(),
-    )
+    let mark = id.is_shown().then(|| view! { " " <span class="chip">{id.to_string()}</span> });
+    Some(view! { <p class="claim">{text} {mark}</p> }.into_any())
 }
 
 fn amend(state: &State, finding: &Finding) -> Dialog {
@@ -147,7 +145,7 @@ fn retract(state: &State, slug: Slug, id: AnyId) -> Option<Dialog> {
             {notice(Tone::Warning, effect)}
         </DialogForm>
     };
-    Some(Dialog::new(format!("Retract {id}"), form))
+    Some(Dialog::new(format!("Retract {}", id.mention()), form))
 }
 
 /// The unretracted evidence and findings that `reason` cites against `claim`, separated by spaces.

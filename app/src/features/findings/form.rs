@@ -177,7 +177,7 @@ fn render_question_list(
         let id = question.id;
         let is_selected = move || answered.get().is_some_and(|answered| answered.id == id);
         let kind = if question.tested.is_some() { "Test: " } else { "" };
-        let text = format!("{kind}{} ({id})", shorten_question(&question));
+        let text = format!("{kind}{}", shorten_question(&question));
         view! { <option value=id.to_string() selected=is_selected prop:selected=is_selected>{text}</option> }
     };
     view! {

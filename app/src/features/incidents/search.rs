@@ -1,4 +1,4 @@
-//! Searches all incidents. A claim from another incident can be copied only as a hunch.
+//! Searches all incidents. A claim from another incident can be copied only as an untested hypothesis.
 
 use crate::api::hypotheses::NoteHunch;
 use crate::api::read;
@@ -94,8 +94,8 @@ fn result_list(found: &Hits, text: &str, origin: Option<&Slug>) -> AnyView {
 fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
     let chip = hit.chip.as_ref();
     let (name, href) = match hit.thing {
-        Some(id) => (id.to_string(), format!("/i/{}/{id}", hit.slug)),
-        None => ("Incident".to_owned(), format!("/i/{}", hit.slug)),
+        Some(id) => (id.is_shown().then(|| id.to_string()), format!("/i/{}/{id}", hit.slug)),
+        None => (Some("Incident".to_owned()), format!("/i/{}", hit.slug)),
     };
     let text = chip.map_or(&hit.excerpt, |chip| &chip.text);
     let count_words =
@@ -110,9 +110,10 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
     };
     let outcome =
         chip.and_then(|chip| chip.shown.clone()).map(|shown| view! { <OutcomeBadge shown/> });
+    let mark = name.map(|name| view! { " " <span class="chip">{name}</span> });
     view! {
         <div class="stack tight grow">
-            <a href=href>{text} " " <span class="chip">{name}</span></a>
+            <a href=href>{text} {mark}</a>
             {excerpt}
             <div class="cluster">
                 {status.and_then(status_badge)} {outcome}

@@ -21,24 +21,6 @@ use ledger::view::chip::Chips;
 use ledger::view::item::ItemPage;
 use leptos::prelude::*;
 
-/// For example, `Finding F-12`.
-pub(crate) fn name_item(id: AnyId) -> String {
-    let kind = match id {
-        AnyId::EvidenceId(_) => "Evidence",
-        AnyId::QuestionId(_) => "Question",
-        AnyId::FindingId(_) => "Finding",
-        AnyId::HypothesisId(_) => "Hypothesis",
-        AnyId::RetractionId(_) => "Retraction",
-        AnyId::ParagraphId(_) => "Note",
-        AnyId::MomentId(_) => "Timeline entry",
-        AnyId::ActionId(_) => "Action",
-        AnyId::PredictionId(_) => "Prediction",
-        AnyId::ContradictionId(_) => "Contradiction",
-        AnyId::FollowUpId(_) => "Follow-up",
-    };
-    format!("{kind} {id}")
-}
-
 #[component]
 pub(super) fn ItemBody(page: PageContext, initial: ItemData) -> impl IntoView {
     let (id, viewer, first) = (initial.id, page.me(), initial.page.clone());

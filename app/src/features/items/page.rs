@@ -1,6 +1,6 @@
 //! The permanent page of any ID, such as `/i/<slug>/E-17`.
 
-use super::body::{ItemBody, name_item};
+use super::body::ItemBody;
 use crate::api::streams::{ItemData, read_item};
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
 use crate::features::logs::PreloadedLines;
@@ -59,7 +59,7 @@ fn render(
         <NotYet what=id.to_string() absent/>
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header">
-                <h1>{name_item(id)}</h1>
+                <h1>{format!("{} {id}", id.name_kind())}</h1>
                 <button
                     type="button"
                     class="button quiet needs-script"

@@ -186,6 +186,6 @@ fn render_editor_links(draft: Draft, source: Memo<SourceDescription>) -> Vec<Any
     if source.read().descriptor().find_language("esql").is_some() {
         links.push(MenuItem::link("Write ES|QL", open_empty("esql")));
     }
-    links.push(MenuItem::link("Predict the result", fields.to_url(None)));
+    links.push(MenuItem::link("Test an expected result", fields.to_url(None)));
     links.into_iter().map(MenuItem::render).collect_view()
 }

@@ -95,10 +95,10 @@ fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView 
 
 fn render_score(score: Option<Score>) -> AnyView {
     match score {
-        None => status(Tone::Neutral, Icon::Clock, "Prediction"),
-        Some(Score::Hit) => status(Tone::Success, Icon::Ok, "Prediction matched"),
-        Some(Score::Miss) => status(Tone::Danger, Icon::No, "Prediction missed"),
-        Some(Score::NotDecidable) => status(Tone::Unknown, Icon::Ask, "Prediction inconclusive"),
+        None => status(Tone::Neutral, Icon::Clock, "Test"),
+        Some(Score::Hit) => status(Tone::Success, Icon::Ok, "Test: as expected"),
+        Some(Score::Miss) => status(Tone::Danger, Icon::No, "Test: not as expected"),
+        Some(Score::NotDecidable) => status(Tone::Unknown, Icon::Ask, "Test: inconclusive"),
     }
 }
 
@@ -145,11 +145,12 @@ fn render_byline(page: PageContext, entry: &NoteEntry, can_write: bool) -> AnyVi
             items.push(MenuItem::item_dialog("Retract…", "retract", id).danger());
         }
     }
+    let subject = if id.is_shown() { id.to_string() } else { "this note".to_owned() };
     view! {
         <p class="grow">
             <b>{author} {name}</b> " " <span class="meta">{place} {render_clock(entry.at)} {edited}</span>
         </p>
-        {menu(&format!("Actions for {id}"), items)}
+        {menu(&format!("Actions for {subject}"), items)}
     }
     .into_any()
 }

@@ -243,7 +243,8 @@ pub(crate) fn render_note_menu(page: PageContext, feed: Memo<Feed>) -> AnyView {
                 link("Show pass summaries", "passes", "shown")
             });
         }
-        if leads_passes.get() {
+        // Until the incident has a pass, only the palette offers one.
+        if leads_passes.get() && is_in_pass.get().is_some() {
             items.push(MenuItem::dialog("Start a new pass", "start-pass", &[]));
             if is_in_pass.get() == Some(true) {
                 items.push(MenuItem::dialog("End pass and summarize", "end-pass", &[]));

@@ -185,7 +185,7 @@ fn rename(request: &DialogRequest<'_>) -> Option<Dialog> {
             <TextField name="title" label="Short title" value/>
         </DialogForm>
     };
-    Some(Dialog::new(format!("Rename {id}"), form))
+    Some(Dialog::new(format!("Rename {}", id.mention()), form))
 }
 
 fn merge_incident(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -98,7 +98,7 @@ fn PredictionFields(prediction: RwSignal<String>, hypothesis: RwSignal<String>) 
             <select
                 class="input"
                 name="follows_from"
-                aria-label="Hypothesis that predicts it"
+                aria-label="Hypothesis that it tests"
                 on:change=move |event| hypothesis.set(event_target_value(&event))
             >
                 <option value="">"No hypothesis"</option>

@@ -112,7 +112,8 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
             <ItemPicker name="evidence" label kinds value/>
         </DialogForm>
     };
-    Dialog::new(format!("Answer {id}"), form)
+    let title = if question.refutes.is_some() { "Record the test's result" } else { "Answer the question" };
+    Dialog::new(title, form)
 }
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
@@ -126,7 +127,7 @@ fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
             <SelectField name="stream" label="Stream" options/>
         </DialogForm>
     };
-    Dialog::new(format!("Reassign {id}"), form)
+    Dialog::new("Reassign the question", form)
 }
 
 fn close(request: &DialogRequest<'_>, question: &Question) -> Dialog {
@@ -160,7 +161,7 @@ fn close(request: &DialogRequest<'_>, question: &Question) -> Dialog {
             />
         </DialogForm>
     };
-    Dialog::new(format!("Close {id}"), form)
+    Dialog::new("Close the question", form)
 }
 
 fn withdraw(_: &DialogRequest<'_>, question: &Question) -> Dialog {
@@ -175,5 +176,5 @@ fn withdraw(_: &DialogRequest<'_>, question: &Question) -> Dialog {
             <TextField name="value" label="Reason" value="No longer needed." required=true/>
         </DialogForm>
     };
-    Dialog::new(format!("Withdraw {id}"), form)
+    Dialog::new("Withdraw the question", form)
 }

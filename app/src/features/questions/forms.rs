@@ -68,7 +68,7 @@ pub fn QuestionForms(
         let (page, row) = (page?, row.get().filter(|row| !row.is_closed())?);
         let answer = can_add(page)
             .then(|| dialog_button("Answer", "button", "answer", &[("item", &id.to_string())]));
-        let actions = menu(&format!("Actions for {id}"), list_actions(page, &row));
+        let actions = menu("Actions for this question", list_actions(page, &row));
         let query = render_query_link(page, &row, "button");
         Some(view! { <div class="cluster">{query} {answer} {actions}</div> })
     }

@@ -40,7 +40,7 @@ pub(crate) fn render_question_content(
     chips: Signal<Chips>,
 ) -> AnyView {
     let actions =
-        page.map(|page| menu(&format!("Actions for {}", row.id), list_actions(page, &row)));
+        page.map(|page| menu("Actions for this question", list_actions(page, &row)));
     let query = page.and_then(|page| render_query_link(page, &row, "link"));
     let find_status = use_question_status(row.id);
     let verdict = move || find_status().map(render_status);
@@ -62,12 +62,13 @@ pub(crate) fn render_question_content(
     view! {
         <div class="grow">
             {verdict}
-            <p class="question-text">{prefix} <InlineProse text=row.text chips/> " " {id_chip(row.id)}</p>
+            <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
             <p class="cluster meta">
                 <span>"Asked in " {row.stream.name} ", " {time_ago(row.asked.at)}</span>
                 {tests}
                 {progress}
                 {query}
+                {id_chip(row.id)}
             </p>
         </div>
         {actions}

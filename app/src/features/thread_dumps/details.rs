@@ -101,13 +101,13 @@ fn render_prediction(prediction: FramePrediction) -> AnyView {
     let (tone, symbol) =
         if missing.is_empty() { (Tone::Success, Icon::Ok) } else { (Tone::Warning, Icon::Warn) };
     let score =
-        format!("{} of {} predicted frames matched", matched.len(), matched.len() + missing.len());
+        format!("{} of {} expected frames matched", matched.len(), matched.len() + missing.len());
     let missing =
         (!missing.is_empty()).then(|| format!(" \u{b7} not found: {}", missing.join(", ")));
     view! {
         <p class="cluster">
             {badge(tone, symbol, &score)} {id_chip(id)}
-            <span class="meta">{format!("Predicted {}", at.short())} {missing}</span>
+            <span class="meta">{format!("Test added {}", at.short())} {missing}</span>
         </p>
     }
     .into_any()
@@ -132,7 +132,7 @@ fn render_waiters(
         let check = matched
             .iter()
             .any(|name| name == name_frame(frame))
-            .then(|| view! { <span class="status success">{icon(Icon::Check)} "Predicted"</span> });
+            .then(|| view! { <span class="status success">{icon(Icon::Check)} "Expected"</span> });
         view! {
             <li class="row frame" aria-current=is_marked.then_some("true")>
                 <code class="grow">{links.link_briefly(frame)}</code>

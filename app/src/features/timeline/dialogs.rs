@@ -35,7 +35,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "new-entry" => Dialog::new("Add timeline entry", render_form(page, Draft::new(request))),
         "edit-entry" => {
             let entry = state.moments.get(&request.parse::<TimelineEntryId>("item")?)?;
-            Dialog::new(format!("Edit {}", entry.id), render_form(page, Draft::of(state, entry)))
+            Dialog::new("Edit timeline entry", render_form(page, Draft::of(state, entry)))
         }
         "merge-entry" => {
             merge(state, state.moments.get(&request.parse::<TimelineEntryId>("item")?)?)
@@ -221,7 +221,7 @@ fn set_milestone(id: TimelineEntryId) -> Dialog {
             <RadioGroup name="milestone" label="Milestone" options=milestone_choices()/>
         </DialogForm>
     };
-    Dialog::new(format!("Set {id} as a milestone"), form)
+    Dialog::new("Set the entry as a milestone", form)
 }
 
 /// Adds the entry of a milestone that has none.
@@ -248,7 +248,7 @@ fn set_time(state: &State, name: &str) -> Option<Dialog> {
 
 /// Offers the entries that are closest in time, with a likely duplicate selected.
 fn merge(state: &State, entry: &TimelineEntry) -> Dialog {
-    let title = format!("Merge {}", entry.id);
+    let title = "Merge timeline entry".to_owned();
     let likely = likely_duplicate(state, entry.id).map(|original| original.id);
     let mut others: Vec<_> = state
         .timeline_entries()
@@ -261,7 +261,7 @@ fn merge(state: &State, entry: &TimelineEntry) -> Dialog {
         (Some(other.id) != likely, other.occurred.at.0.abs_diff(entry.occurred.at.0))
     });
     let describe = |entry: &TimelineEntry| {
-        format!("{} · {} · {}", entry.id, entry.occurred.short(), one_line(&entry.text, 100))
+        format!("{} · {}", entry.occurred.short(), one_line(&entry.text, 100))
     };
     let closest = others.into_iter().take(MAX_MERGE_CHOICES);
     let options: Vec<_> = closest.map(|other| (other.id.to_string(), describe(other))).collect();

@@ -1,7 +1,7 @@
 //! The dialog that lists the longest periods without an entry.
 
 use crate::format::span;
-use crate::ui::chip::{id_chip, named_item};
+use crate::ui::chip::{worded_chip, named_item};
 use crate::ui::dialog::{Dialog, DialogRequest, dialog_button, dialog_url};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
@@ -105,7 +105,7 @@ impl GapList {
                 &[("text", &text), ("from", &start.rfc3339()), ("to", &end.rfc3339())],
             )
         });
-        let asked = gap.asked.map(|id| view! { <span class="meta">"Asked " {id_chip(id)}</span> });
+        let asked = gap.asked.map(|id| worded_chip(id.into(), "Asked".to_owned()));
         let during = gap.during.map(|id| (", during: ", named_item(id, chips)));
         let length = span(gap.window.secs().saturating_mul(1_000_000));
         view! {

@@ -5,7 +5,7 @@ use super::rows::edit_items;
 use crate::api::document::Pin;
 use crate::api::hypotheses::AnnotateItem;
 use crate::live::live_view;
-use crate::ui::chip::id_chip;
+use crate::ui::chip::worded_chip;
 use crate::ui::external_link::external_link;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
@@ -67,7 +67,8 @@ fn render_merged(id: TimelineEntryId, merged_into: AnyId, can_write: bool) -> An
             </CommandForm>
         }
     });
-    (notice(Tone::Info, ("Merged into ", id_chip(merged_into))), undo).into_any()
+    let original = if merged_into.is_shown() { merged_into.to_string() } else { "another entry".to_owned() };
+    (notice(Tone::Info, ("Merged into ", worded_chip(merged_into, original))), undo).into_any()
 }
 
 pub(crate) fn render_menu(entry: &TimelineEntryView) -> AnyView {
@@ -82,7 +83,7 @@ pub(crate) fn render_menu(entry: &TimelineEntryView) -> AnyView {
         &[("id", &entry.id.to_string()), ("pinned", pinned)],
     )];
     items.extend(edit_items(entry.id, Kind::from(entry.kind).into(), &entry.milestones));
-    menu(&format!("Actions for {}", entry.id), items)
+    menu("Actions for this entry", items)
 }
 
 fn render_properties(entry: &TimelineEntryView) -> AnyView {

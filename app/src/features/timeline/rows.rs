@@ -98,7 +98,7 @@ fn render_entry(entry: &EntryRow, axis: Axis, chips: Signal<Chips>, can_write: b
             </p>
             <div class="entry-controls">
                 {entry.id.map(id_chip)}
-                {editable.map(|id| render_pin(id, entry.pinned))}
+                {editable.map(|id| render_pin(id, entry))}
                 {render_menu(entry, editable)}
             </div>
         </li>
@@ -127,8 +127,15 @@ fn render_menu(entry: &EntryRow, editable: Option<TimelineEntryId>) -> AnyView {
     items.extend(
         editable.into_iter().flat_map(|id| edit_items(id, entry.category, &entry.milestones)),
     );
-    let name = entry.id.map_or_else(|| entry.occurred.short(), |id| id.to_string());
-    menu(&format!("Actions for {name}"), items)
+    menu(&format!("Actions for {}", name_entry(entry)), items)
+}
+
+/// Tells the controls of one row from those of the next, for a screen reader.
+fn name_entry(entry: &EntryRow) -> String {
+    match entry.id.filter(|id| id.is_shown()) {
+        Some(id) => id.to_string(),
+        None => format!("the entry of {}", entry.occurred.short()),
+    }
 }
 
 pub(super) fn edit_items(
@@ -174,7 +181,8 @@ pub fn PinForms() -> impl IntoView {
     })
 }
 
-fn render_pin(id: TimelineEntryId, pinned: bool) -> AnyView {
+fn render_pin(id: TimelineEntryId, entry: &EntryRow) -> AnyView {
+    let (pinned, name) = (entry.pinned, name_entry(entry));
     view! {
         <button
             type="submit"
@@ -184,7 +192,7 @@ fn render_pin(id: TimelineEntryId, pinned: bool) -> AnyView {
             name="id"
             value=id.to_string()
             title="Include in post-mortem"
-            aria-label=format!("Include {id} in post-mortem")
+            aria-label=format!("Include {name} in post-mortem")
             aria-pressed=pinned.to_string()
         >
             {icon(Icon::Pin)}

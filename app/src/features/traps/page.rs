@@ -4,7 +4,7 @@ use crate::api::traps::{MuteTrap, ShareTrap, read_traps};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::as_of::{fetched_time, parse_time_param};
-use crate::ui::chip::id_chip;
+use crate::ui::chip::worded_chip;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
@@ -13,6 +13,7 @@ use crate::ui::reactive::{For, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, empty_state};
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
+use ledger::id::AnyId;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use server_fn::ServerFn;
@@ -95,7 +96,7 @@ fn follow_list(page: PageContext, initial: TrapList) -> Memo<TrapList> {
 
 #[component]
 fn TrapRow(page: PageContext, list: Memo<TrapList>, initial: TrapEntry) -> impl IntoView {
-    let (id, label) = (initial.id.clone(), format!("Actions for {}", initial.id));
+    let (id, label) = (initial.id.clone(), name_menu(&initial));
     let trap = Memo::new(move |_| {
         list.read().traps.iter().find(|trap| trap.id == initial.id).unwrap_or(&initial).clone()
     });
@@ -133,14 +134,23 @@ fn render_details(trap: TrapEntry) -> AnyView {
     .into_any()
 }
 
+/// A trap that somebody saved has the ID of its retraction, which lists do not show.
+fn name_menu(trap: &TrapEntry) -> String {
+    match trap.origin {
+        TrapOrigin::Catalog => format!("Actions for {}", trap.id),
+        _ => "Actions for this trap".to_owned(),
+    }
+}
+
 fn render_origin(origin: TrapOrigin) -> AnyView {
+    let link_retraction = |id| worded_chip(AnyId::RetractionId(id), "From a retraction".to_owned());
     match origin {
         TrapOrigin::Catalog => ().into_any(),
         TrapOrigin::ThisIncident { retraction, shared: true } => {
-            (badge(Tone::Success, Icon::Ok, "Every incident"), id_chip(retraction)).into_any()
+            (badge(Tone::Success, Icon::Ok, "Every incident"), link_retraction(retraction)).into_any()
         }
         TrapOrigin::ThisIncident { retraction, shared: false } => {
-            (badge(Tone::Info, Icon::Flag, "This incident only"), id_chip(retraction)).into_any()
+            (badge(Tone::Info, Icon::Flag, "This incident only"), link_retraction(retraction)).into_any()
         }
         TrapOrigin::OtherIncident { retraction, slug: Some(slug) } => {
             let url = format!("/i/{slug}/{retraction}");

@@ -262,7 +262,9 @@ impl ShownLanes {
             }
             (Group::Firing, _) if lane.is_level => "Beyond the level".clone_into(&mut text),
             (Group::Unknown, RuleStatus::ResultEnded) => {
-                text.extend(lane.as_of.map(|end| format!(" after {}", end.short())))
+                if let Some(end) = lane.as_of {
+                    text = format!("No data since {}", end.short());
+                }
             }
             (Group::Unknown, RuleStatus::NoData) => text += ": no data",
             (Group::Unknown, RuleStatus::LostTraffic) => text += ": traffic fell",

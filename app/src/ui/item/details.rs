@@ -76,7 +76,9 @@ pub fn render_evidence_list(
         let supplier = render_supplier(id);
         view! { <li class="row run-row">{label} {outcome} {supplier} <Chip id line chips/></li> }
     });
-    let label = format!("Evidence of {owner}");
+    let owner = owner.to_string();
+    let mention = owner.parse().ok().map(AnyId::mention);
+    let label = format!("Evidence of {}", mention.unwrap_or(owner));
     view! { <ul class="item-list scroll-box" aria-label=label>{rows.collect_view()}</ul> }
         .into_any()
 }

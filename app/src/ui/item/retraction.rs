@@ -2,7 +2,7 @@
 
 use super::context::can_write;
 use crate::format::span;
-use crate::ui::chip::{Chip, chip_list, named_item};
+use crate::ui::chip::{chip_list, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
@@ -26,7 +26,7 @@ pub fn render_retraction(retraction: RetractionSummary, chips: Signal<Chips>) ->
             <p class="cluster">
                 {status(Tone::Danger, Icon::Undo, "Retracted")}
                 <span class="meta">{short_time(at)} {format!(", after {}", span(stood_us))}</span>
-                <Chip id chips/>
+                {id_chip(id)}
             </p>
             <p><InlineProse text=why chips/> " " {chip_list(refuted_by, chips)}</p>
             {believed}

@@ -66,7 +66,7 @@ impl Interpretation {
     pub fn describe(&self) -> String {
         let services = format_count(self.service_count, "service");
         match self.guess_count {
-            0 => format!("Scanned {services}, with nothing to guess"),
+            0 => format!("Scanned {services}"),
             count => format!(
                 "Scanned {services}, and guessed the meaning of {}",
                 format_count(count, "metric")

@@ -29,7 +29,7 @@ use ledger::model::actor::{Actor, Names};
 use ledger::model::command::{ActionCommand, Command, CommandResult};
 use ledger::model::event::Effect;
 use ledger::model::state::{Action, Evidence, State};
-use ledger::rules::{MeasurementStage, describe_change, effect_windows, measurement_stage};
+use ledger::rules::{MeasurementStage, describe_change_plainly, effect_windows, measurement_stage};
 use ledger::view::action::action_page;
 use ledger::view::timeline::onset;
 use sources::recording::RecordedFix;
@@ -110,15 +110,16 @@ impl Effects for Engine {
             } else {
                 spread_without_range
             };
-            let (before, after) = compare_with(
+            compare_with(
                 measure,
                 (evidence, &within(&series, before)),
                 (evidence, &within(&series, after)),
-            );
-            describe_change(&before, &after)
+            )
         };
         let parse = move |record: &Evidence, bytes: &[u8]| parse_series(record, bytes).map(compare);
-        parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse).await
+        let (before, after) =
+            parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse).await?;
+        Ok(describe_change_plainly(&state, &before, &after))
     }
 }
 

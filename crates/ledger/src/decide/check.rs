@@ -91,7 +91,7 @@ impl Context<'_> {
         match &question.closed {
             None => Ok(question),
             Some((stamp, ..)) => {
-                let why = format!("{id} was closed on {} UTC", stamp.at.day_time());
+                let why = format!("the question was closed on {} UTC", stamp.at.day_time());
                 Err(self.conflict(why, "Ask a new question."))
             }
         }
@@ -112,8 +112,8 @@ impl Context<'_> {
         let claim = claim.into();
         match self.state.fallen.get(&claim) {
             None => Ok(()),
-            Some(retraction) => {
-                let why = format!("{claim} was already retracted, see {retraction}");
+            Some(_) => {
+                let why = format!("{} was already retracted", claim.mention());
                 Err(self.conflict(why, "Record a new finding if there is something new to say."))
             }
         }
@@ -130,8 +130,8 @@ impl Context<'_> {
     /// Looks up evidence that can support a claim: it already has a result and is not retracted.
     pub(super) fn usable_evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         let found = self.evidence(id)?;
-        if let Some(retraction) = self.state.fallen.get(&id.into()) {
-            let why = format!("{id} was retracted, see {retraction}");
+        if self.state.fallen.contains_key(&id.into()) {
+            let why = format!("{id} was retracted");
             return Err(
                 self.invalid(why, "Cite evidence that is not retracted, or run the query again.")
             );

@@ -90,7 +90,7 @@ pub(super) fn record(
             }
             (Some(hypothesis), None) => {
                 hint = Some(format!(
-                    "{question} stays open until you say whether this rules out {hypothesis}."
+                    "The test stays open until you say whether this rules out {hypothesis}."
                 ));
             }
             (None, _) => {}

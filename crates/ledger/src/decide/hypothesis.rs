@@ -13,7 +13,7 @@ use crate::rules::{HypothesisState, could_detect, passed_tests, predates, state_
 const MAX_REFUTERS: usize = 12;
 
 pub(super) fn note(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
-    let text = context.text("the hunch", text, MAX_SENTENCE_CHARS)?;
+    let text = context.text("the hypothesis", text, MAX_SENTENCE_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     Ok(Event::HunchNoted { hypothesis: next_id(context), text, cites }.into())
 }
@@ -28,8 +28,8 @@ pub(super) fn propose(
     let cites = context.resolve_citations(&text)?;
     let hypothesis = match hunch {
         Some(id) if context.hypothesis(id)?.proposed.is_some() => {
-            let why = format!("{id} is a hypothesis already");
-            return Err(context.conflict(why, "Add a refuter to it, or propose a new one."));
+            let why = format!("{id} has been proposed already");
+            return Err(context.conflict(why, "Add a test to it, or add another hypothesis."));
         }
         Some(id) => {
             context.require_active(id)?;
@@ -61,15 +61,15 @@ fn push_refuters(
     decision: &mut Decision,
 ) -> Result<(), Refusal> {
     if refuters.is_empty() {
-        let next_step = "Add an observation that would refute it and a stream to check it, or save it as a hunch. Examples: it was there \
+        let next_step = "Say what would prove the hypothesis wrong, and which stream checks it. Examples: it was there \
                     before onset; a peer without it stalls too; removing it changes nothing; more of it is not worse.";
         return Err(
-            context.invalid("a hypothesis needs an observation that would refute it", next_step)
+            context.invalid("no test is given", next_step)
         );
     }
     if refuters.len() > MAX_REFUTERS {
         let why =
-            format!("{} refuters were given, at most {MAX_REFUTERS} are allowed", refuters.len());
+            format!("{} tests were given, at most {MAX_REFUTERS} are allowed", refuters.len());
         return Err(context.invalid(why, "Start with the ones that are quickest to test."));
     }
     // Every new question is decided against the same state, so the IDs need an offset.
@@ -81,9 +81,9 @@ fn push_refuters(
             }
             NewRefuter::Asked(question) => {
                 if let Some(other) = context.open_question(*question)?.refutes {
-                    let why = format!("{question} is already a refuter of {other}");
+                    let why = format!("{question} is already a test of {other}");
                     return Err(
-                        context.conflict(why, "Choose another refuter, or create a new question.")
+                        context.conflict(why, "Choose another question, or write a new test.")
                     );
                 }
                 decision.events.push(Event::RefuterAdded { hypothesis, question: *question });
@@ -127,7 +127,7 @@ pub(super) fn record_test(
     let Some(hypothesis) = asked.refutes else {
         let next_step = "Answer it with evidence instead.";
         return Err(
-            context.invalid(format!("{question} is not a refuter of any hypothesis"), next_step)
+            context.invalid(format!("{question} is not a test of any hypothesis"), next_step)
         );
     };
     context.require_active(hypothesis)?;
@@ -144,7 +144,7 @@ pub(super) fn record_test(
         let result = Event::RefuterLookedFor { question, observed, evidence: Vec::new() };
         return Ok(Decision { events: vec![answer, result], hint: None });
     }
-    let next_step = "Cite evidence that has a result. If it could not be checked, close the question with that reason.";
+    let next_step = "Choose the evidence for this result. If nobody could check it, record the result as inconclusive and say why.";
     let evidence = if observed == Observed::Yes {
         context.require_successful_evidence(evidence, next_step)
     } else {
@@ -229,7 +229,7 @@ pub(super) fn require_support(
         HypothesisState::Surviving(_) => Ok(()),
         HypothesisState::Contradicted => Err(context.invalid(
             format!(
-                "{id} is contradicted: it has a missed prediction or an unexplained contradiction"
+                "{id} is contradicted: a test did not have the expected result, or a contradiction is unexplained"
             ),
             "Resolve that first, citing evidence.",
         )),
@@ -256,9 +256,9 @@ pub(super) fn propose_cause(
         ));
     }
     if other.proposed.is_none() {
-        let next_step = "Add a refuter to the rival and test it first.";
+        let next_step = "Add a test to the rival, and record its result first.";
         return Err(
-            context.invalid(format!("{rival} is a hunch and has not been tested"), next_step)
+            context.invalid(format!("{rival} has not been tested"), next_step)
         );
     }
     require_support(context, existing)?;
@@ -335,8 +335,8 @@ impl Context<'_> {
         let existing = self.hypothesis(id)?;
         self.require_active(id)?;
         if existing.proposed.is_none() {
-            let next_step = "Add a refuter to make it a hypothesis.";
-            return Err(self.refuse(RefusalKind::Invalid, format!("{id} is a hunch"), next_step));
+            let next_step = "Add a test to it, or link a finding to it.";
+            return Err(self.refuse(RefusalKind::Invalid, format!("{id} has no test or finding yet"), next_step));
         }
         Ok(existing)
     }

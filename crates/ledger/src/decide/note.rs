@@ -84,7 +84,7 @@ pub(super) fn revise_paragraph(
             .all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base))
     {
         let why = "the edit is not based on a version of this paragraph";
-        return Err(context.invalid(why, "Reload the paragraph and save again; your text is kept."));
+        return Err(context.invalid(why, "Reload the note and save again; your text is kept."));
     }
     let cites = context.resolve_citations(&text)?;
     let unchanged = existing.heads == bases

@@ -17,7 +17,7 @@ pub(super) fn seal(context: &Context<'_>, new: &NewPrediction) -> Result<Decisio
     let about = context.optional_text("the subject", &new.about, MAX_SENTENCE_CHARS)?;
     if new.concerns.is_none() && about.is_empty() {
         let next_step = "Specify the query, dump or measurement that will decide it.";
-        return Err(context.invalid("the prediction has no subject", next_step));
+        return Err(context.invalid("the test has no subject", next_step));
     }
     build_sealed(context, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
@@ -68,7 +68,7 @@ fn build_sealed(
         scores: Vec::new(),
     };
     let hint = already_seen(context.state, &candidate).map(|id| {
-        format!("{id} already ran this query. {prediction} is saved but excluded from the hit rate, because the result was known.")
+        format!("{id} already ran this query. {prediction} is saved but does not count, because the result was known.")
     });
     // The run already stores the query.
     let concerns = concerns.filter(|_| run.is_none()).map(Box::new);
@@ -139,7 +139,7 @@ pub(super) fn score(
         [] if score == Score::NotDecidable => Vec::new(),
         _ => context.require_evidence(
             evidence,
-            "Cite evidence executed after the prediction was sealed.",
+            "Choose the evidence for this result. It must be newer than the test.",
         )?,
     };
     for id in &evidence {
@@ -147,13 +147,13 @@ pub(super) fn score(
             context.state.collected_at(*id).filter(|executed| *executed < existing.sealed.at)
         {
             let why = format!(
-                "{id} was executed on {} UTC, before {prediction} was sealed on {} UTC",
+                "{id} was executed on {} UTC, before {prediction} was added on {} UTC",
                 executed.day_time(),
                 existing.sealed.at.day_time()
             );
             return Err(context.invalid(
                 why,
-                "Run the query again and score the prediction with the new result.",
+                "Run the query again, and choose the new result as the evidence.",
             ));
         }
     }

@@ -81,12 +81,12 @@ pub(super) fn answer(
 ) -> Result<Decision, Refusal> {
     if let Some(hypothesis) = context.open_question(question)?.refutes {
         let why = format!(
-            "{question} would refute {hypothesis}, so the answer must state whether that was observed"
+            "the question is a test of {hypothesis}, so the answer must give the test's result"
         );
         return Err(context
-            .invalid(why, "Say on its page whether it was observed: yes, no, or can't tell."));
+            .invalid(why, "Say whether the evidence agrees with the hypothesis, rules it out or is inconclusive."));
     }
-    let next_step = "Cite the run, file or statement that answers it. If it could not be checked, close it with that reason.";
+    let next_step = "Choose the evidence for this answer. If it could not be checked, close it with that reason.";
     let evidence = context.require_evidence(evidence, next_step)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
@@ -126,7 +126,7 @@ pub(super) fn withdraw(
     let closing = Command::CloseQuestion { question, how, why: String::new() };
     may(context.state, context.permit.actor(), Act::Write(&closing))?;
     if !context.state.is_open(context.open_question(question)?) {
-        return Err(context.conflict(format!("{question} has an answer"), "Close it instead."));
+        return Err(context.conflict("it has an answer", "Close it instead."));
     }
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     let mark = Event::AttributeSet {

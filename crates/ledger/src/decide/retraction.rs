@@ -42,7 +42,7 @@ fn check_retractable(context: &Context<'_>, claim: AnyId) -> Result<(), Refusal>
         AnyId::EvidenceId(id) => drop(context.usable_evidence(id)?),
         AnyId::ParagraphId(_) => {
             return refuse(
-                format!("{claim} is a paragraph"),
+                format!("{claim} is a note"),
                 "Edit it instead. Earlier versions are kept.",
             );
         }
@@ -55,8 +55,8 @@ fn check_retractable(context: &Context<'_>, claim: AnyId) -> Result<(), Refusal>
         }
         AnyId::PredictionId(_) => {
             return refuse(
-                format!("{claim} is a prediction"),
-                "Score it instead. A miss is a valid result.",
+                format!("{claim} is a test"),
+                "Record its outcome instead. An unexpected result is valid too.",
             );
         }
         AnyId::ContradictionId(_) => {

@@ -25,7 +25,7 @@ pub(super) fn dispute(
     let disputed = state.dispute(test).map_or(0, |dispute| dispute.stamp.seq);
     let refuters = hypothesis.refuters.iter().filter(|refuter| refuter.question == test);
     if refuters.flat_map(|refuter| &refuter.looks).all(|result| result.stamp.seq < disputed) {
-        let why = format!("{test} has no undisputed result");
+        let why = "the test has no undisputed result";
         return Err(context.conflict(why, "Wait for its next result."));
     }
     let value = context.text("the reason", why, MAX_SENTENCE_CHARS)?;

@@ -53,9 +53,7 @@ pub(super) fn add_entries(
 fn warn_of_duplicate(context: &Context<'_>, new: &NewTimelineEntry) -> Option<String> {
     let original = find_similar(context.state, new.occurred, new.kind, &new.text, None)?;
     Some(format!(
-        "{} was added. It may duplicate {} ({}). If so, merge them.",
-        TimelineEntryId::next(&context.state.moments),
-        original.id,
+        "The entry was added. It may duplicate “{}”. If so, merge them.",
         one_line(&original.text, 80)
     ))
 }

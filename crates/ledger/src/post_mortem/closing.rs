@@ -87,7 +87,7 @@ pub(super) fn list_metrics(state: &State, in_report: &BTreeSet<AnyId>) -> Vec<Bl
     }
     if rate.hits + rate.misses > 0 {
         rows.push([
-            "Correct predictions".to_owned(),
+            "Tests that had the expected result".to_owned(),
             format!("{} of {}", rate.hits, rate.hits + rate.misses),
         ]);
     }

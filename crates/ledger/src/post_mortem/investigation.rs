@@ -115,7 +115,7 @@ pub(super) fn list_retractions(state: &State) -> Vec<Block> {
 
 pub(super) fn list_predictions(state: &State) -> Vec<Block> {
     let rows = state.predictions.values().map(|prediction| {
-        let mut outcome = score_of(state, prediction).map_or("Not scored".to_owned(), |scored| {
+        let mut outcome = score_of(state, prediction).map_or("Not recorded".to_owned(), |scored| {
             let label = match scored.score {
                 Score::Hit => "Correct",
                 Score::Miss => "Wrong",
@@ -134,7 +134,7 @@ pub(super) fn list_predictions(state: &State) -> Vec<Block> {
         );
         [prediction.id.to_string(), text, outcome, format_time(prediction.sealed.at)]
     });
-    table(["ID", "Prediction", "Outcome", "Recorded"], rows.collect())
+    table(["ID", "Expected result", "Outcome", "Recorded"], rows.collect())
 }
 
 pub(super) fn list_contradictions(state: &State) -> Vec<Block> {

@@ -17,7 +17,6 @@ mod samples;
 
 pub(super) use beliefs::Retracted;
 pub(super) use links::list_linked_ids;
-pub(super) use named::name_kind;
 pub(super) use numbering::resolve;
 pub(super) use provenance::{build_reference, place_proof};
 

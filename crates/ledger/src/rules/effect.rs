@@ -8,7 +8,9 @@ use crate::model::event::{Direction, Measurement};
 use crate::model::state::{Action, State};
 use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action};
 use crate::rules::assessment::Judgement;
-use evidence::display::{format_relative_change, format_rounded, format_significant};
+use crate::rules::evidence_title::{UNTITLED, title_evidence};
+use crate::text::escape_markdown;
+use evidence::display::{capitalize, format_relative_change, format_rounded, format_significant, format_value};
 use evidence::reading::reduce::MIN_POINTS;
 use evidence::secrets::mask;
 use evidence::time::Micros;
@@ -225,6 +227,9 @@ pub(crate) fn latest_possible_time(done: Micros) -> Micros {
     if done.0 % 60_000_000 == 0 { done.plus_secs(60) } else { done }
 }
 
+/// A reader still accepts "tripled" for a factor of 2.9, but not for 2.8.
+const MAX_FACTOR_ERROR: f64 = 0.05;
+
 /// One series before and after an action.
 #[derive(Clone, Copy, Debug)]
 pub struct SeriesChange<'a> {
@@ -282,22 +287,53 @@ impl SeriesChange<'_> {
                 self.sample_size_caveat()
             );
         }
-        let ranges = median_range(self.before).zip(median_range(self.after));
-        let may_be_equal = ranges.is_some_and(|(old, new)| new.0 <= old.1 && old.0 <= new.1);
-        let verb = match self.beyond {
-            Some(Direction::Up) if may_be_equal => "probably rose",
-            Some(Direction::Down) if may_be_equal => "probably fell",
-            Some(Direction::Up) => "rose",
-            Some(Direction::Down) => "fell",
-            None if self.has_enough_points() => "did not change beyond its earlier variation,",
-            None => "went",
-        };
         format!(
-            "{verb} from {} to {}, {}",
+            "{} from {} to {}, {}",
+            self.choose_verb(),
             format_measured(&self.before.median),
             format_measured(&self.after.median),
             self.difference()
         )
+    }
+
+    /// For example, `tripled, from 11,728/s to 35,000/s`.
+    fn describe_plainly(&self, unit: &str) -> String {
+        let [from, to] = [self.before, self.after].map(|window| {
+            let median = parse_finite(&window.median);
+            median.map_or_else(|| window.median.clone(), |value| format_value(value, unit))
+        });
+        let change = match self.name_multiple() {
+            _ if from == to => format!("stayed at {to}"),
+            Some(verb) => format!("{verb}, from {from} to {to}"),
+            None => format!("{} from {from} to {to}", self.choose_verb()),
+        };
+        escape_markdown(&change) + &self.sample_size_caveat()
+    }
+
+    fn may_be_equal(&self) -> bool {
+        let ranges = median_range(self.before).zip(median_range(self.after));
+        ranges.is_some_and(|(old, new)| new.0 <= old.1 && old.0 <= new.1)
+    }
+
+    fn choose_verb(&self) -> &'static str {
+        match self.beyond {
+            Some(Direction::Up) if self.may_be_equal() => "probably rose",
+            Some(Direction::Down) if self.may_be_equal() => "probably fell",
+            Some(Direction::Up) => "rose",
+            Some(Direction::Down) => "fell",
+            None if self.has_enough_points() => "did not change beyond its earlier variation,",
+            None => "went",
+        }
+    }
+
+    /// The everyday verb for a certain change by a round factor.
+    fn name_multiple(&self) -> Option<&'static str> {
+        self.beyond.filter(|_| !self.may_be_equal())?;
+        let before = parse_finite(&self.before.median).filter(|median| *median > 0.0)?;
+        let ratio = parse_finite(&self.after.median)? / before;
+        let verbs = [(0.5, "halved"), (2.0, "doubled"), (3.0, "tripled")];
+        let is_near = |factor: f64| (ratio / factor - 1.0).abs() <= MAX_FACTOR_ERROR;
+        verbs.into_iter().find_map(|(factor, verb)| is_near(factor).then_some(verb))
     }
 }
 
@@ -383,12 +419,35 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     {
         return format!("the median {}", item.describe());
     }
+    list_changes(before, after, &|item| item.describe())
+}
+
+/// Like [`describe_change`], but as a sentence for a screen. It names the metric and its unit, and
+/// leaves out the statistics.
+pub fn describe_change_plainly(state: &State, before: &Measurement, after: &Measurement) -> String {
+    let unit = state.find_unit(after.evidence).unwrap_or_default();
+    if let [item] = compare_series(before, after).as_slice()
+        && item.name.is_empty()
+    {
+        let title = state.evidence.get(&after.evidence).map(|record| title_evidence(state, record));
+        let subject = escape_markdown(title.as_deref().unwrap_or(UNTITLED));
+        return format!("{subject} {}.", item.describe_plainly(unit));
+    }
+    format!("{}.", capitalize(&list_changes(before, after, &|item| item.describe_plainly(unit))))
+}
+
+fn list_changes(
+    before: &Measurement,
+    after: &Measurement,
+    describe: &dyn Fn(&SeriesChange<'_>) -> String,
+) -> String {
+    let changes = compare_series(before, after);
     let (comparable, sparse): (Vec<&SeriesChange<'_>>, Vec<&SeriesChange<'_>>) =
         changes.iter().partition(|item| item.has_enough_points());
     let beyond = comparable.iter().filter(|item| item.beyond.is_some()).count();
     let describe_all = |group: &[&SeriesChange<'_>]| {
         join_truncated(
-            group.iter().map(|item| format!("{} {}", quote_name(item.name), item.describe())),
+            group.iter().map(|item| format!("{} {}", quote_name(item.name), describe(item))),
         )
     };
     let mut parts = match (comparable.len(), beyond) {
@@ -490,6 +549,20 @@ mod tests {
             describe_change(&before, &after),
             "the median rose from 11,870 to 33,100, +21,200 (95% CI +20,400 to +24,900), 2.79×"
         );
+    }
+
+    #[test]
+    fn a_plain_sentence_names_a_round_factor_only_if_it_is_near_and_certain() {
+        let before = measured(["90", "100", "110"], Some(["95", "105"]));
+        let describe = |after: [&str; 3]| {
+            let after = measured(after, Some([after[0], after[2]]));
+            compare_series(&before, &after)[0].describe_plainly("")
+        };
+        assert_eq!(describe(["280", "298", "310"]), "tripled, from 100 to 298");
+        assert_eq!(describe(["45", "51", "55"]), "halved, from 100 to 51");
+        assert_eq!(describe(["240", "250", "260"]), "rose from 100 to 250");
+        assert_eq!(describe(["100", "200", "260"]), "probably rose from 100 to 200");
+        assert_eq!(describe(["90", "100", "110"]), "stayed at 100");
     }
 
     #[test]

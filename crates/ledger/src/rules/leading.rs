@@ -84,7 +84,7 @@ pub(crate) fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Opt
     let open = list_open_contradictions(state, hypothesis.id);
     let ids: Vec<String> = open.map(|contradiction| contradiction.id.to_string()).collect();
     if ids.is_empty() {
-        return Some("Contradicted by a missed prediction".to_owned());
+        return Some("Contradicted by a test".to_owned());
     }
     Some(format!("Contradicted by {}", ids.join(", ")))
 }

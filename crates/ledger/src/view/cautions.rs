@@ -113,7 +113,7 @@ impl Cautions {
                 id: action.id,
                 label: verdict.name(),
                 notes: verdict.list_caveats().join("; "),
-                figures: verdict.describe_figures().unwrap_or_default(),
+                figures: verdict.describe_figures_plainly().unwrap_or_default(),
                 is_still_failing: verdict.choose_shown_status() != verdict.status,
                 means: state.find_assessment(action).map(format_means),
             });

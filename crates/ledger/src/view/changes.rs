@@ -11,9 +11,10 @@ use crate::replay::apply::{Content, Entry};
 use crate::rules::episodes::{ChartLevel, SetAside};
 use crate::rules::scope::{Origin, RuleChoice, Scope};
 use crate::rules::{HypothesisState, state_of};
-use crate::text::{Prose, one_line};
+use crate::text::{Prose, escape_markdown, one_line};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, describe_result, evidence_title};
+use crate::view::item_title::item_title;
 use crate::view::parts::{Person, ResultKind, count};
 use crate::view::report_changes::describe_report_change;
 use evidence::time::Micros;
@@ -77,6 +78,10 @@ pub fn changes(
         match describe(&context, &entry.event) {
             Some(_) if rows.len() >= MAX_ROWS && !is_retraction(&entry.event) => left_out += 1,
             Some((id, did, text)) => {
+                // Without its ID, only its words tell which item a row is about.
+                let unnamed = id.filter(|id| text.is_empty() && !id.is_shown());
+                let title = unnamed.and_then(|id| item_title(after, id));
+                let text = title.map_or(text, |title| escape_markdown(&title));
                 let by = context.person(&entry.actor);
                 rows.push(ChangeRow {
                     seq: entry.seq,
@@ -297,8 +302,8 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             };
             item_row(*finding, label, new)
         }
-        Event::ClaimRetracted { retraction, claim, why, .. } => {
-            item_row(*claim, "retracted", &format!("{retraction} {why}"))
+        Event::ClaimRetracted { claim, why, .. } => {
+            item_row(*claim, "retracted", why)
         }
         Event::ClaimsAffirmed { claims, why } => {
             let ids: Vec<String> =
@@ -306,13 +311,14 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             row(None, "reaffirmed", &format!("{} {why}", ids.join(", ")))
         }
         Event::HunchNoted { hypothesis, text, .. } => {
-            item_row(*hypothesis, "noted as a hunch", text)
+            item_row(*hypothesis, "added", text)
         }
         Event::HypothesisProposed { hypothesis, text, .. } => {
             item_row(*hypothesis, "proposed", text)
         }
         Event::RefuterAdded { hypothesis, question } => {
-            item_row(*hypothesis, "would be refuted by", &question.to_string())
+            let test = context.state.questions.get(question)?;
+            item_row(*hypothesis, "test added", &test.text)
         }
         Event::RefuterLookedFor { question, observed, .. } => {
             let refutes =
@@ -323,7 +329,7 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
                 Observed::CantTell => "checked, inconclusive",
             };
             let text =
-                refutes.map_or_else(String::new, |hypothesis| format!("would refute {hypothesis}"));
+                refutes.map_or_else(String::new, |hypothesis| format!("a test of {hypothesis}"));
             item_row(*question, label, &text)
         }
         Event::HypothesisRelated { hypothesis, relation, other } => {
@@ -358,12 +364,12 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
 fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
         Event::AbsenceExcused { evidence, why } => item_row(*evidence, "has no known event", why),
-        Event::PredictionSealed { prediction, text, .. } => item_row(*prediction, "sealed", text),
+        Event::PredictionSealed { prediction, text, .. } => item_row(*prediction, "test added", text),
         Event::PredictionScored { prediction, score, why, .. } => {
             let label = match score {
-                Score::Hit => "scored, a hit",
-                Score::Miss => "scored, a miss",
-                Score::NotDecidable => "scored, can't be decided",
+                Score::Hit => "tested, as expected",
+                Score::Miss => "tested, not as expected",
+                Score::NotDecidable => "tested, inconclusive",
             };
             item_row(*prediction, label, why)
         }

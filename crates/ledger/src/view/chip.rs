@@ -63,10 +63,15 @@ pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
 }
 
 impl Chip {
-    /// The `kind` for a screen. That of a hypothesis includes its state, under an older name that
-    /// only the API keeps.
+    /// The `kind` for a screen. Only the API keeps the older names of some kinds, and the state
+    /// that the `kind` of a hypothesis includes.
     pub fn name_kind(&self) -> &str {
-        if matches!(self.id, AnyId::HypothesisId(_)) { "hypothesis" } else { &self.kind }
+        match self.id {
+            AnyId::HypothesisId(_) => "hypothesis",
+            AnyId::PredictionId(_) => "test",
+            AnyId::ParagraphId(_) => "note",
+            _ => &self.kind,
+        }
     }
 }
 

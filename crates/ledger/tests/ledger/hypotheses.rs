@@ -69,7 +69,7 @@ fn a_hypothesis_without_a_refuter_is_refused() {
     );
     assert_eq!(
         (refusal.kind, refusal.why.as_str()),
-        (RefusalKind::Invalid, "a hypothesis needs an observation that would refute it")
+        (RefusalKind::Invalid, "no test is given")
     );
 }
 
@@ -117,7 +117,7 @@ fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
     );
     assert_eq!(
         expect_refusal(&mut fixture, &propose("The threads starve it.")).why,
-        "Q-1 is already a refuter of H-1"
+        "Q-1 is already a test of H-1"
     );
 }
 
@@ -147,7 +147,7 @@ fn hunch_cannot_be_demoted() {
         &mut fixture,
         &Command::DemoteHypothesis { hypothesis: H1, why: "No.".into() },
     );
-    assert_eq!(refusal.why, "H-1 is a hunch");
+    assert_eq!(refusal.why, "H-1 has no test or finding yet");
 }
 
 #[test]
@@ -178,7 +178,7 @@ fn refuter_rejects_a_plain_answer() {
     );
     assert_eq!(
         refusal.why,
-        "Q-1 would refute H-1, so the answer must state whether that was observed"
+        "the question is a test of H-1, so the answer must give the test's result"
     );
 }
 
@@ -195,7 +195,7 @@ fn finding_can_record_a_refuter_result() {
         observed,
     };
     let hint = fixture.execute(&person("max"), finding(None)).hint;
-    assert_eq!(hint.as_deref(), Some("Q-1 stays open until you say whether this rules out H-1."));
+    assert_eq!(hint.as_deref(), Some("The test stays open until you say whether this rules out H-1."));
     fixture.execute(&person("max"), finding(Some(Observed::Yes)));
     assert_eq!(state(&fixture, H1), HypothesisState::Refuted);
 }
@@ -281,7 +281,7 @@ fn ordinary_question_cannot_be_tested_as_a_refuter() {
     let evidence = fixture.run_query(Outcome::Value, "1");
     assert_eq!(
         expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![evidence])).why,
-        "Q-1 is not a refuter of any hypothesis"
+        "Q-1 is not a test of any hypothesis"
     );
 }
 
@@ -479,7 +479,7 @@ fn a_finding_without_a_verdict_leaves_the_test_open() {
     };
     let result = fixture.execute(&person("max"), finding);
     assert_eq!(ids(&result), ["F-1"]);
-    assert!(result.hint.expect("a hint").starts_with("Q-1 stays open"));
+    assert!(result.hint.expect("a hint").starts_with("The test stays open"));
     assert_eq!(fixture.state.questions[&Q1].answers, []);
 }
 

@@ -133,7 +133,7 @@ fn retracted_claim_cannot_be_reaffirmed() {
         .expect_err("already retracted");
     assert_eq!(
         (refusal.kind, refusal.why.as_str()),
-        (RefusalKind::Conflict, "F-1 was already retracted, see R-1")
+        (RefusalKind::Conflict, "F-1 was already retracted")
     );
 }
 
@@ -185,7 +185,7 @@ fn retracted_evidence_cannot_support_a_new_finding() {
     let refusal = fixture
         .try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)]))
         .expect_err("already retracted");
-    assert_eq!(refusal.why, "E-1 was retracted, see R-1");
+    assert_eq!(refusal.why, "E-1 was retracted");
 }
 
 const ITEMS_PER_KIND: u32 = 7;

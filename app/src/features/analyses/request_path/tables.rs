@@ -3,7 +3,7 @@
 use super::labels::{gauge_status, list_timers, timer_status};
 use crate::features::analyses::controls::write_button;
 use crate::features::analyses::panels::{card, disclosure, table};
-use crate::ui::chip::chip_list;
+use crate::ui::chip::{chip_list, worded_chip};
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
 use api::records::QueueMapPage;
@@ -104,7 +104,7 @@ pub(super) fn next_checks(
 
 fn check_status(data: &QueueMapPage, check: &Check, chips: Signal<Chips>) -> AnyView {
     match (data.on_record(&check.ask), data.asked(&check.ask)) {
-        ([], Some(question)) => ("Asked ", chip_list([question], chips)).into_any(),
+        ([], Some(question)) => worded_chip(question, "Asked".to_owned()),
         ([], None) => {
             let stream = data.people.as_ref().filter(|_| check.by_hand).or(data.stream.as_ref());
             let stream = stream.map_or("", |key| &key.0);

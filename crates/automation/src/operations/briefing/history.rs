@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct FaultHistory {
-    /// Such as `QueueFull: 9th time since 22 Dec`.
+    /// Such as `QueueFull: 9 episodes since 22 Dec`.
     summary: Option<String>,
     /// What the history cannot tell.
     caveats: Option<String>,

@@ -50,7 +50,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
             format!("assigning {item}")
         }
         Command::SetAttributes { item: Some(item), .. } | Command::EditText { item, .. } => {
-            format!("editing {item}")
+            format!("editing {}", item.mention())
         }
         Command::Trap(TrapCommand::Save(_)) => "saving a trap".to_owned(),
         Command::Trap(TrapCommand::Share { .. }) => "changing where a trap applies".to_owned(),
@@ -70,13 +70,13 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::StartPass { .. } => "starting a pass".to_owned(),
         Command::EndPass(_) => "ending the pass".to_owned(),
         Command::AskQuestion { stream, .. } => format!("asking stream {stream} a question"),
-        Command::SeeQuestion { question } => format!("marking {question} as seen"),
-        Command::TakeQuestion { question } => format!("taking {question}"),
-        Command::ReassignQuestion { question, .. } => {
-            format!("sending {question} to another stream")
+        Command::SeeQuestion { .. } => "marking the question as seen".to_owned(),
+        Command::TakeQuestion { .. } => "taking the question".to_owned(),
+        Command::ReassignQuestion { .. } => {
+            "sending the question to another stream".to_owned()
         }
-        Command::AnswerQuestion { question, .. } => format!("answering {question}"),
-        Command::CloseQuestion { question, .. } => format!("closing {question}"),
+        Command::AnswerQuestion { .. } => "answering the question".to_owned(),
+        Command::CloseQuestion { .. } => "closing the question".to_owned(),
         Command::AskQuery { query, .. } if query.ask.is_calculation() => "calculating".to_owned(),
         Command::AskQuery { source, .. } => format!("querying source {source}"),
         Command::KeepTry { source, .. } => format!("recording an unsent query for source {source}"),
@@ -90,16 +90,16 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
             format!("checking the fix for {finding}")
         }
         Command::RetractClaim { claim, .. } | Command::RetractWithReasons { claim, .. } => {
-            format!("retracting {claim}")
+            format!("retracting {}", claim.mention())
         }
         Command::AffirmClaims { claims, .. } => {
-            let names: Vec<String> = claims.iter().map(ToString::to_string).collect();
+            let names: Vec<String> = claims.iter().map(|claim| claim.mention()).collect();
             format!("reaffirming {}", names.join(", "))
         }
-        Command::NoteHunch { .. } => "noting a hunch".to_owned(),
+        Command::NoteHunch { .. } => "adding a hypothesis".to_owned(),
         Command::ProposeHypothesis { .. } => "proposing a hypothesis".to_owned(),
-        Command::AddRefuters { hypothesis, .. } => format!("adding a refuter to {hypothesis}"),
-        Command::LookFor { question, .. } => format!("recording whether {question} was observed"),
+        Command::AddRefuters { hypothesis, .. } => format!("adding a test to {hypothesis}"),
+        Command::LookFor { .. } => "recording the test's result".to_owned(),
         Command::RelateHypothesis { hypothesis, other, .. } => {
             format!("relating {hypothesis} to {other}")
         }
@@ -108,12 +108,12 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::RateEvidence { hypothesis, evidence, .. } => {
             format!("rating {evidence} for {hypothesis}")
         }
-        Command::ExpectAnswer { question, hypothesis, .. } => {
-            format!("expecting an answer to {question} under {hypothesis}")
+        Command::ExpectAnswer { hypothesis, .. } => {
+            format!("expecting an answer under {hypothesis}")
         }
         Command::ExcuseAbsence { evidence, .. } => format!("waiving the control for {evidence}"),
-        Command::SealPrediction(_) => "sealing a prediction".to_owned(),
-        Command::ScorePrediction { prediction, .. } => format!("scoring {prediction}"),
+        Command::SealPrediction(_) => "adding a test".to_owned(),
+        Command::ScorePrediction { prediction, .. } => format!("recording the outcome of {prediction}"),
         Command::NoteContradiction { .. } => "noting a contradiction".to_owned(),
         Command::ExplainContradiction { contradiction, .. } => {
             format!("explaining {contradiction}")
@@ -126,11 +126,11 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::WriteImpact { .. } => "writing the impact".to_owned(),
         Command::WriteStand { .. } => "writing the status summary".to_owned(),
         Command::SetUpdateDue { .. } => "setting when the next update is due".to_owned(),
-        Command::WriteParagraph { .. } => "adding a paragraph".to_owned(),
-        Command::ReviseParagraph { paragraph, .. } => format!("saving {paragraph}"),
+        Command::WriteParagraph { .. } => "adding a note".to_owned(),
+        Command::ReviseParagraph { .. } => "saving the note".to_owned(),
         Command::AddMoments { .. } => "adding timeline entries".to_owned(),
-        Command::Moment(TimelineEntryCommand::Correct { moment: entry, .. }) => {
-            format!("correcting {entry}")
+        Command::Moment(TimelineEntryCommand::Correct { .. }) => {
+            "correcting the timeline entry".to_owned()
         }
         Command::Moment(TimelineEntryCommand::Name { milestone, .. }) => {
             format!("setting the milestone \"{}\"", milestone.as_str())
@@ -157,11 +157,11 @@ fn describe_action(command: &ActionCommand) -> String {
 fn describe_document(command: &DocumentCommand) -> String {
     match command {
         DocumentCommand::Write { .. } => "writing a part of the post-mortem".to_owned(),
-        DocumentCommand::Pin { id, pinned: true } => format!("including {id} in the post-mortem"),
+        DocumentCommand::Pin { id, pinned: true } => format!("including {} in the post-mortem", id.mention()),
         DocumentCommand::Pin { id, pinned: false } => {
-            format!("leaving {id} out of the post-mortem")
+            format!("leaving {} out of the post-mortem", id.mention())
         }
-        DocumentCommand::Comment { on, .. } => format!("commenting on {on}"),
+        DocumentCommand::Comment { on, .. } => format!("commenting on {}", on.mention()),
         DocumentCommand::SetAlias { .. } => "setting an alias".to_owned(),
         DocumentCommand::Publish { .. } => "publishing the post-mortem".to_owned(),
         DocumentCommand::Sign { version } => format!("signing version {version}"),

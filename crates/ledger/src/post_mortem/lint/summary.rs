@@ -9,7 +9,7 @@ use super::{Lint, Place, WordingFault, list_gaps};
 use crate::id::AnyId;
 use crate::model::event::{IncidentState, Milestone};
 use crate::model::state::{FollowUp, State};
-use crate::post_mortem::references::{name_kind, summarize_item};
+use crate::post_mortem::references::summarize_item;
 use crate::post_mortem::unmatched::CheckedSection;
 use crate::post_mortem::{Doubt, NumberPoints};
 use crate::text::{escape_markdown, one_line};
@@ -106,7 +106,7 @@ fn write_section_line(section: &CheckedSection) -> String {
 fn write_line(state: &State, place: Place, faults: &[String]) -> String {
     let faults = faults.join("; it ");
     let Place::Thing(id) = place else { return format!("{} {faults}.", place.label()) };
-    let sentence = format!("{} {id} {faults}.", name_kind(id));
+    let sentence = format!("{} {id} {faults}.", id.name_kind());
     match find_excerpt(state, id) {
         Some(excerpt) => format!("{sentence} “{excerpt}”"),
         None => sentence,

@@ -64,7 +64,7 @@ impl Rewriter<'_> {
             self.rewrite_text(&mut text, scope);
             self.caution_row(id, std::slice::from_mut(&mut text), scope);
             pending.extend(list_named(state, &text));
-            rows.insert(id, [id.to_string(), name_kind(id).to_owned(), text.0]);
+            rows.insert(id, [id.to_string(), id.name_kind().to_owned(), text.0]);
         }
         let blocks = table(["ID", "Kind", "Text"], rows.into_values().collect());
         to_appendix(section("named-items", "items named in the text", blocks))
@@ -78,20 +78,4 @@ fn list_named(state: &State, text: &Prose) -> BTreeSet<AnyId> {
         _ => None,
     };
     tokenize(&text.0).into_iter().filter_map(to_id).collect()
-}
-
-pub(in crate::post_mortem) fn name_kind(id: AnyId) -> &'static str {
-    match id {
-        AnyId::EvidenceId(_) => "Evidence",
-        AnyId::FindingId(_) => "Finding",
-        AnyId::HypothesisId(_) => "Hypothesis",
-        AnyId::QuestionId(_) => "Question",
-        AnyId::RetractionId(_) => "Retraction",
-        AnyId::ParagraphId(_) => "Note",
-        AnyId::MomentId(_) => "Timeline entry",
-        AnyId::PredictionId(_) => "Prediction",
-        AnyId::ContradictionId(_) => "Contradiction",
-        AnyId::ActionId(_) => "Action",
-        AnyId::FollowUpId(_) => "Follow-up",
-    }
 }

@@ -14,7 +14,7 @@ use crate::model::event::StatedOutcome;
 use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
-    MeasurementStage, Verdict, describe_change, describe_effect, early_verdict,
+    MeasurementStage, Verdict, describe_change, describe_change_plainly, describe_effect, early_verdict,
     find_competing_change, measurement_stage,
 };
 
@@ -78,6 +78,15 @@ impl ActionVerdict<'_> {
             Some(assessment) => Some(VerdictSentence::new(self.state, &assessment).to_markup()),
             None => self.describe_change(),
         }
+    }
+
+    /// Like [`Self::describe_figures`], for a page that has the statistics in a table.
+    pub(crate) fn describe_figures_plainly(&self) -> Option<String> {
+        if self.state.find_assessment(self.action).is_some() {
+            return self.describe_figures();
+        }
+        let (_, before, after) = self.action.measured.as_ref()?;
+        Some(describe_change_plainly(self.state, before, after))
     }
 
     /// What follows the action's text in a title.

@@ -58,7 +58,7 @@ impl Background {
         self.recurrence.is_some() || self.drift.is_some() || self.chronic_since.is_some()
     }
 
-    /// Such as `9th time since 22 Dec`. `None` for a first episode whose start is known.
+    /// Such as `9 episodes since 22 Dec`. `None` for a first episode whose start is known.
     pub fn describe_episodes(&self) -> Option<String> {
         match &self.recurrence {
             Some(recurrence) => Some(recurrence.describe()),
@@ -66,7 +66,7 @@ impl Background {
         }
     }
 
-    /// Plain text, such as `QueueFull: 9th time since 22 Dec`. `None` unless it is notable.
+    /// Plain text, such as `QueueFull: 9 episodes since 22 Dec`. `None` unless it is notable.
     pub fn summarize(&self) -> Option<String> {
         let count = self.describe_episodes();
         let facts = Vec::from_iter(count.into_iter().chain(self.drift.map(Drift::describe)));

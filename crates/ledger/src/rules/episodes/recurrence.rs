@@ -1,7 +1,7 @@
 //! Counts the episodes of a fault that recurs, and says when a pause is too short to prove anything.
 
 use super::{Episode, Lane, Lanes};
-use evidence::display::format_duration;
+use evidence::display::{format_count, format_duration};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
@@ -29,24 +29,17 @@ pub struct Quiet {
 }
 
 impl Recurrence {
-    /// Such as `9th time since 22 Dec`, or `3rd time in 28 min` if all began on one day.
+    /// Such as `9 episodes since 22 Dec`, or `3 episodes in 28 min` if all began on one day.
     pub fn describe(&self) -> String {
-        let count = self.episodes.len();
-        let ending = match (count % 100, count % 10) {
-            (11..=13, _) => "th",
-            (_, 1) => "st",
-            (_, 2) => "nd",
-            (_, 3) => "rd",
-            _ => "th",
-        };
+        let count = format_count(self.episodes.len(), "episode");
         if let Some(last) = self.episodes.last().filter(|last| last.began.day() == self.since.day())
         {
             let span = format_duration(last.began.0 - self.since.0);
-            return format!("{count}{ending} time in {span}");
+            return format!("{count} in {span}");
         }
         let time = self.since.short();
         let day = time.rsplit_once(' ').map_or(time.as_str(), |(day, _)| day);
-        format!("{count}{ending} time since {day}")
+        format!("{count} since {day}")
     }
 }
 
@@ -130,14 +123,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_count_is_an_english_ordinal() {
-        for ordinal in ["2nd", "3rd", "4th", "11th", "12th", "13th", "21st", "102nd", "111th"] {
-            let count = ordinal.trim_end_matches(char::is_alphabetic).parse().unwrap();
-            for (secs, period) in [(28 * 60, "in 28 min"), (86_400, "since 1 Jan")] {
-                let episode = Episode { began: Micros::from_secs(secs), ..Episode::default() };
-                let recurrence = Recurrence { episodes: vec![episode; count], since: Micros(0) };
-                assert_eq!(recurrence.describe(), format!("{ordinal} time {period}"));
-            }
+    fn episodes_of_one_day_have_a_span_and_others_a_date() {
+        for (secs, text) in [(28 * 60, "3 episodes in 28 min"), (86_400, "3 episodes since 1 Jan")] {
+            let episode = Episode { began: Micros::from_secs(secs), ..Episode::default() };
+            let recurrence = Recurrence { episodes: vec![episode; 3], since: Micros(0) };
+            assert_eq!(recurrence.describe(), text);
         }
     }
 }

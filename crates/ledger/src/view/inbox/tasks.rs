@@ -205,7 +205,7 @@ fn list_predictions(inbox: &Inbox<'_>) -> Vec<Message> {
         let has_result = run.is_some_and(|run| run.executed_at().is_some());
         if has_result && score_of(state, prediction).is_none() {
             let item = Some(prediction.id.into());
-            let heading = "Record whether your prediction matched".to_owned();
+            let heading = "Record the outcome of your test".to_owned();
             tasks.push(inbox.address(Kind::UnscoredPrediction, item, &prediction.sealed, heading));
         }
     }
