@@ -43,7 +43,7 @@ async function pointAt(page, fraction) {
 test("entries are listed, grouped, filtered and downloaded", async (t) => {
   const page = await open(t, `${hours(12, 18)}&lanes=broker`);
   const names = (await marks(page)).join("\n");
-  assert.match(names, /^10 Sep 13:18 to 15:49, impact M-12: broker-a was blocked/m);
+  assert.match(names, /^10 Sep 13:18 to 15:49, impact: broker-a was blocked/m);
   assert.match(names, /^10 Sep 17:41:14, mitigation A-2: Stop the 8/m);
   assert.ok((await page.locator(".timeline svg > text").allTextContents()).includes("broker A"));
   assert.match(await entry(page, "We restored the node").innerText(), /15:31–15:49\s+Mitigation.*E-75/s);

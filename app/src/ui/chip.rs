@@ -57,7 +57,13 @@ pub fn chip_list(ids: impl IntoIterator<Item = impl Into<AnyId>>, chips: Signal<
     ids.into_iter().map(|id| view! { <Chip id chips/> " " }).collect_view().into_any()
 }
 
-fn render(slug: Option<&Slug>, id: AnyId, line: Option<u32>, status: ItemStatus, text: String) -> AnyView {
+fn render(
+    slug: Option<&Slug>,
+    id: AnyId,
+    line: Option<u32>,
+    status: ItemStatus,
+    text: String,
+) -> AnyView {
     let base = slug.map(|slug| format!("/i/{slug}/")).unwrap_or_default();
     let href = match line {
         Some(line) => format!("{base}{id}#line-{line}"),

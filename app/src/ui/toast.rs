@@ -124,9 +124,8 @@ fn describe_saved(id: AnyId) -> AnyView {
     let href = use_context::<Slug>().map(|slug| format!("/i/{slug}/{id}"));
     let text = move || match id {
         AnyId::RetractionId(id) => {
-            let find_kind = || {
-                Some(live?.room.read().as_ref()?.state.retractions.get(&id)?.claim.name_kind())
-            };
+            let find_kind =
+                || Some(live?.room.read().as_ref()?.state.retractions.get(&id)?.claim.name_kind());
             format!("{} retracted", find_kind().unwrap_or("Claim"))
         }
         _ if id.is_shown() => format!("{id} saved"),

@@ -106,9 +106,8 @@ pub(super) fn render_predictions(
         let text = move || chips.read().get(&AnyId::from(id)).map(|chip| chip.text.clone());
         view! { <p>{text} " " {id_chip(id)} " " {score_badge(Some(score))}</p> }
     };
-    (!predictions.is_empty()).then(|| {
-        section("Tests", predictions.into_iter().map(render).collect_view().into_any())
-    })
+    (!predictions.is_empty())
+        .then(|| section("Tests", predictions.into_iter().map(render).collect_view().into_any()))
 }
 
 pub fn render_contradictions(rows: Vec<ContradictionRow>, chips: Signal<Chips>) -> Option<AnyView> {

@@ -16,9 +16,10 @@ pub(super) fn render_resting_items(slug: Slug, claim: AnyId) -> AnyView {
     let content = move || {
         Some(match preview.get()? {
             Ok(items) => render_list(items),
-            Err(error) => {
-                notice(Tone::Warning, format!("Could not list what rests on {}: {error}", claim.mention()))
-            }
+            Err(error) => notice(
+                Tone::Warning,
+                format!("Could not list what rests on {}: {error}", claim.mention()),
+            ),
         })
     };
     let title = format!("What rests on {}", claim.mention());
@@ -47,7 +48,9 @@ fn render_list(mut items: Vec<RestingItem>) -> AnyView {
 /// The IDs are not links, because following one would discard the form.
 fn render_rows(items: Vec<RestingItem>) -> AnyView {
     let rows = items.into_iter().map(|RestingItem { label, text, id, .. }| {
-        let mark = id.filter(|id| id.is_shown()).map(|id| view! { " " <span class="chip">{id.to_string()}</span> });
+        let mark = id
+            .filter(|id| id.is_shown())
+            .map(|id| view! { " " <span class="chip">{id.to_string()}</span> });
         view! { <li><span class="meta">{label}</span> " " <span>{text} {mark}</span></li> }
     });
     view! { <ul>{rows.collect_view()}</ul> }.into_any()

@@ -112,7 +112,8 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
             <ItemPicker name="evidence" label kinds value/>
         </DialogForm>
     };
-    let title = if question.refutes.is_some() { "Record the test's result" } else { "Answer the question" };
+    let title =
+        if question.refutes.is_some() { "Record the test's result" } else { "Answer the question" };
     Dialog::new(title, form)
 }
 

@@ -39,8 +39,7 @@ pub(crate) fn render_question_content(
     row: QuestionRow,
     chips: Signal<Chips>,
 ) -> AnyView {
-    let actions =
-        page.map(|page| menu("Actions for this question", list_actions(page, &row)));
+    let actions = page.map(|page| menu("Actions for this question", list_actions(page, &row)));
     let query = page.and_then(|page| render_query_link(page, &row, "link"));
     let find_status = use_question_status(row.id);
     let verdict = move || find_status().map(render_status);

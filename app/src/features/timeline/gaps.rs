@@ -1,7 +1,7 @@
 //! The dialog that lists the longest periods without an entry.
 
 use crate::format::span;
-use crate::ui::chip::{worded_chip, named_item};
+use crate::ui::chip::{named_item, worded_chip};
 use crate::ui::dialog::{Dialog, DialogRequest, dialog_button, dialog_url};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};

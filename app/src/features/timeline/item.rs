@@ -67,7 +67,8 @@ fn render_merged(id: TimelineEntryId, merged_into: AnyId, can_write: bool) -> An
             </CommandForm>
         }
     });
-    let original = if merged_into.is_shown() { merged_into.to_string() } else { "another entry".to_owned() };
+    let original =
+        if merged_into.is_shown() { merged_into.to_string() } else { "another entry".to_owned() };
     (notice(Tone::Info, ("Merged into ", worded_chip(merged_into, original))), undo).into_any()
 }
 

@@ -147,10 +147,12 @@ fn render_origin(origin: TrapOrigin) -> AnyView {
     match origin {
         TrapOrigin::Catalog => ().into_any(),
         TrapOrigin::ThisIncident { retraction, shared: true } => {
-            (badge(Tone::Success, Icon::Ok, "Every incident"), link_retraction(retraction)).into_any()
+            (badge(Tone::Success, Icon::Ok, "Every incident"), link_retraction(retraction))
+                .into_any()
         }
         TrapOrigin::ThisIncident { retraction, shared: false } => {
-            (badge(Tone::Info, Icon::Flag, "This incident only"), link_retraction(retraction)).into_any()
+            (badge(Tone::Info, Icon::Flag, "This incident only"), link_retraction(retraction))
+                .into_any()
         }
         TrapOrigin::OtherIncident { retraction, slug: Some(slug) } => {
             let url = format!("/i/{slug}/{retraction}");

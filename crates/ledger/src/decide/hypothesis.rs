@@ -63,9 +63,7 @@ fn push_refuters(
     if refuters.is_empty() {
         let next_step = "Say what would prove the hypothesis wrong, and which stream checks it. Examples: it was there \
                     before onset; a peer without it stalls too; removing it changes nothing; more of it is not worse.";
-        return Err(
-            context.invalid("no test is given", next_step)
-        );
+        return Err(context.invalid("no test is given", next_step));
     }
     if refuters.len() > MAX_REFUTERS {
         let why =
@@ -257,9 +255,7 @@ pub(super) fn propose_cause(
     }
     if other.proposed.is_none() {
         let next_step = "Add a test to the rival, and record its result first.";
-        return Err(
-            context.invalid(format!("{rival} has not been tested"), next_step)
-        );
+        return Err(context.invalid(format!("{rival} has not been tested"), next_step));
     }
     require_support(context, existing)?;
     if !was_tested(context.state, other) {
@@ -336,7 +332,11 @@ impl Context<'_> {
         self.require_active(id)?;
         if existing.proposed.is_none() {
             let next_step = "Add a test to it, or link a finding to it.";
-            return Err(self.refuse(RefusalKind::Invalid, format!("{id} has no test or finding yet"), next_step));
+            return Err(self.refuse(
+                RefusalKind::Invalid,
+                format!("{id} has no test or finding yet"),
+                next_step,
+            ));
         }
         Ok(existing)
     }

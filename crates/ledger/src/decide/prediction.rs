@@ -151,10 +151,8 @@ pub(super) fn score(
                 executed.day_time(),
                 existing.sealed.at.day_time()
             );
-            return Err(context.invalid(
-                why,
-                "Run the query again, and choose the new result as the evidence.",
-            ));
+            return Err(context
+                .invalid(why, "Run the query again, and choose the new result as the evidence."));
         }
     }
     Ok(Event::PredictionScored { prediction, score, evidence, why }.into())

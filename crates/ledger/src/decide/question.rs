@@ -83,8 +83,10 @@ pub(super) fn answer(
         let why = format!(
             "the question is a test of {hypothesis}, so the answer must give the test's result"
         );
-        return Err(context
-            .invalid(why, "Say whether the evidence agrees with the hypothesis, rules it out or is inconclusive."));
+        return Err(context.invalid(
+            why,
+            "Say whether the evidence agrees with the hypothesis, rules it out or is inconclusive.",
+        ));
     }
     let next_step = "Choose the evidence for this answer. If it could not be checked, close it with that reason.";
     let evidence = context.require_evidence(evidence, next_step)?;

@@ -75,7 +75,11 @@ fn build_hypotheses(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
     vec![
         section("hypotheses", "hypotheses and tests", hypotheses),
         section(RETRACTIONS, "retracted claims", investigation::list_retractions(state)),
-        section("predictions", "tests with an expected result", investigation::list_predictions(state)),
+        section(
+            "predictions",
+            "tests with an expected result",
+            investigation::list_predictions(state),
+        ),
         section("contradictions", "contradictions", investigation::list_contradictions(state)),
         section("measures", "investigation statistics", statistics),
     ]

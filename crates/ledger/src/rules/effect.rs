@@ -10,7 +10,9 @@ use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action};
 use crate::rules::assessment::Judgement;
 use crate::rules::evidence_title::{UNTITLED, title_evidence};
 use crate::text::escape_markdown;
-use evidence::display::{capitalize, format_relative_change, format_rounded, format_significant, format_value};
+use evidence::display::{
+    capitalize, format_relative_change, format_rounded, format_significant, format_value,
+};
 use evidence::reading::reduce::MIN_POINTS;
 use evidence::secrets::mask;
 use evidence::time::Micros;

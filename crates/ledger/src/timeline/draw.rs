@@ -247,8 +247,8 @@ impl Painter<'_> {
         let text = one_line(&item.text, MAX_TEXT_CHARS);
         let time = format_occurrence(self.state, item, mark.window);
         let suffix = if item.fallen { ", retracted" } else { "" };
-        let name =
-            format!("{time}, {} {}{suffix}: {text}", category.label().to_lowercase(), item.id);
+        let id = if item.id.is_shown() { format!(" {}", item.id) } else { String::new() };
+        let name = format!("{time}, {}{id}{suffix}: {text}", category.label().to_lowercase());
         let url = self.links.thing.map(|prefix| format!("{}{}", escape_html(prefix), item.id));
         let (color, background) = category.colors();
         let (shape, fill) = if mark.width > 0.0 {

@@ -302,17 +302,13 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             };
             item_row(*finding, label, new)
         }
-        Event::ClaimRetracted { claim, why, .. } => {
-            item_row(*claim, "retracted", why)
-        }
+        Event::ClaimRetracted { claim, why, .. } => item_row(*claim, "retracted", why),
         Event::ClaimsAffirmed { claims, why } => {
             let ids: Vec<String> =
                 claims.iter().map(|affirmed| affirmed.claim.to_string()).collect();
             row(None, "reaffirmed", &format!("{} {why}", ids.join(", ")))
         }
-        Event::HunchNoted { hypothesis, text, .. } => {
-            item_row(*hypothesis, "added", text)
-        }
+        Event::HunchNoted { hypothesis, text, .. } => item_row(*hypothesis, "added", text),
         Event::HypothesisProposed { hypothesis, text, .. } => {
             item_row(*hypothesis, "proposed", text)
         }
@@ -364,7 +360,9 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
 fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
         Event::AbsenceExcused { evidence, why } => item_row(*evidence, "has no known event", why),
-        Event::PredictionSealed { prediction, text, .. } => item_row(*prediction, "test added", text),
+        Event::PredictionSealed { prediction, text, .. } => {
+            item_row(*prediction, "test added", text)
+        }
         Event::PredictionScored { prediction, score, why, .. } => {
             let label = match score {
                 Score::Hit => "tested, as expected",

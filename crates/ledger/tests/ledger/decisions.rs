@@ -601,7 +601,13 @@ fn finding_cannot_be_retracted_twice() {
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(&person("max"), retract(vec![refuting]));
-    assert_refused(&mut fixture, "max", retract(vec![refuting]), RefusalKind::Conflict, "already retracted");
+    assert_refused(
+        &mut fixture,
+        "max",
+        retract(vec![refuting]),
+        RefusalKind::Conflict,
+        "already retracted",
+    );
 }
 
 #[test]

@@ -67,10 +67,7 @@ fn a_hypothesis_without_a_refuter_is_refused() {
             refuters: Vec::new(),
         },
     );
-    assert_eq!(
-        (refusal.kind, refusal.why.as_str()),
-        (RefusalKind::Invalid, "no test is given")
-    );
+    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Invalid, "no test is given"));
 }
 
 #[test]
@@ -195,7 +192,10 @@ fn finding_can_record_a_refuter_result() {
         observed,
     };
     let hint = fixture.execute(&person("max"), finding(None)).hint;
-    assert_eq!(hint.as_deref(), Some("The test stays open until you say whether this rules out H-1."));
+    assert_eq!(
+        hint.as_deref(),
+        Some("The test stays open until you say whether this rules out H-1.")
+    );
     fixture.execute(&person("max"), finding(Some(Observed::Yes)));
     assert_eq!(state(&fixture, H1), HypothesisState::Refuted);
 }

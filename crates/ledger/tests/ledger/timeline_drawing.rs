@@ -197,7 +197,7 @@ fn text_is_escaped_and_marks_have_a_title_and_link() {
     );
     assert!(
         drawing.contains(
-            "<a href=\"/i/x/M-1\" data-at=\"1789041600000\" data-item=\"M-1\"><title>10 Sep 12:00, event M-1: A"
+            "<a href=\"/i/x/M-1\" data-at=\"1789041600000\" data-item=\"M-1\"><title>10 Sep 12:00, event: A"
         ),
         "{drawing}"
     );

@@ -72,9 +72,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::AskQuestion { stream, .. } => format!("asking stream {stream} a question"),
         Command::SeeQuestion { .. } => "marking the question as seen".to_owned(),
         Command::TakeQuestion { .. } => "taking the question".to_owned(),
-        Command::ReassignQuestion { .. } => {
-            "sending the question to another stream".to_owned()
-        }
+        Command::ReassignQuestion { .. } => "sending the question to another stream".to_owned(),
         Command::AnswerQuestion { .. } => "answering the question".to_owned(),
         Command::CloseQuestion { .. } => "closing the question".to_owned(),
         Command::AskQuery { query, .. } if query.ask.is_calculation() => "calculating".to_owned(),
@@ -113,7 +111,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         }
         Command::ExcuseAbsence { evidence, .. } => format!("waiving the control for {evidence}"),
         Command::SealPrediction(_) => "adding a test".to_owned(),
-        Command::ScorePrediction { prediction, .. } => format!("recording the outcome of {prediction}"),
+        Command::ScorePrediction { prediction, .. } => {
+            format!("recording the outcome of {prediction}")
+        }
         Command::NoteContradiction { .. } => "noting a contradiction".to_owned(),
         Command::ExplainContradiction { contradiction, .. } => {
             format!("explaining {contradiction}")
@@ -157,7 +157,9 @@ fn describe_action(command: &ActionCommand) -> String {
 fn describe_document(command: &DocumentCommand) -> String {
     match command {
         DocumentCommand::Write { .. } => "writing a part of the post-mortem".to_owned(),
-        DocumentCommand::Pin { id, pinned: true } => format!("including {} in the post-mortem", id.mention()),
+        DocumentCommand::Pin { id, pinned: true } => {
+            format!("including {} in the post-mortem", id.mention())
+        }
         DocumentCommand::Pin { id, pinned: false } => {
             format!("leaving {} out of the post-mortem", id.mention())
         }

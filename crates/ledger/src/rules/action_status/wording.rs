@@ -14,8 +14,8 @@ use crate::model::event::StatedOutcome;
 use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
-    MeasurementStage, Verdict, describe_change, describe_change_plainly, describe_effect, early_verdict,
-    find_competing_change, measurement_stage,
+    MeasurementStage, Verdict, describe_change, describe_change_plainly, describe_effect,
+    early_verdict, find_competing_change, measurement_stage,
 };
 
 impl ActionVerdict<'_> {

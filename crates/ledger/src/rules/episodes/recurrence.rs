@@ -124,7 +124,8 @@ mod tests {
 
     #[test]
     fn episodes_of_one_day_have_a_span_and_others_a_date() {
-        for (secs, text) in [(28 * 60, "3 episodes in 28 min"), (86_400, "3 episodes since 1 Jan")] {
+        for (secs, text) in [(28 * 60, "3 episodes in 28 min"), (86_400, "3 episodes since 1 Jan")]
+        {
             let episode = Episode { began: Micros::from_secs(secs), ..Episode::default() };
             let recurrence = Recurrence { episodes: vec![episode; 3], since: Micros(0) };
             assert_eq!(recurrence.describe(), text);
