@@ -53,7 +53,7 @@ test("a prediction is submitted with its query and scored beside the result", as
   await page.getByRole("link", { name: "Record outcome" }).click();
   await dialog(page).getByLabel("Matched").check();
   await submitDialog(dialog(page), "Record outcome");
-  await page.getByText("Test: as expected").first().waitFor();
+  await page.getByText("Test: matched").first().waitFor();
 
   await page.getByRole("link", { name: /^Hypotheses/ }).click();
   await openHypothesesView(page, "All predictions");

@@ -305,8 +305,8 @@ async fn the_experiment_page_summarizes_the_changes() {
         );
     }
     let expected = [
-        "the median went from 11,635 to 34,050, +22,400, 2.93× (few samples: 2 before, 4 after)",
-        "the median went from 360 to 65.5, -294, -81.8% (few samples: 2 before, 4 after)",
+        "Produce requests went from 11,635 to 34,050 (few samples: 2 before, 4 after).",
+        "Produce p99 latency went from 360 ms to 65.5 ms (few samples: 2 before, 4 after).",
     ];
     assert_eq!(summaries, expected);
 }

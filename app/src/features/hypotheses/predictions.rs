@@ -35,7 +35,7 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
     let empty = || {
         empty_state(
             Icon::Target,
-            "No predictions",
+            "No test has an expected result",
             "Write down what you expect before you look.",
             None,
         )
@@ -80,7 +80,7 @@ pub fn prediction_view(row: PredictionRow, chips: Signal<Chips>) -> AnyView {
             {result}
             <p class="cluster meta">
                 {outcome} {already_seen}
-                <span>{row.stream.name} " · predicted " {short_time(row.sealed)}</span>
+                <span>{row.stream.name} " · added " {short_time(row.sealed)}</span>
                 {row.hypothesis.map(|id| named_item(id, chips))}
             </p>
         </div>
@@ -109,7 +109,7 @@ pub(super) fn render_as_test(row: PredictionRow, chips: Signal<Chips>, can_write
             <div>
                 {result}
                 <div class="meta">
-                    "Predicted: " <InlineProse text=row.text chips/> " " {id_chip(id)} " " {already_seen}
+                    "Expected: " <InlineProse text=row.text chips/> " " {id_chip(id)} " " {already_seen}
                 </div>
             </div>
             {record}
@@ -130,7 +130,7 @@ fn describe_score(score: Option<Score>) -> (Tone, Icon, &'static str) {
 /// `None` means that no outcome is recorded yet.
 pub fn score_badge(score: Option<Score>) -> AnyView {
     let (tone, symbol, word) = describe_score(score);
-    badge(tone, symbol, &format!("Prediction {word}"))
+    badge(tone, symbol, &format!("Test: {word}"))
 }
 
 pub(crate) fn score_button(id: PredictionId, evidence: &str) -> AnyView {

@@ -95,9 +95,9 @@ fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView 
 
 fn render_score(score: Option<Score>) -> AnyView {
     match score {
-        None => status(Tone::Neutral, Icon::Clock, "Test"),
-        Some(Score::Hit) => status(Tone::Success, Icon::Ok, "Test: as expected"),
-        Some(Score::Miss) => status(Tone::Danger, Icon::No, "Test: not as expected"),
+        None => status(Tone::Neutral, Icon::Clock, "Test: pending"),
+        Some(Score::Hit) => status(Tone::Success, Icon::Ok, "Test: matched"),
+        Some(Score::Miss) => status(Tone::Danger, Icon::No, "Test: missed"),
         Some(Score::NotDecidable) => status(Tone::Unknown, Icon::Ask, "Test: inconclusive"),
     }
 }

@@ -365,9 +365,9 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
         }
         Event::PredictionScored { prediction, score, why, .. } => {
             let label = match score {
-                Score::Hit => "tested, as expected",
-                Score::Miss => "tested, not as expected",
-                Score::NotDecidable => "tested, inconclusive",
+                Score::Hit => "test matched",
+                Score::Miss => "test missed",
+                Score::NotDecidable => "test inconclusive",
             };
             item_row(*prediction, label, why)
         }
