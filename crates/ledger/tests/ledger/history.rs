@@ -149,7 +149,7 @@ fn changes_list_a_retraction_and_its_evidence() {
         summaries(&listed),
         [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]
     );
-    assert_eq!(listed.rows[0].text.0, "R-1 It always reads zero.");
+    assert_eq!(listed.rows[0].text.0, "It always reads zero.");
     assert_eq!(retracted_since(&before, &fixture.state), [AnyId::from(finding)]);
 }
 
