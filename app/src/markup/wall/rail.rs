@@ -39,7 +39,8 @@ pub(super) fn draw_rail(
     cautions: &Cautions,
     conflicts: &[String],
 ) -> Html {
-    let hypotheses = hypothesis_summaries(screen.state);
+    let mut hypotheses = hypothesis_summaries(screen.state);
+    hypotheses.sort_by_cached_key(|row| Standing::of(screen.state, row.id) == Standing::RuledOut);
     let mut html = draw_hypotheses(screen.state, &hypotheses, cautions, conflicts);
     if hypotheses.iter().all(|hypothesis| hypothesis.status.is_eliminated()) {
         html.extend(screen.alert.as_ref().map(|scene| draw_leads(scene, screen.now)));

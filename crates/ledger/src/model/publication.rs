@@ -38,7 +38,9 @@ impl State {
     /// Whether only signatures were recorded since the last version was published.
     fn ends_with_publishing(&self) -> bool {
         let last = self.published.last();
-        last.is_some_and(|last| last.stamp.seq + last.signed.len() as u64 == self.seq)
+        last.is_some_and(|last| {
+            last.stamp.seq.checked_add(last.signed.len() as u64) == Some(self.seq)
+        })
     }
 }
 
