@@ -81,6 +81,12 @@ fn render_form(
     let cause_time = render_cause_time(request, id);
     let action = Submission::to::<MarkRootCause>();
     let rename = offer_rename(request.page);
+    // A report shares the title of its only root cause, so this field edits both.
+    let title_label = if root_causes(state).iter().all(|cause| cause.id == id) {
+        "Title of the report and this hypothesis"
+    } else {
+        "Title of the report"
+    };
     view! {
         <DialogForm action name=format!("cause-{id}") submit>
             {hidden("hypothesis", id)} {cautions}
@@ -93,7 +99,7 @@ fn render_form(
                 rows=4
                 required=true
             />
-            <TextField name="title" label="Title of the report" value=title/>
+            <TextField name="title" label=title_label value=title/>
             {rename} {trigger} {cause_time}
         </DialogForm>
     }
