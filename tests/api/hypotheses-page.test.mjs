@@ -42,7 +42,8 @@ async function recordFinding(text, meaning, hypothesis) {
 
 test("a sentence is a row that asks for a test, then says who checks it, and then that it has passed", async () => {
   await send("propose-hypothesis", { text: "A broker was stopped.", stream });
-  assert.equal((await call("/items/H-1")).status, "hunch");
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
+  assert.equal(state.hypotheses["H-1"].proposed, null, "it is stored as a hunch");
   let row = await readRow("H-1");
   assert.match(row.claim, /^Open\s*No test passed\s*A broker was stopped\./);
   assert.match(row.next, /What would prove it wrong\?\s*Nobody is checking this\./);
@@ -143,6 +144,15 @@ test("every finding is on the page, whatever its meaning and whatever became of 
   assert.deepEqual(expected.filter(({ text }) => !main.includes(text)), []);
   assert.deepEqual(expected.filter(({ text, isRetracted }) => struck.includes(text) !== isRetracted), []);
   assert.match(main, /class="finding-author">Ada[^<]* · /);
+});
+
+test("long support is folded, except for what is in doubt", async () => {
+  const { new_hypothesis: hypothesis } = await recordFinding("Sign A.", "supports", "A quota ran out.");
+  const ids = [];
+  for (const letter of "BCDEF") ids.push((await recordFinding(`Sign ${letter}.`, "supports", hypothesis)).id);
+  await call("/retractions", { claim: ids.at(-1), reason: "It overstates." });
+  const [shown, folded] = findRow(await readMain(), hypothesis).split(/<details class="menu-anchor".*?<\/details>/s).join("").split("2 more");
+  assert.deepEqual([shown, folded].map((part) => part.match(/(?<=Sign )\w/g).join("")), ["ABCF", "DE"]);
 });
 
 test("a prediction is listed among the tests of its hypothesis, with its author, or else among the other tests", async () => {

@@ -21,16 +21,25 @@ use leptos::prelude::*;
 /// The test's own page lists all of its evidence.
 const MAX_EVIDENCE: usize = 2;
 
-/// `None` if there are no arguments.
 pub(super) fn render_arguments(
     arguments: Vec<Argument>,
     are_in_favour: bool,
     chips: Signal<Chips>,
     can_write: bool,
-) -> Option<AnyView> {
-    let render = |argument| render_argument(argument, are_in_favour, chips, can_write);
-    (!arguments.is_empty())
-        .then(|| view! { <ul>{arguments.into_iter().map(render).collect_view()}</ul> }.into_any())
+) -> AnyView {
+    let render_list = |arguments: Vec<Argument>| {
+        let render = |argument| render_argument(argument, are_in_favour, chips, can_write);
+        view! { <ul>{arguments.into_iter().map(render).collect_view()}</ul> }.into_any()
+    };
+    let (folded, shown): (Vec<_>, Vec<_>) =
+        arguments.into_iter().partition(|argument| argument.is_folded);
+    let shown = (!shown.is_empty()).then(|| render_list(shown));
+    let folded = (!folded.is_empty()).then(|| {
+        let summary = format!("{} more", folded.len());
+        let list = render_list(folded);
+        view! { <details><summary class="meta">{summary}</summary> {list}</details> }.into_any()
+    });
+    (shown, folded).into_any()
 }
 
 fn render_argument(

@@ -169,7 +169,7 @@ fn render_next(
     };
     view! {
         {warning} {ending} {tests.collect_view()} {first_test}
-        <p class="theory-actions">{reaffirm} {decisions.collect_view()} {steps}</p>
+        <div class="theory-actions">{reaffirm} {decisions.collect_view()} {steps}</div>
     }
     .into_any()
 }

@@ -19,6 +19,9 @@ use crate::view::question_status::describe_answer;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
+/// More support than this would push the other rows off the screen.
+const MAX_UNFOLDED: usize = 3;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HypothesisTable {
@@ -70,6 +73,8 @@ pub struct Argument {
     /// Why it does not count.
     pub flaw: Option<String>,
     pub retracted_at: Option<Micros>,
+    /// Whether it is shown only on request.
+    pub is_folded: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -154,6 +159,7 @@ fn build_row(
     }
     add_findings(state, hypothesis, &mut row);
     add_reasons(state, hypothesis, &mut row);
+    fold_support(state, &mut row.supporting);
     if row.standing == Standing::RuledOut {
         row.open_tests.clear();
     }
@@ -187,6 +193,9 @@ fn add_test(
         });
         return;
     };
+    let answer = quote_answer(state, question, result);
+    // Beside an answer that agrees, the test would read as its negation.
+    let needs_condition = judge(result) == TestResult::Failed || answer.text.0.is_empty();
     let (side, label) = match judge(result) {
         TestResult::Failed => (&mut row.opposing, "Failed a test"),
         TestResult::Passed => (&mut row.supporting, "Passed a test"),
@@ -195,8 +204,8 @@ fn add_test(
     side.push(Argument {
         label: Some(label.to_owned()),
         test: Some(question.id),
-        condition: Some(condition),
-        ..quote_answer(state, question, result)
+        condition: needs_condition.then_some(condition),
+        ..answer
     });
 }
 
@@ -353,6 +362,22 @@ fn quote_finding(state: &State, finding: &Finding) -> Argument {
         flaw: flaw.map(str::to_owned),
         retracted_at,
         ..Argument::default()
+    }
+}
+
+/// Support that is in doubt stays in view, and so does a single entry, whose fold would save nothing.
+fn fold_support(state: &State, supporting: &mut [Argument]) {
+    if supporting.len() <= MAX_UNFOLDED + 1 {
+        return;
+    }
+    let is_contradicted = |id: FindingId| {
+        let mut all = state.contradictions.values();
+        all.any(|found| found.explained.is_none() && found.sides.contains(&id.into()))
+    };
+    for argument in supporting.iter_mut().skip(MAX_UNFOLDED) {
+        argument.is_folded = argument.retracted_at.is_none()
+            && argument.flaw.is_none()
+            && !argument.finding.is_some_and(is_contradicted);
     }
 }
 
