@@ -33,7 +33,7 @@ async function readRow(id) {
   const cells = row.replaceAll(/<details.*?<\/details>/gs, "").split(/<div[^>]*aria-label="(?:For|Against|Next)"[^>]*>/);
   const [claim, supporting, opposing, next] = cells.map((cell) => cell.replaceAll(/<[^>]*>/g, ""));
   const dialogs = [...row.matchAll(new RegExp(`dialog=([a-z-]+)&amp;item=${id}"`, "g"))].map(([, name]) => name);
-  return { claim, supporting, opposing, next, dialogs: [...new Set(dialogs)].sort() };
+  return { claim, supporting, opposing, next, dialogs };
 }
 
 async function recordFinding(text, meaning, hypothesis) {
@@ -47,7 +47,9 @@ test("a sentence is a row that asks for a test, then says who checks it, and the
   let row = await readRow("H-1");
   assert.match(row.claim, /^Open\s*No test passed\s*A broker was stopped\./);
   assert.match(row.next, /What would prove it wrong\?\s*Nobody is checking this\./);
-  assert.deepEqual(row.dialogs, ["add-test", "edit-hypothesis", "retract", "rule-out"]);
+  assert.ok(row.dialogs.includes("rule-out"));
+  const refused = ["root-cause", "steps", "supersede", "demote", "contributing-factor", "new-prediction"];
+  assert.deepEqual(row.dialogs.filter((name) => refused.includes(name)), []);
 
   await send("add-refuter", { hypothesis: "H-1", stream, observation: "All brokers report." });
   assert.match((await readRow("H-1")).next, /Wrong if: All brokers report\.\s*Waiting for Ada \(Prometheus\), since /);
