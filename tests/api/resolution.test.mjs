@@ -41,7 +41,7 @@ test("the failed attempts of a three-day incident are on its timeline, and are n
     assert.ok(!findFix(report).includes(attempt), attempt);
     assert.match(report, new RegExp(`· ${attempt}.*helped for a time`));
   }
-  assert.match(await read("/steps/H-1"), /class="chain-role">.{0,200}>9 Dec /);
+  assert.match(await read("/steps/H-10"), /class="chain-role">.{0,200}>9 Dec /);
   assert.match(report, /## Key chart\n\n.*directory\\_write\\_seconds/);
 });
 
