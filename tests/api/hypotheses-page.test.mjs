@@ -153,7 +153,7 @@ test("long support is folded, except for what is in doubt", async () => {
   const ids = [];
   for (const letter of "BCDEF") ids.push((await recordFinding(`Sign ${letter}.`, "supports", hypothesis)).id);
   await call("/retractions", { claim: ids.at(-1), reason: "It overstates." });
-  const [shown, folded] = findRow(await readMain(), hypothesis).split(/<details class="menu-anchor".*?<\/details>/s).join("").split("2 more");
+  const [shown, folded] = findRow(await readMain(), hypothesis).split(/aria-label="Against"/)[0].split("2 more");
   assert.deepEqual([shown, folded].map((part) => part.match(/(?<=Sign )\w/g).join("")), ["ABCF", "DE"]);
 });
 
