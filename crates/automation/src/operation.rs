@@ -6,7 +6,7 @@ use crate::operations::seats::join_for;
 use crate::paging::PageParams;
 use crate::problem::{Problem, ProblemCode};
 use crate::schema::{InputSchema, NamedSchema, Object, decode};
-use crate::shorten::{remove_nulls, shorten};
+use crate::shorten::{remove_nulls, shorten_except};
 use api::analyses::Field;
 use evidence::secrets::mask_in_place;
 use futures::future::BoxFuture;
@@ -58,6 +58,8 @@ pub(crate) struct Operation {
     shows_names: bool,
     /// Whether it ends when its client leaves. The engine then has to finish a write that has begun.
     is_cancellable: bool,
+    /// A field of the result that the size limit never cuts. The operation must keep it small.
+    kept_field: Option<&'static str>,
     pub input: InputSchema,
     /// Only the OpenAPI document needs the result, so the server starts without it.
     pub describe_output: fn() -> NamedSchema,
@@ -118,6 +120,7 @@ impl Operation {
             is_open_world: matches!(access, Access::Query | Access::ReadOrQuery | Access::Join),
             shows_names: true,
             is_cancellable: access == Access::ReadOrQuery,
+            kept_field: None,
             input: NamedSchema::of::<Input>().into_input(),
             describe_output: NamedSchema::of::<Output>,
             handler: Box::new(move |context, arguments| {
@@ -156,6 +159,10 @@ impl Operation {
             })
         });
         Self { handler: masking, ..self }
+    }
+
+    pub fn keeping_whole(self, field: &'static str) -> Self {
+        Self { kept_field: Some(field), ..self }
     }
 
     pub fn rest_only(self) -> Self {
@@ -210,7 +217,7 @@ impl Operation {
         let _abort = self.is_cancellable.then(|| AbortOnDrop(task.abort_handle()));
         let mut result = task.await.map_err(Problem::internal)??;
         remove_nulls(&mut result);
-        Ok(shorten(result, max_bytes))
+        Ok(shorten_except(result, max_bytes, self.kept_field))
     }
 }
 

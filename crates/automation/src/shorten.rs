@@ -36,7 +36,12 @@ pub(crate) fn remove_nulls(json: &mut Value) {
     }
 }
 
-pub(crate) fn shorten(mut result: Value, max_bytes: usize) -> Value {
+pub(crate) fn shorten(result: Value, max_bytes: usize) -> Value {
+    shorten_except(result, max_bytes, None)
+}
+
+/// Never cuts a field that is named `kept`.
+pub(crate) fn shorten_except(mut result: Value, max_bytes: usize, kept: Option<&str>) -> Value {
     let mut affected = BTreeSet::new();
     for limit in LIMITS {
         if size_of_json(&result) <= max_bytes {
@@ -45,7 +50,7 @@ pub(crate) fn shorten(mut result: Value, max_bytes: usize) -> Value {
         let Value::Object(fields) = &mut result else { break };
         fields.shift_remove("shortened");
         for (name, value) in fields.iter_mut() {
-            cut(name, value, limit, &mut affected);
+            cut(name, value, limit, kept, &mut affected);
         }
         let names: Vec<_> = affected.iter().take(MAX_REPORTED_FIELDS).collect();
         let hint = "These fields are incomplete. Raise `max_bytes` to read all of them.";
@@ -54,7 +59,16 @@ pub(crate) fn shorten(mut result: Value, max_bytes: usize) -> Value {
     result
 }
 
-fn cut(name: &str, json: &mut Value, limit: (usize, usize), affected: &mut BTreeSet<String>) {
+fn cut(
+    name: &str,
+    json: &mut Value,
+    limit: (usize, usize),
+    kept: Option<&str>,
+    affected: &mut BTreeSet<String>,
+) {
+    if kept == Some(name) {
+        return;
+    }
     let (max_chars, max_entries) = limit;
     let is_cut = match json {
         Value::String(text) => {
@@ -67,7 +81,7 @@ fn cut(name: &str, json: &mut Value, limit: (usize, usize), affected: &mut BTree
                 keep_largest_buckets(items, max_entries);
             }
             items.truncate(max_entries);
-            items.iter_mut().for_each(|item| cut(name, item, limit, affected));
+            items.iter_mut().for_each(|item| cut(name, item, limit, kept, affected));
             items.len() < count
         }
         Value::Object(fields) => {
@@ -75,7 +89,7 @@ fn cut(name: &str, json: &mut Value, limit: (usize, usize), affected: &mut BTree
             let entries =
                 std::mem::take(fields).into_iter().filter(|(key, _)| key.len() <= max_chars);
             *fields = entries.take(max_entries.max(MAX_STRUCT_FIELDS)).collect();
-            fields.iter_mut().for_each(|(key, value)| cut(key, value, limit, affected));
+            fields.iter_mut().for_each(|(key, value)| cut(key, value, limit, kept, affected));
             fields.len() < count
         }
         _ => false,

@@ -44,6 +44,7 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("get_briefing", Route::Get("/briefing"), Access::Read, get_briefing)
             .masking_secrets()
+            .keeping_whole("changes")
             .describe(
                 "Start here. Returns the alert, leads, your role, budget and questions, and the work so far.",
             )
@@ -145,8 +146,8 @@ pub(super) async fn build_briefing(
     Ok(briefing)
 }
 
-/// Drops the last entries of the longest digests until the briefing fits. Otherwise every list would
-/// be cut, including the changes at the onset.
+/// Drops the last entries of the longest digests until the briefing fits. Otherwise the changes at the
+/// onset could make the size limit cut other lists, such as the streams.
 fn shorten_digests(briefing: &mut Briefing, max_bytes: usize) {
     while measure(&*briefing) > max_bytes {
         let digests = [&mut briefing.hypotheses, &mut briefing.actions, &mut briefing.findings];

@@ -18,6 +18,7 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("join_incident", Route::Post("/join"), Access::Join, join_incident)
             .masking_secrets()
+            .keeping_whole("changes")
             .describe(
                 "Join with a credential and get the briefing. May query git, starting solo mode.",
             )
