@@ -72,3 +72,13 @@ test("an agent scores its own prediction with later evidence, until a person doe
   await agent.call("score_prediction", { id, outcome: "miss", evidence: [(await agent.call("run_query", query)).id] });
   assert.equal(await readStatus(id), "miss");
 });
+
+test("the coordinator is not offered to move an agent whose token covers only another stream", async () => {
+  const { slug, agent } = await openTeam("Offered");
+  const fixed = restClient(server.address, createToken(server.data, "Reviewer", { incident: slug, stream: "metrics" }), `/incidents/${slug}`);
+  await fixed.call("/questions", { stream: "code", text: "Who merged it?" });
+  await agent.call("ask_question", { stream: "code", text: "What changed?" });
+  const { messages } = await (await server.ada.get(`/rpc/navigation?slug=${slug}`)).json();
+  const offers = messages.filter(({ vacancy }) => vacancy).map(({ vacancy }) => vacancy.applicant?.offer);
+  assert.deepEqual(offers, [undefined, "Give Code to Helper"]);
+});

@@ -49,7 +49,7 @@ fn could_query(inbox: &Inbox<'_>, asker: &ActorId) -> bool {
         return is_in_team && !is_barred_from_streams(state, asker);
     }
     // An agent's token covers only the stream for which it was made.
-    let person = inbox.context.person(asker);
-    let has_token = person.agent && person.by_link;
-    !has_token && state.members.get(asker).is_some_and(|member| member.role == Role::Investigator)
+    let is_agent = inbox.context.person(asker).agent;
+    let member = state.members.get(asker);
+    member.is_some_and(|member| member.role == Role::Investigator && !(is_agent && member.by_link))
 }
