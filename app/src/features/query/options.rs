@@ -85,6 +85,7 @@ fn PredictionFields(prediction: RwSignal<String>, hypothesis: RwSignal<String>) 
     let choices = Memo::new(move |_| {
         let incident = live.room.get().filter(|_| !prediction.read().is_empty())?;
         let choices: Vec<_> = (incident.state.list_hypotheses())
+            .filter(|row| row.proposed.is_some() && !incident.state.is_retracted(row.id))
             .map(|row| (row.id.to_string(), one_line(&row.text, MAX_OPTION_CHARS)))
             .collect();
         (!choices.is_empty()).then_some(choices)
