@@ -72,7 +72,7 @@ test("the address of each former tab of Hypotheses shows what that tab listed", 
   await findPanel(page, "Ruled out").getByRole("group", { name: "Retractions" }).waitFor();
   const panels = {
     state: "All hypotheses", hunches: "All hypotheses", retractions: "All retractions",
-    matrix: "Evidence matrix", predictions: "All predictions", contradictions: "All contradictions",
+    matrix: "Evidence matrix", predictions: "Tests with an expected result", contradictions: "All contradictions",
   };
   for (const [view, name] of Object.entries(panels)) {
     await page.goto(`${demo.address}${INCIDENT}/hypotheses?view=${view}`);
@@ -96,7 +96,7 @@ test("the palette finds every page and view that has no link in the sidebar", as
     await findHeading(page, name).waitFor();
   }
   const panels = [
-    ["matrix", "Evidence matrix"], ["ruled out", "Ruled out"], ["predictions", "All predictions"],
+    ["matrix", "Evidence matrix"], ["ruled out", "Ruled out"], ["tests with", "Tests with an expected result"],
     ["retractions", "All retractions"], ["contradictions", "All contradictions"],
   ];
   for (const [text, name] of panels) {
@@ -112,7 +112,7 @@ test("the palette finds every page and view that has no link in the sidebar", as
 test("the palette finds every command that moved into a menu", async (t) => {
   const page = await open(t, "/timeline");
   const titles = {
-    "longest gaps": "Longest gaps", "edit episodes": "Mark what is unrelated", "predict a result": "Predict",
+    "longest gaps": "Longest gaps", "edit episodes": "Mark what is unrelated", "test an expected": "Test an expected result",
     "attach to metrics": "Attach to Metrics", "invite": "Invite people", "connect an agent": "Connect an agent", "add a person": "Add a person",
     "new pass": "Start a new pass",
   };

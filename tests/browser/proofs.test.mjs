@@ -56,7 +56,7 @@ test("a prediction is submitted with its query and scored beside the result", as
   await page.getByText("Test: matched").first().waitFor();
 
   await page.getByRole("link", { name: /^Hypotheses/ }).click();
-  await openHypothesesView(page, "All predictions");
+  await openHypothesesView(page, "Tests with an expected result");
   await page.getByText("Matched: 1 of 1").waitFor();
   await page.getByRole("main").getByRole("link", { name: "P-1" }).click();
   await dialog(page, "P-1").getByText("vector(6)").waitFor();

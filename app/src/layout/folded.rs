@@ -10,7 +10,7 @@ const VIEWS: [(&str, &str); 11] = [
     ("Hypotheses: Ruled out", "hypotheses?view=ruled-out"),
     ("Hypotheses: Retractions", "hypotheses?view=retractions"),
     ("Hypotheses: Evidence matrix", "hypotheses?view=matrix"),
-    ("Hypotheses: All predictions", "hypotheses?view=predictions"),
+    ("Hypotheses: Tests with an expected result", "hypotheses?view=predictions"),
     ("Hypotheses: All contradictions", "hypotheses?view=contradictions"),
     ("Timeline: Order by time occurred", "timeline"),
     ("Timeline: Order by time recorded", "timeline?by=recorded"),
@@ -24,7 +24,7 @@ pub(super) fn list_folded(page: PageContext) -> Vec<MenuItem> {
     let mut items = Vec::from(VIEWS.map(|(label, path)| MenuItem::link(label, page.path(path))));
     items.push(MenuItem::dialog("Timeline: Longest gaps", "longest-gaps", &[]));
     if page.can_write() {
-        items.push(MenuItem::dialog("Predict a result", "new-prediction", &[]));
+        items.push(MenuItem::dialog("Test an expected result", "new-prediction", &[]));
         let live = use_context::<Live>().unwrap_or_default();
         let has_rules = live.with_displayed(|incident| {
             incident.is_some_and(|incident| !incident.state.list_lanes().rules.is_empty())

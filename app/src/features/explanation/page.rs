@@ -130,7 +130,7 @@ fn render_menu(context: PageContext, has_findings: Memo<bool>) -> AnyView {
         if context.can_write() {
             let item = |text: &str, name: &str| MenuItem::dialog(text, name, &[]);
             items.push(item("Ask a question", "ask"));
-            items.push(item("Predict a result", "new-prediction"));
+            items.push(item("Test an expected result", "new-prediction"));
             items.extend(has_findings.get().then(|| item(state_cause::TITLE, state_cause::DIALOG)));
         }
         menu("More tools", items)

@@ -39,7 +39,7 @@ impl View {
     pub(super) fn label(self) -> &'static str {
         match self {
             Self::Matrix => "Evidence matrix",
-            Self::Predictions => "All predictions",
+            Self::Predictions => "Tests with an expected result",
             Self::Contradictions => "All contradictions",
             Self::Retractions => "All retractions",
             Self::RuledOut => "Ruled out",

@@ -87,7 +87,7 @@ pub(super) fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> A
         items.extend(card.row.demoted.is_none().then(|| item("Mark as trigger only", "demote")));
         items.extend([
             offer(&Control::ADD_TEST),
-            item("Predict a result", "new-prediction"),
+            item("Test an expected result", "new-prediction"),
             item("Link to another hypothesis", "relate"),
         ]);
     }

@@ -55,7 +55,7 @@ pub(crate) fn conclude(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> 
         }
         HypothesisState::Contradicted => prerequisite(
             &title,
-            "Resolve its contradiction or missed prediction first.",
+            "Resolve its contradiction or missed test first.",
             ().into_any(),
         ),
         _ if lacks_support(state, hypothesis) && state_cause::has_unused_findings(state) => {

@@ -211,7 +211,7 @@ fn dispute(state: &State, id: QuestionId) -> Option<Dialog> {
         <p class="prose">"Test: " {test}</p>
         <TextAreaField name="value" label="Why is the result wrong or weak?" rows=2 required=true/>
     };
-    let title = format!("Dispute the result of {id}");
+    let title = "Dispute the test's result".to_owned();
     Some(annotate(title, "Dispute and reopen", (id.into(), "dispute"), fields.into_any()))
 }
 
@@ -294,14 +294,14 @@ fn predict(request: &DialogRequest<'_>) -> Dialog {
     let hypotheses = [options(&[("", "None")]), list_choices(request.state, |_| true)].concat();
     let (action, streams) = (Submission::to::<SealPrediction>(), stream_choices(request.page));
     let form = view! {
-        <DialogForm action name="predict" submit="Add prediction">
+        <DialogForm action name="predict" submit="Add test">
             <TextAreaField name="text" label="What do you expect?" rows=2 required=true/>
             <TextField name="about" label="How will it be checked?" required=true/>
             <SelectField name="hypothesis" label="Hypothesis" options=hypotheses value=item/>
             <SelectField name="stream" label="Stream" options=streams/>
         </DialogForm>
     };
-    Dialog::new("Predict a result", form)
+    Dialog::new("Test an expected result", form)
 }
 
 fn score(request: &DialogRequest<'_>, id: PredictionId) -> Option<Dialog> {

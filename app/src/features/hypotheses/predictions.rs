@@ -47,7 +47,7 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
         <div class="card-footer">
             <span class="meta grow">{move || describe_hit_rates(&predictions.read(), &context.chips.read())}</span>
             <Show when=move || !context.reads_only.get()>
-                {dialog_button("Predict a result", "button", "new-prediction", &[])}
+                {dialog_button("Test an expected result", "button", "new-prediction", &[])}
             </Show>
         </div>
     }
