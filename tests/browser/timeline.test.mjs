@@ -260,7 +260,7 @@ test("selected messages of a chat export become entries that cite their lines", 
     ["Restarted it", "U2", 1_789_046_460_000_000, `${channel}/p1789046400000100`, 3],
   ]);
   await openDialog(page, "import-entries", { item: added[0].cites[0].id });
-  await form.getByRole("link", { name: added[0].id }).waitFor();
+  await form.locator(`a[data-item="${added[0].id}"]`).waitFor();
   assert.equal(await form.getByRole("checkbox").count(), 1);
 });
 

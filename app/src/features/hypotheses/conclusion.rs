@@ -53,11 +53,9 @@ pub(crate) fn conclude(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> 
         HypothesisState::Surviving(_) => {
             Dialog::new(title, render_form(request, hypothesis, "Mark as root cause")).wide()
         }
-        HypothesisState::Contradicted => prerequisite(
-            &title,
-            "Resolve its contradiction or missed test first.",
-            ().into_any(),
-        ),
+        HypothesisState::Contradicted => {
+            prerequisite(&title, "Resolve its contradiction or missed test first.", ().into_any())
+        }
         _ if lacks_support(state, hypothesis) && state_cause::has_unused_findings(state) => {
             Dialog::new(title, state_cause::render_form(state, Some(hypothesis))).wide()
         }
