@@ -12,7 +12,7 @@ use crate::markup::changes::axis::Axis;
 use crate::markup::changes::change_lines::{
     ChangeLines, Placement, draw_change, name_event, place_change,
 };
-use crate::ui::chip::id_chip;
+use crate::ui::chip::{id_chip, worded_chip};
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::{For, Show};
 use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target};
@@ -105,7 +105,8 @@ fn render_line(leads: Leads, axis: Axis, change: Event, is_at_its_time: bool) ->
 
 /// The action or the timeline entry that records the change.
 pub(super) fn render_chip(change: &Event) -> Option<AnyView> {
-    change.action.map(id_chip).or(change.entry.map(id_chip)).map(IntoAny::into_any)
+    let entry = change.entry.map(|id| worded_chip(id.into(), "On the timeline".to_owned()));
+    change.action.map(id_chip).or(entry)
 }
 
 fn find_scan(leads: Leads, change: &Event) -> Option<Scan> {

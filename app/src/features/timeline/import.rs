@@ -2,7 +2,7 @@
 
 use super::dialogs::kind_choice;
 use crate::api::timeline::{TakeOver, timed};
-use crate::ui::chip::id_chip;
+use crate::ui::chip::worded_chip;
 use crate::ui::dialog::DialogForm;
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{TextField, hidden};
@@ -104,17 +104,20 @@ fn render_row(row: TimestampedRow, selection: Selection) -> AnyView {
             selection.insert(line);
         }
     };
-    let control = row.there.map(id_chip).unwrap_or_else(|| {
-        view! {
-            <input
-                type="checkbox"
-                aria-label=format!("Line {line}")
-                prop:checked=move || selection.read().contains(&line)
-                on:change=toggle
-            />
-        }
-        .into_any()
-    });
+    let control = row
+        .there
+        .map(|id| worded_chip(id.into(), "On the timeline".to_owned()))
+        .unwrap_or_else(|| {
+            view! {
+                <input
+                    type="checkbox"
+                    aria-label=format!("Line {line}")
+                    prop:checked=move || selection.read().contains(&line)
+                    on:change=toggle
+                />
+            }
+            .into_any()
+        });
     view! {
         <tr>
             <td>{control}</td>
