@@ -1,8 +1,9 @@
 //! How many partitions each broker leads, for the overview and the wall.
 
 use evidence::display::format_duration;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -65,6 +66,9 @@ pub struct BrokerLeaders {
     pub state: BrokerState,
     /// In time order. The broker did not report between spans that do not touch.
     pub spans: Vec<Span>,
+    /// The periods in which it was blocked, in time order.
+    #[serde(default)]
+    pub blocked: Vec<Window>,
 }
 
 /// A period in which a broker reported the same count.
@@ -130,4 +134,31 @@ impl BrokerState {
             Self::DirectoryOffline => Some("Log directory offline"),
         }
     }
+}
+
+/// Where the chart of [`Leaders`] is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LeadersLayout {
+    Card,
+    /// The lanes cover exactly `axis`. Without one, the chart has bars alone.
+    Wall {
+        axis: Option<Window>,
+    },
+}
+
+/// The chart of [`Leaders`], and its headline.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct DrawnLeaders {
+    /// The first sentence of the headline, as text.
+    pub lead: String,
+    /// Its other sentences, as text. May be empty.
+    pub rest: String,
+    /// Whether the lead describes trouble that still lasts.
+    pub is_alarming: bool,
+    /// Markup in which all user text is escaped.
+    pub html: String,
+    /// Where the lanes begin and end, in percent of the chart's width. `None` if it has bars instead.
+    pub lanes_percent: Option<Range<f64>>,
 }

@@ -9,6 +9,7 @@
 //! | `names`, `palette`, `outliers`, `gaps` | The names, colours, outliers and missing samples of series |
 //! | `lines`, `bars`, `binary`, `effect` | Charts of series, tables, on/off states and actions |
 //! | `leadership`, `history`, `ranking` | Charts of Kafka brokers |
+//! | `leadership_chart` | The chart of partition leadership, in all its layouts |
 //! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
 //! | `echarts` | Rendering as an ECharts option |
 //! | `inline` | Rendering as static HTML |
@@ -24,6 +25,7 @@ mod gaps;
 mod history;
 pub mod inline;
 mod leadership;
+mod leadership_chart;
 mod lines;
 mod markers;
 mod model;
@@ -35,6 +37,10 @@ mod shading;
 
 pub use effect::{EffectChart, Side};
 pub use history::{HistoryChart, HistoryLine};
+pub use leadership_chart::{
+    DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LeadershipLayout,
+    LedSpan,
+};
 pub use markers::{Annotation, Marker};
 pub use model::Chart;
 pub use names::{distinguishing_names, list_display_names, name_only_series};

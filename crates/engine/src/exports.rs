@@ -6,6 +6,7 @@ pub mod csv;
 pub(crate) mod downloads;
 pub mod drawing;
 mod leadership;
+mod leadership_chart;
 mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;

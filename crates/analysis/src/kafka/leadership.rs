@@ -15,6 +15,7 @@ mod lanes;
 mod leaders;
 mod live;
 mod marks;
+mod model;
 mod proof;
 mod queries;
 mod ranked;
@@ -36,6 +37,7 @@ use self::kinds::{
 pub use self::lanes::draw_document_lanes;
 pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
 pub use self::live::draw_reading;
+pub use self::model::chart_leaders;
 pub use self::queries::{is_available, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;

@@ -6,7 +6,7 @@ use crate::charts::LeadershipDashboard;
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
 use crate::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
-use crate::leaders::Leaders;
+use crate::leaders::{DrawnLeaders, Leaders, LeadersLayout};
 use crate::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
     QueueMapQueryForm, QueueMapSubmission, RunStarted,
@@ -94,6 +94,10 @@ pub trait Kafka {
         _at: Option<Micros>,
     ) -> Result<Option<Leaders>, ApiError> {
         Ok(None)
+    }
+    /// Draws counts that the caller has read. Viewers of the same counts share one drawing.
+    async fn draw_leaders(&self, _: &Leaders, _: LeadersLayout) -> Result<DrawnLeaders, ApiError> {
+        Err(ApiError::Missing)
     }
     /// `None` unless the page of this analysis follows the incident.
     async fn follow_page(

@@ -1,10 +1,10 @@
 //! Gives analyses the evidence of an incident.
 
-use crate::Engine;
 use crate::parsing::{
     LargeShare, ParseCache, StoredEvidence, has_read_all, hold_memory, parse_evidence,
     parse_response, require_reads,
 };
+use crate::{Engine, failed};
 use analysis::framework::registry::{
     BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
     Shared, SharedParser, Work,
@@ -12,6 +12,7 @@ use analysis::framework::registry::{
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
+use charts::{DrawnLeadership, LeadershipChart, LeadershipLayout};
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId, StreamKey};
 use ledger::model::state::State;
@@ -165,6 +166,14 @@ impl Context for IncidentContext<'_> {
         });
         let (stream, _) = with_code.min_by_key(|(_, source)| !source.contains(service))?;
         Some(stream.key.clone())
+    }
+
+    async fn draw_leadership(
+        &self,
+        chart: &LeadershipChart,
+        layout: LeadershipLayout,
+    ) -> Result<DrawnLeadership, ApiError> {
+        self.engine.0.renderer.draw_leadership(chart, layout).await.map_err(failed)
     }
 
     fn remember(&self, key: String, value: Shared) {

@@ -2,23 +2,24 @@
 
 mod live;
 
-use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
+use crate::{Engine, failed};
 use analysis::kafka::{consumer_groups, leadership, request_path};
 use api::backend::Session;
 use api::charts::LeadershipDashboard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
-use api::leaders::Leaders;
+use api::leaders::{DrawnLeaders, Leaders, LeadersLayout};
 use api::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
     QueueMapQueryForm, QueueMapSubmission, RunStarted,
 };
 use api::services::Kafka;
 use async_trait::async_trait;
+use charts::LeadershipLayout;
 use evidence::kafka::StressPeriod;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
@@ -126,6 +127,30 @@ impl Kafka for Engine {
         at: Option<Micros>,
     ) -> Result<Option<Leaders>, ApiError> {
         self.follow_leaders(session, slug, state, at).await
+    }
+
+    async fn draw_leaders(
+        &self,
+        leaders: &Leaders,
+        layout: LeadersLayout,
+    ) -> Result<DrawnLeaders, ApiError> {
+        let mut chart = leadership::chart_leaders(leaders);
+        // The headline tells of the whole history, however little of it the wall has room for.
+        let headline = chart.headline();
+        let layout = if let LeadersLayout::Wall { axis } = layout {
+            chart.window = chart.window.and(axis);
+            LeadershipLayout::Wall
+        } else {
+            LeadershipLayout::Card
+        };
+        let drawing = self.0.renderer.draw_leadership(&chart, layout).await.map_err(failed)?;
+        let mut drawn = DrawnLeaders::default();
+        drawn.lead = headline.lead;
+        drawn.rest = headline.rest;
+        drawn.is_alarming = headline.is_alarming;
+        drawn.html = drawing.html;
+        drawn.lanes_percent = drawing.lanes_percent;
+        Ok(drawn)
     }
 
     async fn follow_page(

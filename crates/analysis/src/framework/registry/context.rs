@@ -4,6 +4,7 @@ use crate::files::report::FileAnalysis;
 use crate::framework::selection::drop_context_series;
 use api::error::ApiError;
 use async_trait::async_trait;
+use charts::{DrawnLeadership, LeadershipChart, LeadershipLayout};
 use evidence::query::Query;
 use evidence::reading::Reading;
 use evidence::time::{Micros, TimeContext};
@@ -49,6 +50,14 @@ pub trait Context: Sync {
     /// A stream with a git source, preferably one whose name contains the service's.
     fn find_code_stream(&self, _service: &str) -> Option<StreamKey> {
         None
+    }
+    /// Draws the chart of partition leadership. Viewers of the same chart share one drawing.
+    async fn draw_leadership(
+        &self,
+        _chart: &LeadershipChart,
+        _layout: LeadershipLayout,
+    ) -> Result<DrawnLeadership, ApiError> {
+        Err(ApiError::Missing)
     }
     /// Caches a value derived from this state. `key` must include the name of the analysis.
     fn remember(&self, key: String, value: Shared);

@@ -128,7 +128,11 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     Some(leaders)
 }
 
-fn list_stored_spans(history: &ClusterHistory, broker: &BrokerHistory, end: Micros) -> Vec<Span> {
+pub(super) fn list_stored_spans(
+    history: &ClusterHistory,
+    broker: &BrokerHistory,
+    end: Micros,
+) -> Vec<Span> {
     let mut changes = Vec::new();
     for (&at, led) in history.times.iter().zip(&broker.sampled) {
         changes.push(CountChange { at, led: led.filter(|_| !broker.inferred_at.contains(&at)) });

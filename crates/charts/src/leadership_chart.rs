@@ -1,0 +1,88 @@
+//! The one chart of partition leadership. Lanes show when, bars show how much, and only the
+//! exception has colour.
+
+mod headline;
+mod levels;
+mod table;
+
+pub use headline::LeadershipHeadline;
+
+use crate::Marker;
+use crate::inline::Status;
+use evidence::time::{Micros, Window};
+use std::ops::Range;
+
+/// How many partitions each broker leads at a chosen time, and how many it led before and after.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LeadershipChart {
+    /// In the order of their names.
+    pub brokers: Vec<LeadershipBroker>,
+    /// The time that the lanes may cover. `None` for a single snapshot, which has bars alone.
+    pub window: Option<Window>,
+    /// The time of the bars.
+    pub at: Micros,
+    /// Whether the chosen time is the present.
+    pub is_live: bool,
+    pub markers: Vec<Marker>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LeadershipBroker {
+    pub name: String,
+    /// In time order. The broker did not report between spans that do not touch.
+    pub spans: Vec<LedSpan>,
+    /// The periods in which it was blocked, in time order.
+    pub blocked: Vec<Window>,
+    /// Its count at the chosen time. `None` if it did not report, even if it must have led nothing.
+    pub led: Option<u64>,
+    /// Whether it is blocked at the chosen time.
+    pub is_blocked: bool,
+    /// Anything else that is unusual at the chosen time, such as an offline log directory.
+    pub state: Option<Status>,
+}
+
+/// A period in which a broker reported the same count. It excludes its end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LedSpan {
+    pub start: Micros,
+    pub end: Micros,
+    pub led: u64,
+}
+
+/// Where a chart is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LeadershipLayout {
+    /// Lanes and bars, with markers and the chosen time.
+    Page,
+    /// Bars while the skew lasts, and lanes afterwards.
+    Card,
+    /// Like a card, in large type. Its lanes cover exactly the chart's window, and have neither ticks
+    /// nor markers, because the wall draws those for all its lanes.
+    Wall,
+    /// Lanes and bars for a document.
+    Figure,
+}
+
+/// A chart as markup, in which all user text is escaped. It does not include the headline.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct DrawnLeadership {
+    /// The drawing in a few widths, its key and its table of values.
+    pub html: String,
+    /// One drawing that includes its key. Only [`LeadershipLayout::Figure`] has it.
+    pub svg: String,
+    /// Where the lanes of the widest drawing begin and end, in percent of its width. On the wall, that
+    /// holds for every width. `None` without lanes.
+    pub lanes_percent: Option<Range<f64>>,
+}
+
+impl LeadershipBroker {
+    /// The count that its history has for a time.
+    pub fn find_led(&self, at: Micros) -> Option<u64> {
+        let span = self.spans.get(self.spans.partition_point(|span| span.end <= at))?;
+        (span.start <= at).then_some(span.led)
+    }
+}
