@@ -2,13 +2,15 @@
 //!
 //! They are sent again and again, so their responses must be small. They read only the brokers' own
 //! counts, whose number does not grow with the partitions. The snapshot has the stall signals only of
-//! brokers that are beyond a limit, and the history has a point only where a count changes.
+//! brokers that are beyond a limit, and the history has a point only where a count changes or a broker
+//! is blocked.
 
 use super::{
     LeadershipMetric, QueryFilter, RUNNING, Source, add_label, build_queries, query_for,
     write_net_change,
 };
 use crate::kafka::brokers::broker_label;
+use crate::kafka::conditions::WARM_UP_SECS;
 use crate::kafka::ranking::{BUSY_IDLE, SLOW_FOLLOWER_MS};
 use crate::kafka::roles::{Role, is_context};
 use crate::kafka::{
@@ -17,12 +19,14 @@ use crate::kafka::{
 };
 use crate::reading::{Point, Series};
 use crate::telemetry::LabelRole;
-use crate::time::Micros;
+use crate::time::{Micros, Window};
 use std::collections::BTreeMap;
 
 /// Marks the series of a stall signal with its position among the signals.
 const SIGNAL_LABEL: &str = "inquest_signal";
-/// Gives a peak or a trough the length of the step in which it lies, in seconds.
+/// The value of that label on the series of a history that say when a broker was blocked.
+const BLOCKED: &str = "blocked";
+/// Gives a peak, a trough or a blocked broker the length of a step, in seconds.
 const STEP_LABEL: &str = "inquest_step";
 
 pub struct PresentQueries {
@@ -30,6 +34,8 @@ pub struct PresentQueries {
     led: String,
     counts: String,
     signals: Vec<String>,
+    /// Selects the brokers that are blocked. `None` if the source lacks that signal.
+    blocked: Option<String>,
 }
 
 /// The response to [`PresentQueries::write_snapshot`].
@@ -65,7 +71,8 @@ impl PresentQueries {
         let signals = [LeadershipMetric::ProcessorIdle, LeadershipMetric::FollowerLocalTime];
         let signals =
             signals.into_iter().filter_map(|signal| write_signal(&source, signal, &led)).collect();
-        Some(Self { counts: write_counts(&source, &led, places), led, signals })
+        let blocked = write_blocked(&source);
+        Some(Self { counts: write_counts(&source, &led, places), led, signals, blocked })
     }
 
     /// An instant query.
@@ -97,7 +104,8 @@ impl PresentQueries {
     }
 
     /// A range query that has each count at `start` and wherever it changes, and -1 where it ends.
-    /// With a long step, it also has the peaks and troughs between those points.
+    /// With a long step, it also has the peaks and troughs between those points. Further series have a
+    /// point at each step at which a broker is blocked.
     pub fn write_history(&self, counts: &PresentCounts, start: Micros, step_secs: u32) -> String {
         let (label, led, start) = (counts.label, &self.led, start.secs());
         let current = format!("max by ({label}) ({led})");
@@ -119,6 +127,11 @@ impl PresentQueries {
             parts.push(write_extreme(Role::Peak, "max", "<="));
             parts.push(write_extreme(Role::Trough, "min", ">="));
         }
+        if let Some(blocked) = &self.blocked {
+            let brokers = format!("count by ({label}) ({blocked})");
+            let marked = add_label(&brokers, SIGNAL_LABEL, BLOCKED);
+            parts.push(add_label(&marked, STEP_LABEL, &step_secs.to_string()));
+        }
         parts.join(" or ")
     }
 }
@@ -137,14 +150,13 @@ impl PresentCounts {
     /// The time of a peak or a trough is unknown, so it gets the second half of its step. If a step has
     /// both, they share that half.
     pub fn list_changes(&self, broker: &Broker, history: &[Series]) -> Vec<CountChange> {
-        let own = history.iter().filter(|series| series.label(self.label) == Some(&broker.id));
+        let own = self.select(broker, history).filter(|series| !marks_blocked(series));
         let (extremes, sampled): (Vec<_>, Vec<_>) = own.partition(|series| is_context(series));
         let read = |point: &Point| point.value.text().parse::<u64>().ok();
         let points = sampled.iter().flat_map(|series| &series.points);
         let mut changes = BTreeMap::from_iter(points.map(|point| (point.at, read(point))));
         for series in extremes {
-            let step_secs = series.label(STEP_LABEL).and_then(|secs| secs.parse::<i64>().ok());
-            let Some(step_secs) = step_secs else { continue };
+            let Some(step_secs) = read_step_secs(series) else { continue };
             for point in &series.points {
                 let afterwards = changes.range(..=point.at).next_back().and_then(|(_, led)| *led);
                 let middle = point.at.plus_secs(-step_secs / 2);
@@ -155,6 +167,38 @@ impl PresentCounts {
         }
         changes.into_iter().map(|(at, led)| CountChange { at, led }).collect()
     }
+
+    /// Reads from the same response when a broker was blocked. Each sample stands for one step.
+    pub fn list_blocked_periods(&self, broker: &Broker, history: &[Series]) -> Vec<Window> {
+        let mut periods: Vec<Window> = Vec::new();
+        for series in self.select(broker, history).filter(|series| marks_blocked(series)) {
+            let Some(step_secs) = read_step_secs(series) else { continue };
+            for point in &series.points {
+                let end = point.at.plus_secs(step_secs);
+                match periods.last_mut() {
+                    Some(last) if last.end >= point.at => last.end = end,
+                    _ => periods.push(Window { start: point.at, end }),
+                }
+            }
+        }
+        periods
+    }
+
+    fn select<'a>(
+        &self,
+        broker: &Broker,
+        history: &'a [Series],
+    ) -> impl Iterator<Item = &'a Series> {
+        history.iter().filter(move |series| series.label(self.label) == Some(&broker.id))
+    }
+}
+
+fn marks_blocked(series: &Series) -> bool {
+    series.label(SIGNAL_LABEL) == Some(BLOCKED)
+}
+
+fn read_step_secs(series: &Series) -> Option<i64> {
+    series.label(STEP_LABEL)?.parse().ok()
 }
 
 /// The counts with just the context that their total needs, and just the labels that name a broker.
@@ -182,11 +226,8 @@ fn write_counts(source: &Source<'_>, led: &str, places: &[String]) -> String {
 fn write_signal(source: &Source<'_>, signal: LeadershipMetric, led: &str) -> Option<String> {
     let value = query_for(signal, source.names, source.only)?;
     let mut suspects = if signal == LeadershipMetric::ProcessorIdle {
-        // The highest value shows whether the exporter gives ratios or percentages.
-        format!(
-            "{value} < {BUSY_IDLE} or topk(1, {value} and on (job, instance, pod) {led}) \
-             or ({value} < 100 * {BUSY_IDLE} and on () max({value}) > {MAX_PROCESSOR_IDLE})"
-        )
+        // The response needs the highest value too, so that its unit can be told.
+        format!("{} or topk(1, {value} and on (job, instance, pod) {led})", write_busy(&value))
     } else {
         format!("{value} > {SLOW_FOLLOWER_MS}")
     };
@@ -194,4 +235,25 @@ fn write_signal(source: &Source<'_>, signal: LeadershipMetric, led: &str) -> Opt
     suspects.extend(state.map(|state| format!(" or {state} < {RUNNING}")));
     let with_context = build_queries(signal, source.names, source.only, None).pop()?;
     Some(format!("({with_context}) and on (job, instance, pod) ({suspects})"))
+}
+
+/// The series of `idle` that are beyond its limit. The highest value shows whether the exporter gives
+/// ratios or percentages.
+fn write_busy(idle: &str) -> String {
+    format!(
+        "{idle} < {BUSY_IDLE} \
+         or ({idle} < 100 * {BUSY_IDLE} and on () max({idle}) > {MAX_PROCESSOR_IDLE})"
+    )
+}
+
+/// The brokers whose network processors are busy. As in [`Conditions`], one that is starting is not
+/// blocked.
+fn write_blocked(source: &Source<'_>) -> Option<String> {
+    let busy = write_busy(&query_for(LeadershipMetric::ProcessorIdle, source.names, source.only)?);
+    let started = source.select("process_start_time_seconds", "");
+    let mut starting = format!("time() - {started} <= {WARM_UP_SECS}");
+    if let Some(state) = source.select_bean("kafkaserver", "BrokerState") {
+        starting += &format!(" or min_over_time({state}[{WARM_UP_SECS}s]) < {RUNNING}");
+    }
+    Some(format!("({busy}) unless on (job, instance, pod) ({starting})"))
 }
