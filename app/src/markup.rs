@@ -9,6 +9,8 @@ pub(crate) mod changes;
 pub(crate) mod fragments;
 pub(crate) mod html;
 #[cfg(feature = "ssr")]
+pub(crate) mod leadership;
+#[cfg(feature = "ssr")]
 pub(crate) mod overview;
 #[cfg(feature = "ssr")]
 pub(crate) mod past_alerts;

@@ -7,6 +7,8 @@ const HOME: &str = "app/src/markup/html.rs";
 #[test]
 fn only_markup_that_another_crate_has_escaped_is_trusted() {
     let callers = [
+        // The engine draws the chart of leadership.
+        "app/src/markup/leadership.rs",
         // The ledger renders the sections of the post-mortem.
         "app/src/markup/report_editor.rs",
         // `Scope::describe` puts fixed words between the names that its caller escapes.

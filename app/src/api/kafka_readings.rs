@@ -11,7 +11,7 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
     super::request::{redirect_locally, request_context},
-    crate::markup::overview::leaders::draw_leaders_card,
+    crate::markup::overview::leadership_card::draw_leaders_card,
     crate::ui::analysis_links::link_stored_reading,
     api::kafka_readings::ShownReading,
 };

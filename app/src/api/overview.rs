@@ -4,7 +4,7 @@ use super::charts::ChartStatus;
 use super::codec::Text;
 use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
-use crate::markup::overview::leaders::draw_leaders_card;
+use crate::markup::overview::leadership_card::draw_leaders_card;
 use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;

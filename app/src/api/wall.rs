@@ -64,7 +64,7 @@ pub async fn load_wall_screen(
         charts: charts.unwrap_or_default(),
         failures: failures.into_iter().flatten().collect(),
     };
-    let view = WallScreen { html: screen.draw(), seq: state.seq };
+    let view = WallScreen { html: screen.draw(backend.as_ref()).await, seq: state.seq };
     Ok(Page { frame: snapshot.frame, view })
 }
 

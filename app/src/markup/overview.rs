@@ -4,7 +4,7 @@ mod episode_bars;
 pub(crate) mod first_screen;
 pub(crate) mod history;
 pub(crate) mod lanes;
-pub(crate) mod leaders;
+pub(crate) mod leadership_card;
 mod offers;
 mod order;
 pub(crate) mod present;

@@ -1,10 +1,10 @@
 //! Draws the wall beneath its header, as markup without links.
 
 mod alerts;
-pub(crate) mod axis;
+mod axis;
 mod course;
 mod curve;
-pub(crate) mod leaders;
+mod leadership;
 mod leads;
 mod metric;
 pub(crate) mod parts;
@@ -17,6 +17,7 @@ use crate::markup::overview::lanes::ShownLanes;
 use api::alerts::Present;
 use api::charts::ChartCards;
 use api::leaders::Leaders;
+use api::services::Services;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::model::actor::Names;
@@ -39,11 +40,11 @@ pub(crate) struct Screen<'a> {
 }
 
 impl Screen<'_> {
-    pub fn draw(&self) -> Html {
+    pub async fn draw(&self, backend: &dyn Services) -> Html {
+        let lanes = ShownLanes::new(self.state, self.find_present());
+        let mut course = course::draw_course(backend, self, &lanes).await;
         let wall = build_wall(self.state, self.names);
         let cautions = Cautions::new(self.state, self.names);
-        let lanes = ShownLanes::new(self.state, self.find_present());
-        let mut course = course::draw_course(self, &lanes);
         course.extend(summary::draw_last_action(self, &lanes, &cautions));
         html! {
             div class="wall-column wall-facts" {

@@ -2,8 +2,6 @@
 
 use super::icon::Icon;
 use super::status::Tone;
-#[cfg(feature = "ssr")]
-use api::leaders::{Balance, BrokerState};
 use ledger::model::event::EntryType;
 use ledger::post_mortem::report::{TagTone, tones};
 use ledger::rules::action_status::ActionStatus;
@@ -55,30 +53,6 @@ pub(crate) fn of_action(status: ActionStatus) -> (Tone, Icon) {
         ActionStatus::Mixed => Icon::Warn,
     };
     (tones::of_action(status).into(), symbol)
-}
-
-#[cfg(feature = "ssr")]
-pub(crate) fn of_broker(state: BrokerState) -> (Tone, Icon) {
-    match state {
-        BrokerState::Blocked | BrokerState::NotReporting | BrokerState::DirectoryOffline => {
-            (Tone::Danger, Icon::Stop)
-        }
-        BrokerState::Elevated => (Tone::Warning, Icon::Warn),
-        BrokerState::Starting => (Tone::Info, Icon::Clock),
-        _ => (Tone::Neutral, Icon::Ring),
-    }
-}
-
-/// Only a current reading shows that leadership is still even.
-#[cfg(feature = "ssr")]
-pub(crate) fn of_balance(balance: Balance, is_live: bool) -> (Tone, Icon) {
-    match balance {
-        Balance::Even if is_live => (Tone::Success, Icon::Ok),
-        Balance::Even => (Tone::Neutral, Icon::Ok),
-        Balance::Unknown => (Tone::Neutral, Icon::Ask),
-        Balance::Skewed => (Tone::Warning, Icon::Warn),
-        _ => (Tone::Danger, Icon::Warn),
-    }
 }
 
 pub(crate) fn of_category(category: Category) -> (Tone, Icon) {

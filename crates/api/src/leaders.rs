@@ -29,6 +29,13 @@ pub struct Leaders {
 }
 
 impl Leaders {
+    /// The time that the spans cover. `None` for a single snapshot.
+    pub fn find_history(&self) -> Option<Window> {
+        let starts = self.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
+        // A first reading without a history has spans of one second.
+        Some(Window { start: starts.min()?, end: self.at }).filter(|window| window.secs() > 1)
+    }
+
     /// Whether every broker is there, and has led the same number since shortly before `onset`.
     pub fn is_steady_since(&self, onset: Micros) -> bool {
         /// A move of leaders can take this long to show in the metric that dates the onset.
@@ -140,6 +147,8 @@ impl BrokerState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum LeadersLayout {
+    /// No chart at all.
+    Headline,
     Card,
     /// The lanes cover exactly `axis`. Without one, the chart has bars alone.
     Wall {

@@ -27,7 +27,7 @@ const TICK_SPACING: f64 = 19.0;
 const LAST_TICK: f64 = 95.0;
 
 #[derive(Clone, Copy)]
-pub(crate) struct TimeAxis {
+pub(super) struct TimeAxis {
     pub window: Window,
     /// Whether it ends at the present.
     pub is_live: bool,

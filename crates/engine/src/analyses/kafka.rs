@@ -137,17 +137,19 @@ impl Kafka for Engine {
         let mut chart = leadership::chart_leaders(leaders);
         // The headline tells of the whole history, however little of it the wall has room for.
         let headline = chart.headline();
-        let layout = if let LeadersLayout::Wall { axis } = layout {
-            chart.window = chart.window.and(axis);
-            LeadershipLayout::Wall
-        } else {
-            LeadershipLayout::Card
-        };
-        let drawing = self.0.renderer.draw_leadership(&chart, layout).await.map_err(failed)?;
         let mut drawn = DrawnLeaders::default();
         drawn.lead = headline.lead;
         drawn.rest = headline.rest;
         drawn.is_alarming = headline.is_alarming;
+        let layout = match layout {
+            LeadersLayout::Headline => return Ok(drawn),
+            LeadersLayout::Wall { axis } => {
+                chart.window = chart.window.and(axis);
+                LeadershipLayout::Wall
+            }
+            _ => LeadershipLayout::Card,
+        };
+        let drawing = self.0.renderer.draw_leadership(&chart, layout).await.map_err(failed)?;
         drawn.html = drawing.html;
         drawn.lanes_percent = drawing.lanes_percent;
         Ok(drawn)

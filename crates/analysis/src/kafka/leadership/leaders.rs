@@ -13,34 +13,48 @@ use evidence::kafka::{
     Broker, Condition, CountChange, Distribution, PresentCounts, Totals, Unavailability,
 };
 use evidence::reading::Series;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use std::sync::Arc;
 
+/// What is known of a broker up to a reading. A span or a period ends at the time of the reading if it
+/// may have lasted until then.
+#[derive(Default)]
+struct Past {
+    spans: Vec<Span>,
+    blocked: Vec<Window>,
+}
+
 /// The first reading, whose past comes from the response to the query of the history.
 pub fn start_leaders(counts: &PresentCounts, history: &[Series], at: Micros) -> Leaders {
-    describe_present(counts, at, |broker, _| join_spans(&counts.list_changes(broker, history), at))
+    describe_present(counts, at, |broker, _| Past {
+        spans: join_spans(&counts.list_changes(broker, history), at),
+        blocked: cut_periods(counts.list_blocked_periods(broker, history), at),
+    })
 }
 
 /// A reading that follows `previous` without a gap.
 pub fn continue_leaders(counts: &PresentCounts, previous: &Leaders, at: Micros) -> Leaders {
     let mut leaders = describe_present(counts, at, |_, name| {
         let own = previous.brokers.iter().find(|broker| broker.name == name);
-        let mut spans = own.map(|broker| broker.spans.clone()).unwrap_or_default();
-        if let Some(last) = spans.last_mut().filter(|last| last.end == previous.at) {
+        let Some(own) = own else { return Past::default() };
+        let mut past = Past { spans: own.spans.clone(), blocked: own.blocked.clone() };
+        if let Some(last) = past.spans.last_mut().filter(|last| last.end == previous.at) {
             last.end = at;
         }
-        spans
+        if let Some(last) = past.blocked.last_mut().filter(|last| last.end == previous.at) {
+            last.end = at;
+        }
+        past
     });
     leaders.coarse_history = previous.coarse_history;
     leaders
 }
 
-/// `list_past` gives the spans of a broker, of which one ends at `at` if it was reporting until then.
 fn describe_present(
     counts: &PresentCounts,
     at: Micros,
-    list_past: impl Fn(&Broker, &str) -> Vec<Span>,
+    find_past: impl Fn(&Broker, &str) -> Past,
 ) -> Leaders {
     let brokers = &counts.distribution.counts().brokers;
     let to_row = |broker: &Broker| RankedRow {
@@ -53,7 +67,14 @@ fn describe_present(
     let rows: Vec<RankedRow> = brokers.iter().map(to_row).collect();
     let mut leaders = summarize(&counts.distribution, &rows, at);
     for (shown, broker) in leaders.brokers.iter_mut().zip(brokers) {
-        shown.spans = list_past(broker, &shown.name);
+        let past = find_past(broker, &shown.name);
+        shown.spans = past.spans;
+        shown.blocked = past.blocked;
+        end_blocked(
+            &mut shown.blocked,
+            at,
+            counts.find_condition(broker) == Some(Condition::Blocked),
+        );
         end_with(
             &mut shown.spans,
             CountChange { at, led: broker.led.filter(|_| broker.out.is_none()) },
@@ -73,6 +94,22 @@ fn end_with(spans: &mut Vec<Span>, CountChange { at, led }: CountChange) {
     }
     spans.retain(|span| span.start < span.end);
     spans.extend(led.map(|led| Span { start, end: at, led }));
+}
+
+/// Like [`end_with`], so that only a broker that is blocked now has a period up to the reading.
+fn end_blocked(periods: &mut Vec<Window>, at: Micros, is_blocked: bool) {
+    let change = at.plus_secs(-1);
+    match periods.last_mut().filter(|last| last.end == at) {
+        Some(last) if !is_blocked => last.end = change,
+        None if is_blocked => periods.push(Window { start: change, end: at }),
+        _ => {}
+    }
+    periods.retain(|period| period.start < period.end);
+}
+
+fn cut_periods(periods: Vec<Window>, end: Micros) -> Vec<Window> {
+    let begun = periods.into_iter().filter(|period| period.start < end);
+    begun.map(|period| Window { end: period.end.min(end), ..period }).collect()
 }
 
 /// Each count holds until the next change, and the last one until `end`.
@@ -119,6 +156,14 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
     let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
     let mut leaders = summarize(&analysis.snapshot.distribution, rows, analysis.snapshot.at);
+    let stored = &analysis.snapshot.distribution.counts().brokers;
+    for (shown, broker) in leaders.brokers.iter_mut().zip(stored) {
+        let periods = analysis.list_blocked(broker);
+        if periods.iter().any(|period| (period.start..period.end).contains(&at)) {
+            shown.state = shown.state.max(BrokerState::Blocked);
+        }
+        shown.blocked = cut_periods(periods, at);
+    }
     if let Some(history) = &analysis.history {
         for shown in &mut leaders.brokers {
             let own = history.brokers.iter().find(|broker| broker.label == shown.name);
@@ -143,7 +188,7 @@ pub(super) fn list_stored_spans(
     join_spans(&changes, end)
 }
 
-/// Everything but the spans.
+/// Everything but the past.
 fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Leaders {
     let (all, missing) = (&distribution.counts().brokers, distribution.list_missing());
     let mut leaders = Leaders::default();
@@ -213,5 +258,19 @@ mod tests {
         let mut spans = join_spans(&changes, time(90));
         end_with(&mut spans, change(90, Some(14)));
         assert_eq!(spans, [span(0, 30, 14), span(60, 89, 0), span(89, 90, 14)]);
+    }
+
+    #[test]
+    fn only_a_broker_that_is_still_blocked_has_a_period_up_to_the_reading() {
+        let time = Micros::from_secs;
+        let period = |start, end| Window { start: time(start), end: time(end) };
+        let read = |history: Vec<Window>, is_blocked| {
+            let mut periods = cut_periods(history, time(90));
+            end_blocked(&mut periods, time(90), is_blocked);
+            periods
+        };
+        assert_eq!(read(vec![period(30, 105)], true), [period(30, 90)]);
+        assert_eq!(read(vec![period(30, 105)], false), [period(30, 89)]);
+        assert_eq!(read(vec![period(30, 45)], true), [period(30, 45), period(89, 90)]);
     }
 }

@@ -212,7 +212,10 @@ impl Attempt<'_> {
         }
         if let Some(Content::Leaders(previous)) = &self.reading.content
             && is_recent(previous.at, MAX_AGE_SECS, self.at)
-            && previous.brokers.iter().all(|broker| broker.spans.len() < MAX_SPANS)
+            && previous
+                .brokers
+                .iter()
+                .all(|broker| broker.spans.len() + broker.blocked.len() < MAX_SPANS)
         {
             self.reading.fresh_secs = SNAPSHOT_INTERVAL_SECS;
             return Ok(continue_leaders(&counts, previous, self.at));

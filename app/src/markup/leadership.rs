@@ -1,0 +1,71 @@
+//! What the overview's card and the wall both show of leadership. The engine draws the chart.
+
+use crate::markup::html::{Html, html};
+use crate::markup::overview::present::draw_label;
+use crate::markup::wall::parts::find_later_state;
+use crate::ui::icon::Icon;
+use crate::ui::status::Tone;
+use api::leaders::{Balance, DrawnLeaders, Leaders, LeadersLayout};
+use api::services::Services;
+use ledger::model::state::State;
+
+pub(crate) struct Leadership<'a> {
+    pub leaders: &'a Leaders,
+    pub drawn: DrawnLeaders,
+    /// Why the chart could not be drawn.
+    failure: Option<String>,
+}
+
+impl<'a> Leadership<'a> {
+    /// If the chart cannot be drawn, the summary of the counts takes its place.
+    pub async fn load(backend: &dyn Services, leaders: &'a Leaders, layout: LeadersLayout) -> Self {
+        match backend.draw_leaders(leaders, layout).await {
+            Ok(drawn) => Self { leaders, drawn, failure: None },
+            Err(error) => {
+                let mut drawn = DrawnLeaders::default();
+                drawn.lead.clone_from(&leaders.summary);
+                Self { leaders, drawn, failure: Some(format!("Cannot draw the chart: {error}")) }
+            }
+        }
+    }
+
+    /// Whether the headline tells of trouble from before the incident was mitigated or resolved.
+    pub fn is_overtaken(&self, state: &State) -> bool {
+        self.drawn.is_alarming
+            && !self.leaders.is_live
+            && find_later_state(state, self.leaders.at).is_some()
+    }
+
+    /// A fault that the counts do not show comes first, so that even counts cannot hide it.
+    pub fn draw_headline(&self) -> Html {
+        let DrawnLeaders { lead, rest, is_alarming, .. } = &self.drawn;
+        let fault = Some(self.leaders.balance).filter(|balance| {
+            !matches!(
+                balance,
+                Balance::Unknown | Balance::Even | Balance::Skewed | Balance::BrokerMissing
+            )
+        });
+        html! {
+            p class="leaders-headline" data-alarming[*is_alarming] {
+                @if let Some(fault) = fault {
+                    (draw_label("status", Tone::Danger, Icon::Warn, fault.label())) " "
+                }
+                b { (lead) } " " span { (rest) }
+            }
+        }
+    }
+
+    pub fn list_warnings(&self) -> impl Iterator<Item = &str> {
+        self.leaders.problem.iter().chain(&self.failure).map(String::as_str)
+    }
+
+    /// Says so if the lanes cannot show exactly when something changed.
+    pub fn describe_steps(&self) -> Option<String> {
+        let coarse = self.leaders.coarse_history.filter(|_| self.drawn.lanes_percent.is_some())?;
+        Some(format!("History {}", coarse.describe()))
+    }
+
+    pub fn draw_chart(&self) -> Html {
+        Html::trust(self.drawn.html.clone())
+    }
+}
