@@ -36,7 +36,6 @@ export function enhance(element) {
 
   function hide() {
     current = undefined;
-    delete element.dataset.time;
     line.remove();
     tooltip.remove();
   }
@@ -77,9 +76,6 @@ export function enhance(element) {
     const axis = chart?.contains(/** @type {Node} */ (target)) ? readAxis(chart) : undefined;
     const lane = /** @type {Element} */ (target).closest("[data-counts]");
     show(axis ? axis.toTime(clientX) : null, true, lane);
-    // The Leadership page selects this time on a click.
-    if (lane && current !== undefined) element.dataset.time = String(current);
-    else delete element.dataset.time;
     tell(element, current ?? null);
   }
 

@@ -4,12 +4,17 @@ pub(crate) mod modules;
 
 use crate::checked_numbers::Index;
 use crate::framework::registry::EvidenceStore;
+use crate::kafka::leadership::live::{chart_reading, describe_reading};
 use crate::kafka::leadership::{View, build_document_chart};
 use api::error::ApiError;
 use api::explore::Content;
+use api::kafka_readings::PageReading;
+use api::leaders::Leaders;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use ledger::id::EvidenceId;
+use ledger::model::state::State;
+use ledger::view::timeline;
 
 pub use crate::files::readers::{
     election, entries, gc_log, groups, log, request_log, thread_dump, topics,
@@ -18,6 +23,11 @@ pub use crate::files::report::FileAnalysis as Analysis;
 
 pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
     Some(build_document_chart(store, id).await?.to_json())
+}
+
+/// Without a renderer, the chart is only its table of values.
+pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
+    describe_reading(leaders, timeline::onset(state), chart_reading(state, leaders).draw_table())
 }
 
 impl Index {

@@ -158,6 +158,46 @@ pub struct LeadershipScreen {
     pub lanes: String,
 }
 
+/// What the Leadership page shows. As JSON, it has every field of a [`LeadershipScreen`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LeadershipDisplay {
+    pub dashboard: LeadershipDashboard,
+    /// The main result in one sentence. Empty before the first reading.
+    pub headline: String,
+    /// The lines below it.
+    pub caveats: Vec<String>,
+    /// The chart as markup in which all user text is escaped.
+    #[serde(rename = "lanes")]
+    pub chart: String,
+    /// Whether the chart shows the dashboard's history, which may count other partitions.
+    pub has_lanes: bool,
+    /// The sets of partitions that the evidence counts, the widest first.
+    pub populations: Vec<Population>,
+}
+
+impl LeadershipDisplay {
+    pub fn new(dashboard: LeadershipDashboard) -> Self {
+        Self {
+            headline: dashboard.page.said.clone(),
+            dashboard,
+            caveats: Vec::new(),
+            chart: String::new(),
+            has_lanes: false,
+            populations: Vec::new(),
+        }
+    }
+}
+
+/// A set of partitions whose leaders were counted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Population {
+    pub name: String,
+    /// The query string of the page that shows it.
+    pub query: String,
+    pub is_shown: bool,
+}
+
 /// A number that changes when an event may have changed a chart. It is not stable across builds.
 pub fn chart_revision(state: &State) -> u64 {
     let mut hasher = DefaultHasher::new();

@@ -45,11 +45,20 @@ pub(super) fn selection_form(summary: Signal<String>, is_open: bool, fields: Any
 
 /// Opens the query `dialog`, or asks `question` if the user cannot run queries.
 pub fn query_button(page: PageContext, dialog: &'static str, question: &'static str) -> AnyView {
+    styled_query_button(page, "button primary", dialog, question)
+}
+
+pub(super) fn styled_query_button(
+    page: PageContext,
+    class: &'static str,
+    dialog: &'static str,
+    question: &'static str,
+) -> AnyView {
     let can_query =
         Memo::new(move |_| page.can_write().then(|| !page.header.read().me.asks.is_empty()));
     let button = move || {
         Some(if can_query.get()? {
-            dialog_button("Query metrics", "button primary", dialog, &[])
+            dialog_button("Query metrics", class, dialog, &[])
         } else {
             dialog_button("Ask for data", "button", "ask", &[("text", question)])
         })
@@ -59,11 +68,20 @@ pub fn query_button(page: PageContext, dialog: &'static str, question: &'static 
 
 /// A button that opens a dialog, shown only to users who can write.
 pub(super) fn write_button(text: &'static str, dialog: &str, params: &[(&str, &str)]) -> AnyView {
+    styled_write_button("button", text, dialog, params)
+}
+
+pub(super) fn styled_write_button(
+    class: &'static str,
+    text: &'static str,
+    dialog: &str,
+    params: &[(&str, &str)],
+) -> AnyView {
     let page = use_context::<PageContext>();
     let url = dialog_url(dialog, params);
     view! {
         <Show when=move || page.is_some_and(PageContext::can_write)>
-            <a class="button" href=url.clone()>{text}</a>
+            <a class=class href=url.clone()>{text}</a>
         </Show>
     }
     .into_any()

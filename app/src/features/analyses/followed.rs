@@ -2,7 +2,7 @@
 
 use super::controls::select_part;
 use super::page::Loaded;
-use super::panels::{banner, card, table_card};
+use super::panels::{banner, card, chart_headline, table_card};
 use crate::api::kafka_readings::{StoreReading, load_followed_page};
 use crate::features::charts::inline::create_hover_target;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
@@ -54,6 +54,37 @@ impl Followed {
         let problem = self.follow_problem();
         let warning =
             move || Some(notice(Tone::Warning, format!("No current reading. {}", problem.get()?)));
+        let tables = self.select(|reading| reading.tables.clone());
+        view! {
+            <Show when=move || is_followed.get()>{self.render_toolbar(problem)}</Show>
+            {warning}
+            {if self.has_one_chart() { self.render_only_chart() } else { self.render_charts() }}
+            {move || Some(tables.get()?.into_iter().map(table_card).collect_view())}
+        }
+        .into_any()
+    }
+
+    fn has_one_chart(self) -> bool {
+        self.analysis == "leadership"
+    }
+
+    /// The headline and the chart share a card, as they do for stored evidence.
+    fn render_only_chart(self) -> AnyView {
+        let texts = self.select(|reading| (reading.headline.clone(), reading.caveats.clone()));
+        let headline = move || texts.get().map(|(lead, caveats)| chart_headline(lead, caveats));
+        let html = self.select(|reading| reading.charts.first().map(|chart| chart.html.clone()));
+        let html = move || html.get().flatten().unwrap_or_default();
+        view! {
+            <Show when=move || !self.shows_stored.get()>
+                <section class="card card-body stack" aria-label="Partitions led">
+                    {headline} <div node_ref=create_hover_target() inner_html=html></div>
+                </section>
+            </Show>
+        }
+        .into_any()
+    }
+
+    fn render_charts(self) -> AnyView {
         let texts = self.select(|reading| {
             (reading.has_warning, reading.headline.clone(), reading.caveats.clone())
         });
@@ -64,17 +95,13 @@ impl Followed {
         let titles = self.select(|reading| {
             reading.charts.iter().map(|chart| chart.title.clone()).collect::<Vec<_>>()
         });
-        let tables = self.select(|reading| reading.tables.clone());
         view! {
-            <Show when=move || is_followed.get()>{self.render_toolbar(problem)}</Show>
-            {warning}
             {headline}
             <For
                 each=move || titles.get().unwrap_or_default()
                 key=Clone::clone
                 children=move |title| self.render_chart(title)
             />
-            {move || Some(tables.get()?.into_iter().map(table_card).collect_view())}
         }
         .into_any()
     }
@@ -135,13 +162,14 @@ impl Followed {
             (page.can_write() && page.header.read().me.asks.contains(&stream)).then_some(stream)
         });
         let (action, at) = (Submission::to::<StoreReading>(), self.select(|reading| reading.at));
+        let class = if self.has_one_chart() { "button primary" } else { "button" };
         let form = move || {
             let stream = stream.get()?;
             Some(view! {
                 <CommandForm action name="store-reading" class="push" answers_here=true>
                     {hidden("analysis", analysis)} {hidden("stream", stream.0)}
                     {move || at.get().map(|at| hidden("at", at.0.to_string()))}
-                    <button type="submit" class="button">"Record finding"</button>
+                    <button type="submit" class=class>"Record as a finding"</button>
                 </CommandForm>
             })
         };

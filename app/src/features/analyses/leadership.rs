@@ -1,34 +1,34 @@
 //! Kafka's tab Leadership: how many partitions each broker leads, beside its stall signals.
 
+mod chart;
 mod sections;
 mod selection;
-mod slider;
 
-use super::controls::{query_button, select_part, write_button};
+use super::controls::{select_part, styled_query_button, write_button};
 use super::followed::Followed;
 use super::kafka_header::render_kafka_header;
 use super::page::{Current, Loaded, follow, read_details};
-use super::panels::banner;
+use super::panels::{banner, styled_finding_button};
 use crate::features::charts::cards::offer_leadership;
 use crate::ui::error::FormError;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
-use api::charts::LeadershipScreen;
+use api::charts::LeadershipDisplay;
 use api::error::ApiError;
 use api::records::MissingMinute;
 use evidence::time::Micros;
 use leptos::prelude::*;
 
-type Data = RwSignal<LeadershipScreen>;
+type Data = RwSignal<LeadershipDisplay>;
 
 const QUESTION: &str = "How many partitions does each broker lead?";
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
     let followed = Followed::start(page, "leadership", &loaded);
     let Current { data, params, is_stale } =
-        follow(page, loaded, read_details::<LeadershipScreen>)?;
+        follow(page, loaded, read_details::<LeadershipDisplay>)?;
     let show_time = Callback::new(move |at: Micros| {
         let (of, minute) = (data.read_untracked().dashboard.page.ask.over.clone(), at.rfc3339());
         selection::write_url(&of, &minute);
@@ -42,14 +42,30 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
             <Show when=move || !data.read().dashboard.page.readings.is_empty()>{selection::form(data)}</Show>
             <FormError error=select_part(data, |data| data.dashboard.page.unread.clone())/>
             {move || data.read().dashboard.page.missed.map(|missed| missing_time(page, missed))}
-            {headline(page, data)}
+            {explain_absence(page, data)}
             {sections::cards(page, data, show_time)}
         }
         .into_any()
     };
+    let draft = select_part(data, |data| {
+        let page = &data.dashboard.page;
+        let section = page.sheets.first()?;
+        Some((page.stream.clone()?, section.claim.clone()?, section.cites.clone()))
+    });
+    let finding = move || {
+        let (stream, text, cites) = draft.get().filter(|_| followed.shows_stored.get())?;
+        Some(styled_finding_button("button primary", &stream, &text, &cites))
+    };
+    // Once there is something to see, recording it is the page's main command.
+    let has_chart = Memo::new(move |_| !followed.shows_stored.get() || draft.read().is_some());
+    let query = move || {
+        let class = if has_chart.get() { "button" } else { "button primary" };
+        styled_query_button(page, class, "query-leadership", QUESTION)
+    };
     let buttons = view! {
         {write_button("Import CLI output", "kafka-import", &[("page", "leadership")])}
-        {query_button(page, "query-leadership", QUESTION)}
+        {query}
+        {finding}
     };
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
@@ -61,19 +77,20 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
     Ok(main.into_any())
 }
 
-fn headline(page: PageContext, data: Data) -> AnyView {
+/// Says why there is no chart.
+fn explain_absence(page: PageContext, data: Data) -> AnyView {
     let texts = select_part(data, |data| {
-        (data.headline.clone(), data.caveats.clone(), data.dashboard.has_warning)
+        data.dashboard.snapshot.is_empty().then(|| (data.headline.clone(), data.caveats.clone()))
     });
     let render = move || {
-        let (summary, caveats, has_warning) = texts.get();
+        let (summary, caveats) = texts.get()?;
         if summary.is_empty() {
             let text = "Query Kafka's metrics, or import the output of kafka-topics --describe.";
             let offer = Some(offer_leadership(page));
             let content = empty_state(Icon::Bars, "No leadership data yet", text, offer);
-            return view! { <div class="card card-body">{content}</div> }.into_any();
+            return Some(view! { <div class="card card-body">{content}</div> }.into_any());
         }
-        banner(if has_warning { Tone::Warning } else { Tone::Info }, summary, caveats)
+        Some(banner(Tone::Warning, summary, caveats))
     };
     render.into_any()
 }

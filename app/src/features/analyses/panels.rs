@@ -1,6 +1,6 @@
 //! The building blocks of the analyses' views.
 
-use super::controls::write_button;
+use super::controls::styled_write_button;
 use super::page::ShownAnalysis;
 use crate::features::charts::menu::chart_menu;
 use crate::live::live_view;
@@ -21,6 +21,12 @@ use leptos::prelude::*;
 pub(super) fn banner(tone: Tone, headline: String, caveats: Vec<String>) -> AnyView {
     let line = |text: String| view! { " " <span class="caveat">{text}</span> };
     notice(tone, view! { <b>{headline}</b> {caveats.into_iter().map(line).collect_view()} })
+}
+
+/// The answer that heads a chart, with a line for each caveat.
+pub(super) fn chart_headline(headline: String, caveats: Vec<String>) -> AnyView {
+    let lines = caveats.into_iter().map(|text| view! { " " <p>{text}</p> }).collect_view();
+    view! { <hgroup class="chart-headline"><h2>{headline}</h2> {lines}</hgroup> }.into_any()
 }
 
 /// `tools` go at the end of the header.
@@ -93,8 +99,17 @@ pub(super) fn table(label: &str, headings: &[&str], rows: Vec<Vec<AnyView>>) -> 
     .into_any()
 }
 
-/// Also passes on the page's parameters, without which the server could not write `text` again.
 pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId]) -> AnyView {
+    styled_finding_button("button", stream, text, cites)
+}
+
+/// Also passes on the page's parameters, without which the server could not write `text` again.
+pub(super) fn styled_finding_button(
+    class: &'static str,
+    stream: &StreamKey,
+    text: &str,
+    cites: &[EvidenceId],
+) -> AnyView {
     let (evidence, shown) = (join_ids(cites), use_context::<ShownAnalysis>());
     let mut settings = Vec::new();
     let mut params = vec![("stream", stream.0.as_str()), ("text", text), ("evidence", &evidence)];
@@ -105,7 +120,7 @@ pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId
         }
     }
     params.extend(settings.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-    write_button("Record finding", "kafka-finding", &params)
+    styled_write_button(class, "Record as a finding", "kafka-finding", &params)
 }
 
 pub(super) fn table_card(ResultTable { title, table, total_rows }: ResultTable) -> AnyView {

@@ -5,6 +5,7 @@ pub(super) mod answer;
 mod cards;
 mod chart;
 mod disagreement;
+mod display;
 mod dumps;
 mod fallback;
 mod groups;
@@ -13,9 +14,10 @@ mod history;
 mod kinds;
 mod lanes;
 mod leaders;
-mod live;
+pub(crate) mod live;
 mod marks;
 mod model;
+mod populations;
 mod proof;
 mod queries;
 mod ranked;
@@ -29,6 +31,7 @@ mod views;
 mod worst_time;
 
 pub use self::chart::build_document_chart;
+pub use self::display::build_screen;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
 use self::kinds::{
@@ -36,14 +39,14 @@ use self::kinds::{
 };
 pub use self::lanes::draw_document_lanes;
 pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
-pub use self::live::draw_reading;
+pub use self::live::draw_page_reading;
 pub use self::model::chart_leaders;
 pub use self::queries::{is_available, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
-pub use self::views::{View, build_screen, load_view};
+pub use self::views::{View, build_page, load_view};
 #[doc(hidden)]
-pub use crate::compat::document_chart;
+pub use crate::compat::{document_chart, draw_reading};
 use crate::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
 use crate::framework::selection::{
     captured_at, format_label, is_broker_info, query_of, series_of, step_of,
@@ -111,9 +114,11 @@ impl Analysis for LeadershipAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        let screen = build_screen(context, read_params(params)).await?;
+        let (screen, passed_over) = display::build_display(context, read_params(params)).await?;
         let mut result = with_details(&screen)?;
-        for section in &screen.dashboard.page.sheets {
+        // Earlier releases drafted findings from the page that was passed over, and those still trace.
+        let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
+        for section in pages().flat_map(|page| &page.sheets) {
             if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
                 result.drafts.push(Draft::new(claim, *evidence, None));
                 // Findings of earlier releases quote the caption's ranking, even of three brokers.
@@ -124,7 +129,7 @@ impl Analysis for LeadershipAnalysis {
     }
 
     async fn build_default_card(&self, context: &dyn Context) -> (Option<ChartCard>, String) {
-        cards::build_card(context.evidence(), None).await
+        cards::build_card(context, None).await
     }
 
     async fn build_pinned_card(&self, context: &dyn Context, pin: &Pin) -> Option<ChartCard> {
@@ -133,7 +138,7 @@ impl Analysis for LeadershipAnalysis {
             "" => kinds::is_snapshot(store.state(), pin.evidence),
             view => !view.starts_with(super::consumer_groups::GROUPS_VIEW),
         };
-        if is_ours { cards::build_card(store, Some(pin)).await.0 } else { None }
+        if is_ours { cards::build_card(context, Some(pin)).await.0 } else { None }
     }
 
     fn is_input(&self, record: &Evidence) -> bool {

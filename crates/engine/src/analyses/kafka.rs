@@ -35,7 +35,9 @@ impl Kafka for Engine {
         state: &State,
         params: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
-        Ok(Kafka::leadership_dashboard(self, session, slug, state, params).await?.page)
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let context = self.open_context(&ledger, state).in_zone_of(session);
+        require_reads(hold_memory(leadership::build_page(&context, params))).await
     }
 
     async fn leadership_dashboard(

@@ -1,7 +1,7 @@
 //! The charts and tables of Kafka's Leadership page.
 
 use super::charts::{Caption, to_window};
-use crate::Engine;
+use crate::{Engine, failed};
 use crate::exports::csv::{format_table, write_rows};
 use crate::exports::drawing::{Size, add_title_and_caption};
 use analysis::kafka::leadership;
@@ -9,7 +9,7 @@ use api::backend::Session;
 use api::charts::LeadershipChartRequest;
 use api::error::ApiError;
 use api::records::LeadershipParams;
-use charts::Chart;
+use charts::{Chart, LeadershipLayout};
 use ledger::id::{LedgerId, Slug};
 use ledger::model::state::State;
 use std::sync::Arc;
@@ -66,7 +66,14 @@ impl Engine {
         slug: &Slug,
         request: &LeadershipChartRequest,
     ) -> Result<String, ApiError> {
-        let view = self.load_requested_view(session, slug, request).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let load = |params| self.leadership_view(&ledger, &state, request.seq, params);
+        let mut view = load(request.params.clone()).await?;
+        if request.part == "history"
+            && let Some(params) = view.find_page_of_history()?
+        {
+            view = load(params).await?;
+        }
         let caption = request.file.then(|| {
             let (title, source) = view.caption(&request.part, &request.broker);
             Caption { title, source: format!("{source} of {slug}, Inquest") }
@@ -75,13 +82,15 @@ impl Engine {
         if request.file {
             self.audit_export(session, slug, "Leadership chart").await?;
         }
-        if request.part == "history" && to_window(request.from, request.to).is_none() {
-            let lanes = view.draw_lanes()?;
+        if matches!(request.part.as_str(), "history" | "ranking") {
+            let mut chart = view.to_chart();
+            let lanes = chart.window.filter(|_| request.part == "history");
+            chart.window = lanes.map(|whole| to_window(request.from, request.to).unwrap_or(whole));
+            let drawing = self.0.renderer.draw_leadership(&chart, LeadershipLayout::Figure).await;
+            let svg = drawing.map_err(failed)?.svg;
             return Ok(match caption {
-                Some(Caption { title, source }) => {
-                    add_title_and_caption(&lanes, &title, "", &source)
-                }
-                None => lanes,
+                Some(Caption { title, source }) => add_title_and_caption(&svg, &title, "", &source),
+                None => svg,
             });
         }
         self.render_with_caption(&select_chart(&view, request)?, size, caption).await

@@ -1,13 +1,12 @@
 //! The cards of the Leadership page.
 
 use super::Data;
-use super::slider::time_slider;
+use super::chart::render_chart;
 use crate::features::analyses::controls::{select_part, write_button};
 use crate::features::analyses::panels::{
-    card, chart_columns, disclosure, finding_button, name_source, note_list,
+    card, chart_columns, chart_headline, disclosure, name_source, note_list,
 };
 use crate::features::charts::chart::Chart;
-use crate::features::charts::inline::create_hover_target;
 use crate::features::charts::menu::chart_menu;
 use crate::features::charts::refresh::memoize_cards;
 use crate::ui::analysis_links::join_ids;
@@ -16,7 +15,7 @@ use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::result_table::render_table;
-use api::charts::ChartLinks;
+use api::charts::{ChartLinks, Population};
 use api::records::{LeadershipSection, SectionChart};
 use evidence::time::Micros;
 use ledger::id::AnyId;
@@ -40,15 +39,22 @@ pub(super) fn cards(page: PageContext, data: Data, show_time: Callback<Micros>) 
             .sheets
             .iter()
             .skip(1)
+            .filter(|section| !is_history(section))
             .map(|section| section.title.clone())
             .collect()
     };
     view! {
-        <Show when=move || !data.read().dashboard.snapshot.is_empty()>{sections.snapshot()}</Show>
+        <Show when=move || !data.read().dashboard.snapshot.is_empty()>{sections.chart_card()}</Show>
+        {sections.signal_card()}
         <For each=titles key=Clone::clone children=move |title| sections.follow(title)/>
         {move || sections.related()}
     }
     .into_any()
+}
+
+/// The history has no card of its own, because the chart shows it.
+fn is_history(section: &LeadershipSection) -> bool {
+    section.pin.is_some()
 }
 
 #[derive(Clone, Copy)]
@@ -60,34 +66,109 @@ struct Sections {
 }
 
 impl Sections {
-    /// The bars at the selected time.
-    fn snapshot(self) -> AnyView {
-        let charts = memoize_cards(move || self.data.read().dashboard.snapshot.clone());
-        let section = select_part(self.data, |data| data.dashboard.page.sheets.first().cloned());
+    /// The headline and the chart, with everything else about their evidence folded below them.
+    fn chart_card(self) -> AnyView {
+        let Self { data, chips, .. } = self;
+        let texts = select_part(data, |data| (data.headline.clone(), data.caveats.clone()));
+        let headline = move || {
+            let (headline, caveats) = texts.get();
+            chart_headline(headline, caveats)
+        };
+        let snapshot = select_part(data, |data| data.dashboard.page.sheets.first().cloned());
+        let history = select_part(data, |data| {
+            let mut sections = data.dashboard.page.sheets.iter().skip(1);
+            sections.find(|section| data.has_lanes && is_history(section)).cloned()
+        });
         let remarks = move || {
-            let section = section.get()?;
-            let finding = section.claim.zip(self.data.read().dashboard.page.stream.clone());
-            let finding =
-                finding.map(|(text, stream)| finding_button(&stream, &text, &section.cites));
-            let remarks = note_list([vec![section.about], section.remarks].concat());
-            Some(
-                view! { <div class="card-footer"><div class="grow">{remarks}</div> {finding}</div> },
-            )
+            let mut remarks = snapshot.get()?.remarks;
+            for remark in history.get().into_iter().flat_map(|history| history.remarks) {
+                if !remarks.contains(&remark) {
+                    remarks.push(remark);
+                }
+            }
+            note_list(remarks)
         };
-        let details = move || {
-            let mut section = section.get()?;
-            section.notes.insert(0, section.said.clone());
-            Some((section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section)))
-        };
+        let evidence = select_part(data, |data| {
+            data.dashboard.snapshot.first().map(|card| card.links.pin.evidence)
+        });
+        let has_lanes = select_part(data, |data| data.has_lanes);
+        let marked = Memo::new(move |_| history.get().map(|history| history.marked));
         view! {
-            <section class="card" aria-label="Snapshot">
-                {move || chart_columns(charts.get(), self.chips)}
-                {time_slider(self.data, self.show_time)}
-                {remarks}
-                {disclosure("Coverage and table", details.into_any())}
+            <section class="card" aria-label="Partitions led">
+                <div class="card-body stack">
+                    <div class="chart-heading">
+                        {headline}
+                        <div class="cluster">{self.population_switch()} {self.menu()}</div>
+                    </div>
+                    {render_chart(data, self.show_time)}
+                    <div class="cluster">
+                        {move || evidence.get().map(|id| name_source(id, chips))}
+                        <p class="meta push needs-script time-hint" hidden=move || !has_lanes.get()>
+                            "Click a lane, or use the arrow keys, to see another time."
+                        </p>
+                    </div>
+                    {remarks}
+                </div>
+                {disclosure("Coverage and table", self.details(snapshot))}
+                <Show when=move || has_lanes.get()>
+                    {disclosure("Counts over time", self.details(history))}
+                </Show>
+                {move || self.markers(marked.get()?)}
             </section>
         }
         .into_any()
+    }
+
+    /// Names the partitions that the page counts, and leads to the other sets.
+    fn population_switch(self) -> AnyView {
+        let populations = select_part(self.data, |data| data.populations.clone());
+        let to_link = move |Population { name, query, is_shown }| {
+            let url = self.page.path(&format!("leadership?{query}"));
+            view! { <a href=url aria-current=is_shown.then_some("true")>{name}</a> }
+        };
+        let links = move || populations.get().into_iter().map(to_link).collect_view();
+        view! { <nav class="segmented populations" aria-label="Partitions counted">{links}</nav> }
+            .into_any()
+    }
+
+    /// Pins and downloads have what the chart shows: the history, or else the selected time.
+    fn menu(self) -> AnyView {
+        let cards = memoize_cards(move || {
+            let data = self.data.read();
+            let mut cards: Vec<_> = data.dashboard.snapshot.iter().take(1).cloned().collect();
+            let history = data.dashboard.history.clone().filter(|_| data.has_lanes);
+            if let Some((card, links)) = cards.first_mut().zip(history) {
+                card.links = links;
+            }
+            cards
+        });
+        let render = move || {
+            let card = cards.get().pop()?;
+            Some(chart_menu(&card.title, ChartLinks { page: String::new(), ..card.links }))
+        };
+        render.into_any()
+    }
+
+    fn details(self, section: Signal<Option<LeadershipSection>>) -> AnyView {
+        let render = move || {
+            let mut section = section.get()?;
+            section.notes.splice(0..0, [section.about.clone(), section.said.clone()]);
+            Some((section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section)))
+        };
+        render.into_any()
+    }
+
+    /// The stall signal, with the brokers in the order of the partitions that they lead.
+    fn signal_card(self) -> AnyView {
+        let charts = memoize_cards(move || {
+            self.data.read().dashboard.snapshot.iter().skip(1).cloned().collect()
+        });
+        let render = move || {
+            let charts = Some(charts.get()).filter(|charts| !charts.is_empty())?;
+            let columns = chart_columns(charts, self.chips);
+            Some(view! { <section class="card" aria-label="Stall signal">{columns}</section> })
+        };
+        render.into_any()
     }
 
     /// A card that is rebuilt only when its content changes, so that its chart keeps its zoom.
@@ -110,52 +191,26 @@ impl Sections {
     }
 
     fn section(self, section: LeadershipSection) -> AnyView {
-        let links =
-            self.data.read_untracked().dashboard.history.clone().filter(|_| section.pin.is_some());
-        let is_history = links.is_some();
-        let is_open = links.is_none() && section.clash.is_none() && section.rows <= MAX_OPEN_ROWS;
-        let menu = links
-            .map(|links| chart_menu(&section.title, ChartLinks { page: String::new(), ..links }));
+        let is_open = section.clash.is_none() && section.rows <= MAX_OPEN_ROWS;
         let contradiction = section.clash.as_ref().map(|text| {
             let params = [("text", text.as_str()), ("sides", &join_ids(&section.cites))];
             write_button("Record contradiction", "kafka-contradiction", &params)
         });
-        let mut cites = section.cites.iter().copied();
-        let source = if is_history { cites.next() } else { None };
-        let source = source.map(|id| name_source(id, self.chips));
-        let tools = (chip_list(cites, self.chips), contradiction, menu).into_any();
+        let tools = (chip_list(section.cites.iter().copied(), self.chips), contradiction).into_any();
         let table =
             (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
                 .into_any();
-        let LeadershipSection { title, about, charts, said: summary, remarks, marked, .. } =
+        let LeadershipSection { title, about, charts, said: summary, remarks, .. } =
             section;
-        let draw = |chart| if is_history { self.lanes() } else { self.chart(chart) };
         let body = view! {
             <div class="card-body stack tight">
-                {charts.into_iter().map(draw).collect_view()}
-                {source}
+                {charts.into_iter().map(|chart| self.chart(chart)).collect_view()}
                 <p>{summary}</p>
                 {note_list(remarks)}
             </div>
-            {self.markers(marked)}
             {if is_open { table } else { disclosure("Table", table) }}
         };
         card(&title, &about, tools, body.into_any())
-    }
-
-    /// A click on a lane selects its time, which `app/web/src/hover.js` has put on the element.
-    fn lanes(self) -> AnyView {
-        let (markup, element) =
-            (select_part(self.data, |data| data.lanes.clone()), create_hover_target());
-        let select = move |_| {
-            let time =
-                element.get_untracked().and_then(|element| element.get_attribute("data-time"));
-            if let Some(millis) = time.and_then(|time| time.parse::<i64>().ok()) {
-                self.show_time.run(Micros(millis.saturating_mul(1_000)));
-            }
-        };
-        view! { <div node_ref=element inner_html=move || markup.get() on:click=select></div> }
-            .into_any()
     }
 
     fn chart(self, SectionChart { query, said: summary, .. }: SectionChart) -> AnyView {

@@ -30,22 +30,24 @@ pub(super) fn form(data: Data) -> AnyView {
     let readings = select_part(data, |data| data.dashboard.page.readings.clone());
     let signals = select_part(data, |data| data.dashboard.page.signals.clone());
     let names = select_part(data, |data| data.dashboard.page.names.clone());
-    let fields = vec![
+    let main_fields = vec![
         choice_field("of", "Leader counts", readings, value(|params| &params.of), None),
-        text_field("minute", "Time (UTC)", value(|params| &params.at), "Latest"),
         text_field(
             "topics",
             "Topics",
             value(|params| &params.topics),
             "a, b, /regex/ or group:name",
         ),
+        choice_field("with", "Compare with", readings, value(|params| &params.with), Some("None")),
+        text_field("then", "Compare at (UTC)", value(|params| &params.then), ""),
+    ];
+    let other_fields = vec![
+        text_field("minute", "Time (UTC)", value(|params| &params.at), "Latest"),
         text_field("groups", "Racks or nodes", value(|params| &params.groups), "r1: a, b; r2: c"),
         optional_choice("signal", "Stall signal", signals, value(|params| &params.signal)),
         optional_choice("beside", "Second signal", signals, value(|params| &params.beside)),
         optional_choice("names", "Broker names", names, value(|params| &params.names)),
         optional_choice("over", "History", readings, value(|params| &params.over)),
-        choice_field("with", "Compare with", readings, value(|params| &params.with), Some("None")),
-        text_field("then", "Compare at (UTC)", value(|params| &params.then), ""),
     ];
     let summary = select_part(data, |data| match &data.dashboard.page.ask {
         params if params.of.is_empty() => "Choose evidence".to_owned(),
@@ -53,6 +55,13 @@ pub(super) fn form(data: Data) -> AnyView {
         params => format!("Topics: {}", params.topics),
     });
     let has_error = data.read_untracked().dashboard.page.unread.is_some();
+    let fields = view! {
+        {main_fields}
+        <details class="more-fields" open=has_error>
+            <summary>"More options"</summary>
+            <div>{other_fields}</div>
+        </details>
+    };
     selection_form(summary, has_error, fields.into_any())
 }
 

@@ -5,6 +5,7 @@ use super::dumps::find_dependent_findings;
 use super::history::ClusterHistory;
 use super::kinds::{is_condition_signal, is_ranking_signal};
 use super::marks::{Annotation, to_marker};
+use super::populations::Census;
 use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
@@ -27,7 +28,7 @@ const MAX_COMPARED_SETS: usize = 4;
 
 /// Whether two totals differ by more than a tenth. Temporarily leaderless partitions can explain a
 /// smaller difference.
-fn is_other_set(one: u64, other: u64) -> bool {
+pub(super) fn is_other_set(one: u64, other: u64) -> bool {
     one.abs_diff(other) > one.max(other) / 10
 }
 
@@ -39,6 +40,10 @@ pub(super) struct ClusterAnalysis {
     pub snapshot: Snapshot,
     /// Whether the reading names topics, so that a topic filter applies.
     pub has_topics: bool,
+    /// What the reading counts without the topic filter.
+    pub census: Option<Census>,
+    /// Whether there is a history of the same partitions, which a chart can show beside the snapshot.
+    pub has_lanes: bool,
     pub known: KnownBrokers,
     pub ranking: Option<RankedBrokers>,
     /// The default signal, which documents rank by.
@@ -93,9 +98,11 @@ impl Loader<'_> {
         now: Micros,
     ) -> Result<(ClusterAnalysis, Self), ApiError> {
         let (topics, group) = self.resolve_topics(&params.topics).await?;
+        let asked = self.parse_time("minute", &params.at, now)?;
+        let counted_at = asked.or(reading.window().map(|window| window.end)).unwrap_or(now);
+        let census = Census::take(self.state, &reading, counted_at);
         let reading = reading.filter_topics(&topics);
         let has_topics = reading.has_topics();
-        let asked = self.parse_time("minute", &params.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
         let loader = self.limit_to_cluster(reading.id);
         let (reading, worst) = match asked {
@@ -154,8 +161,16 @@ impl Loader<'_> {
             EvidenceChoice::Explicit(id) => self.load_reading(id).await,
         };
         let history_reading = history_reading
-            .filter(|history_reading| history_reading.times().len() >= MIN_HISTORY_SAMPLES)
-            .map(|history_reading| history_reading.filter_topics(&topics));
+            .filter(|history_reading| history_reading.times().len() >= MIN_HISTORY_SAMPLES);
+        let has_lanes = history_reading.as_ref().is_some_and(|history| {
+            history.id == snapshot.id || {
+                let is_filtered_alike =
+                    matches!(topics, Topics::All) || history.has_topics() == has_topics;
+                let both = census.zip(Census::take(self.state, history, at));
+                is_filtered_alike && both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
+            }
+        });
+        let history_reading = history_reading.map(|history| history.filter_topics(&topics));
         let around = Window {
             start: at.plus_secs(-STALL_SEARCH_SECS),
             end: at.plus_secs(STALL_SEARCH_SECS),
@@ -207,6 +222,8 @@ impl Loader<'_> {
             seq,
             snapshot,
             has_topics,
+            census,
+            has_lanes,
             known,
             ranking,
             default_signal,

@@ -1,19 +1,20 @@
-//! The bar charts of the Leadership page, and its cards on the overview.
+//! The cards of leadership for the overview, and the bars of the stall signal.
 
 use super::analysis::ClusterAnalysis;
 use super::headline::describe_range;
 use super::{Loader, is_close};
-use crate::framework::registry::EvidenceStore;
+use crate::framework::registry::Context;
 use api::charts::{ChartCard, ChartLinks};
 use api::records::{LeadershipParams, NOTHING};
+use charts::LeadershipLayout;
 use charts::inline::{Bar, BarChart, Status, Tone};
-use evidence::display::format_value;
-use evidence::kafka::{Broker, Condition, Signal, Totals, Unavailability};
+use evidence::kafka::{Broker, Condition, Signal, Unavailability};
 use evidence::time::Micros;
 use ledger::model::event::Pin;
+use std::cmp::Reverse;
 use url::form_urlencoded;
 
-pub(super) const MAX_BARS: usize = 20;
+const MAX_BARS: usize = 20;
 /// The overview does not search larger files for tool output.
 pub(super) const MAX_SEARCHED_BYTES: u64 = 4 << 20;
 pub(super) const DIRECTORY_OFFLINE: Status =
@@ -21,9 +22,10 @@ pub(super) const DIRECTORY_OFFLINE: Status =
 
 /// The card of a pin, or of the default reading. Also returns why a reading could not be shown.
 pub(super) async fn build_card(
-    store: &dyn EvidenceStore,
+    context: &dyn Context,
     pin: Option<&Pin>,
 ) -> (Option<ChartCard>, String) {
+    let store = context.evidence();
     let field = |name: &str| {
         let mut fields = form_urlencoded::parse(pin.map_or("", |pin| &pin.view).as_bytes());
         fields.find(|(key, _)| key == name).map(|(_, value)| value.into_owned()).unwrap_or_default()
@@ -44,19 +46,21 @@ pub(super) async fn build_card(
     let Some(view) = view else { return (None, notices.join(" ")) };
     let card =
         if is_history { view.analysis.history_card() } else { Some(view.analysis.overview_card()) };
-    let retitle = |card: ChartCard| match store.state().title(card.links.pin.evidence) {
-        Some(title) => ChartCard { title: title.to_owned(), ..card },
-        None => card,
-    };
-    (card.map(retitle), String::new())
+    let Some(mut card) = card else { return (None, String::new()) };
+    match context.draw_leadership(&view.analysis.to_chart(), LeadershipLayout::Card).await {
+        Ok(drawing) => card.html = drawing.html,
+        Err(error) => return (None, error.to_string()),
+    }
+    if let Some(title) = store.state().title(card.links.pin.evidence) {
+        title.clone_into(&mut card.title);
+    }
+    (Some(card), String::new())
 }
 
 impl ClusterAnalysis {
-    /// Partitions led, and the stall signal in the same broker order.
+    /// The card of the partitions led, which has no drawing yet, and the stall signal's bars.
     pub(super) fn snapshot_cards(&self) -> Vec<ChartCard> {
-        let html = self.leader_bars().to_rows(MAX_BARS);
-        let leaders =
-            ChartCard { title: "Partitions led".to_owned(), html, ..self.overview_card() };
+        let leaders = ChartCard { title: "Partitions led".to_owned(), ..self.overview_card() };
         std::iter::once(leaders).chain(self.signal_card()).collect()
     }
 
@@ -101,7 +105,6 @@ impl ClusterAnalysis {
             detail,
             warning: self.find_warning(),
             as_of: Some(self.snapshot.at),
-            html: self.leader_bars().to_compact(),
             ..ChartCard::new(self.add_topics("Leadership per broker"), links)
         }
     }
@@ -115,7 +118,6 @@ impl ClusterAnalysis {
         Some(ChartCard {
             figure,
             detail,
-            html: self.draw_card_lanes()?,
             as_of: Some(history.window.end),
             ..ChartCard::new(self.add_topics("Partitions led over time"), self.history_links()?)
         })
@@ -166,29 +168,6 @@ impl ClusterAnalysis {
         Some((label_broker(broker, all), detail))
     }
 
-    fn leader_bars(&self) -> BarChart {
-        let distribution = &self.snapshot.distribution;
-        let all = &distribution.counts().brokers;
-        let bar = |broker: &Broker, condition: Option<Condition>| Bar {
-            name: label_broker(broker, all),
-            value: broker.led.map(|led| led as f64),
-            status: self.find_status(broker, condition),
-        };
-        let mut bars: Vec<Bar> = match &self.ranking {
-            Some(ranked) => ranked.rows.iter().map(|row| bar(&row.broker, row.condition)).collect(),
-            None => all.iter().map(|broker| bar(broker, None)).collect(),
-        };
-        let share = distribution.totals().map(Totals::even_share);
-        if share.is_some() {
-            bars.sort_by(|one, other| {
-                other.value.unwrap_or(0.0).total_cmp(&one.value.unwrap_or(0.0))
-            });
-        }
-        let reference =
-            share.map(|share| (format!("Even share {}", format_value(share, "")), share));
-        BarChart { title: "Partitions led".to_owned(), bars, unit: String::new(), reference }
-    }
-
     pub(super) fn find_status(
         &self,
         broker: &Broker,
@@ -220,10 +199,12 @@ impl ClusterAnalysis {
             Signal::Other(names) => (names.as_str(), "", 1.0),
         };
         let all = &self.snapshot.distribution.counts().brokers;
-        let bars = ranked.rows.iter().map(|row| Bar {
+        let mut rows: Vec<_> = ranked.rows.iter().collect();
+        rows.sort_by_key(|row| Reverse(row.broker.led));
+        let bars = rows.into_iter().map(|row| Bar {
             name: label_broker(&row.broker, all),
             value: row.value.map(|value| value * factor),
-            status: None,
+            status: row.condition.map(describe_condition),
         });
         let (title, unit) = (title.to_owned(), unit.to_owned());
         let chart = BarChart { title, bars: bars.collect(), unit, reference: None };
@@ -241,6 +222,12 @@ impl ClusterAnalysis {
             ..ChartCard::new(&chart.title, ChartLinks::for_item(ranked.id.into(), pin))
         })
     }
+}
+
+/// Only a stall has colour.
+fn describe_condition(condition: Condition) -> Status {
+    let status = to_status(condition);
+    if condition.stall().is_some() { status } else { Status { tone: Tone::Neutral, ..status } }
 }
 
 pub(super) fn to_status(condition: Condition) -> Status {
@@ -269,7 +256,7 @@ pub(super) fn label_broker(broker: &Broker, all: &[Broker]) -> String {
     }
 }
 
-fn encode(fields: &[(&str, &str)]) -> String {
+pub(super) fn encode(fields: &[(&str, &str)]) -> String {
     let fields = fields.iter().filter(|(_, value)| !value.is_empty());
     form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
 }

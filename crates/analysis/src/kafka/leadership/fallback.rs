@@ -3,6 +3,7 @@
 
 use super::analysis::invalid_parameter;
 use super::kinds::find_unfiltered_source;
+use super::populations::Census;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use crate::framework::registry::BlobContent;
@@ -142,7 +143,13 @@ impl Loader<'_> {
                 .map_or(u64::MAX, |time| time.0.abs_diff(at.0))
         };
         let own = Some(distance(current)).filter(|own| *own > 0)?;
-        self.load_reading(other).await.filter(|other| distance(other) < own)
+        let other = self.load_reading(other).await.filter(|other| distance(other) < own)?;
+        // A complete count of some partitions is no better count of all.
+        let [ours, theirs] = [current, &other].map(|one| Census::take(self.state, one, at));
+        let is_narrower = ours.zip(theirs).is_some_and(|(ours, theirs)| {
+            theirs.partitions < ours.partitions && !ours.counts_same(&theirs, self.state)
+        });
+        (!is_narrower).then_some(other)
     }
 
     async fn load_first(&self, ids: &[EvidenceId]) -> Option<LeadershipReading> {

@@ -1,18 +1,15 @@
 //! Draws a reading of the present for the Leadership page, and finds its worst moment.
 
-use super::cards::{DIRECTORY_OFFLINE, MAX_BARS, to_status};
-use super::lanes::PAGE_LANES;
 use super::marks::to_marker;
+use super::model::chart_leaders;
+use crate::framework::registry::Context;
+use api::error::ApiError;
 use api::kafka_readings::{DrawnChart, PageReading};
 use api::leaders::{Balance, BrokerLeaders, BrokerState, CoarseHistory, Leaders};
-use charts::Marker;
-use charts::inline::{Bar, BarChart, Lane, LaneChart, Status, Tone};
-use evidence::display::format_value;
-use evidence::kafka::Condition;
+use charts::{LeadershipChart, LeadershipLayout, Marker};
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::view::timeline;
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// After a change, all brokers and the controller have been scraped again within this time.
@@ -25,7 +22,25 @@ struct Period {
     counts: Vec<Option<u64>>,
 }
 
-pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
+pub async fn draw_page_reading(
+    context: &dyn Context,
+    leaders: Leaders,
+) -> Result<PageReading, ApiError> {
+    let store = context.evidence();
+    let chart = chart_reading(store.state(), &leaders);
+    let drawing = context.draw_leadership(&chart, LeadershipLayout::Page).await?;
+    let onset = timeline::onset(store.state());
+    store.compute(move || describe_reading(&leaders, onset, drawing.html)).await
+}
+
+/// The chart of a reading, with the incident's actions as markers.
+pub(crate) fn chart_reading(state: &State, leaders: &Leaders) -> LeadershipChart {
+    let mut chart = chart_leaders(leaders);
+    chart.markers = chart.window.map(|window| mark_actions(state, window)).unwrap_or_default();
+    chart
+}
+
+pub(crate) fn describe_reading(leaders: &Leaders, onset: Option<Micros>, html: String) -> PageReading {
     let mut periods = list_periods(leaders);
     let mut reading = PageReading::default();
     reading.at = leaders.at;
@@ -33,15 +48,16 @@ pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
     reading.caveats.clone_from(&leaders.caveats);
     reading.has_warning = leaders.balance != Balance::Even
         || leaders.brokers.iter().any(|broker| broker.state != BrokerState::Normal);
-    reading.charts.push(draw_bars(leaders));
-    reading.charts.extend(draw_lanes(state, leaders, &periods));
-    if let Some(CoarseHistory { until, step_secs }) = leaders.coarse_history {
+    reading.charts.push(DrawnChart { title: "Partitions led".to_owned(), html });
+    if let Some(coarse @ CoarseHistory { until, step_secs }) = leaders.coarse_history {
+        let (time, steps) = (until.clock_on(leaders.at), coarse.describe());
+        reading.caveats.push(format!("Until {time}, the history was read {steps}."));
         // A reading at the estimated time of a short change would probably miss it.
         periods.retain(|Period { window, .. }| {
             window.end > until || window.secs() >= i64::from(step_secs)
         });
     }
-    reading.worst_at = find_worst_time(&periods, timeline::onset(state));
+    reading.worst_at = find_worst_time(&periods, onset);
     reading
 }
 
@@ -97,61 +113,6 @@ fn find_worst_time(periods: &[Period], onset: Option<Micros>) -> Option<Micros> 
     stands_out.then(|| worst.window.start.plus_secs(middle_secs.min(SETTLING_SECS)))
 }
 
-fn draw_bars(leaders: &Leaders) -> DrawnChart {
-    let mut brokers: Vec<&BrokerLeaders> = leaders.brokers.iter().collect();
-    if brokers.len() > MAX_BARS {
-        brokers.sort_by_key(|broker| Reverse((broker.state, broker.led == Some(0), broker.led)));
-    }
-    let to_bar = |broker: &BrokerLeaders| Bar {
-        name: broker.name.clone(),
-        value: broker.led.map(|led| led as f64),
-        status: find_status(broker.state),
-    };
-    let name_share = |share| (format!("Even share {}", format_value(share, "")), share);
-    let chart = BarChart {
-        title: "Partitions led".to_owned(),
-        bars: brokers.into_iter().map(to_bar).collect(),
-        unit: String::new(),
-        reference: leaders.even_share.map(name_share),
-    };
-    DrawnChart { html: chart.to_rows(MAX_BARS), title: chart.title }
-}
-
-fn draw_lanes(state: &State, leaders: &Leaders, periods: &[Period]) -> Option<DrawnChart> {
-    let first = periods.first()?;
-    let window = Window { start: first.window.start, end: leaders.at };
-    let whole = find_first_whole(periods)?;
-    let share = |period: &Period| {
-        if period.is_complete(whole) {
-            period.sum() as f64 / period.counts.len() as f64
-        } else {
-            f64::NAN
-        }
-    };
-    let list_counts = |position: usize| -> Vec<Option<u64>> {
-        periods.iter().map(|period| *period.counts.get(position)?).collect()
-    };
-    let counts: Vec<_> = (0..leaders.brokers.len()).map(list_counts).collect();
-    let lanes = leaders.brokers.iter().zip(&counts).map(|(broker, led)| Lane {
-        name: &broker.name,
-        led,
-        states: &[],
-        status: find_status(broker.state),
-    });
-    let chart = LaneChart {
-        window,
-        times: &periods.iter().map(|period| period.window.start).collect::<Vec<_>>(),
-        step_secs: None,
-        even_share: &periods.iter().map(share).collect::<Vec<_>>(),
-        lanes: lanes.collect(),
-        markers: &mark_actions(state, window),
-        cursor: Some(leaders.at),
-    };
-    let mut title = "Leaders per broker over time".to_owned();
-    title.extend(leaders.coarse_history.map(|coarse| format!(", {}", coarse.describe())));
-    Some(DrawnChart { title, html: chart.to_html(PAGE_LANES) })
-}
-
 fn mark_actions(state: &State, window: Window) -> Vec<Marker> {
     let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
     let markers = active.filter_map(|action| {
@@ -160,14 +121,4 @@ fn mark_actions(state: &State, window: Window) -> Vec<Marker> {
         is_shown.then(|| to_marker(state, &(action.id.into(), at, String::new())))
     });
     markers.collect()
-}
-
-fn find_status(state: BrokerState) -> Option<Status> {
-    Some(match state {
-        BrokerState::DirectoryOffline => DIRECTORY_OFFLINE,
-        BrokerState::Blocked => to_status(Condition::Blocked),
-        BrokerState::Elevated => to_status(Condition::Elevated),
-        BrokerState::Starting => to_status(Condition::Starting),
-        _ => Status { tone: Tone::Neutral, label: state.label()? },
-    })
 }

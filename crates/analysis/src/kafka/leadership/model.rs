@@ -44,14 +44,14 @@ fn convert_spans(spans: &[Span]) -> Vec<LedSpan> {
 }
 
 impl ClusterAnalysis {
-    /// The chart of the selected time, with lanes if a history names the same brokers.
+    /// The chart of the selected time, with lanes if a history counts the same partitions.
     pub(super) fn to_chart(&self) -> LeadershipChart {
         let selected = &self.snapshot.distribution.counts().brokers;
         let mut chart = LeadershipChart::default();
         chart.brokers = selected.iter().map(|broker| self.chart_stored_broker(broker)).collect();
         chart.at = self.snapshot.at;
         chart.markers.clone_from(&self.markers);
-        if let Some(history) = &self.history {
+        if let Some(history) = self.history.as_ref().filter(|_| self.has_lanes) {
             self.add_lanes(&mut chart, history);
         }
         chart

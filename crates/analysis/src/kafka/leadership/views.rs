@@ -1,13 +1,11 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
 use super::analysis::ClusterAnalysis;
-use super::headline::write_banner;
 use super::{Loader, page};
 use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
-use api::charts::{LeadershipDashboard, LeadershipScreen};
 use api::error::ApiError;
-use api::records::{LeadershipParams, LeadershipSection};
-use charts::Chart;
+use api::records::{LeadershipPage, LeadershipParams, LeadershipSection};
+use charts::{Chart, LeadershipChart};
 use evidence::kafka::Stall;
 use evidence::time::{Micros, Window};
 use std::sync::Arc;
@@ -43,6 +41,18 @@ impl View {
         self.analysis.chart(part, broker).ok_or(ApiError::Missing)
     }
 
+    /// The chart that the page shows.
+    pub fn to_chart(&self) -> LeadershipChart {
+        self.analysis.to_chart()
+    }
+
+    /// The parameters of the page whose chart has this history, if this page counts other partitions.
+    pub fn find_page_of_history(&self) -> Result<Option<LeadershipParams>, ApiError> {
+        let history = self.analysis.history.as_ref().ok_or(ApiError::Missing)?;
+        let params = LeadershipParams { of: history.id.to_string(), ..self.analysis.params.clone() };
+        Ok((!self.analysis.has_lanes).then_some(params))
+    }
+
     /// The history of all brokers as SVG, with CSS variables for colours.
     pub fn draw_lanes(&self) -> Result<String, ApiError> {
         self.analysis.draw_file_lanes().ok_or(ApiError::Missing)
@@ -65,11 +75,18 @@ impl View {
     }
 }
 
-/// Builds the page, and caches its view.
-pub async fn build_screen(
+/// Builds the page without any drawing, and caches its view.
+pub async fn build_page(
+    context: &dyn Context,
+    params: LeadershipParams,
+) -> Result<LeadershipPage, ApiError> {
+    Ok(load_page(context, params).await?.0)
+}
+
+pub(super) async fn load_page(
     context: &dyn Context,
     mut params: LeadershipParams,
-) -> Result<LeadershipScreen, ApiError> {
+) -> Result<(LeadershipPage, Option<Arc<View>>), ApiError> {
     // Charts are requested without the caller's zone. The page reports a time that it cannot read.
     for (field, text) in [("minute", &mut params.at), ("then", &mut params.then)] {
         if text.contains("local")
@@ -79,27 +96,11 @@ pub async fn build_screen(
         }
     }
     let (page, view) = page(context.evidence(), params, context.now()).await?;
-    let analysis = view.as_ref().map(|view| &view.analysis);
-    let history = analysis.and_then(|analysis| analysis.history.as_ref());
-    let (headline, mut caveats) = match &view {
-        Some(view) => write_banner(&view.analysis, &view.notices),
-        None => (page.said.clone(), Vec::new()),
-    };
-    caveats.extend(Some(page.advice.clone()).filter(|advice| !advice.is_empty()));
-    let lanes = analysis.and_then(ClusterAnalysis::draw_page_lanes).unwrap_or_default();
-    let dashboard = LeadershipDashboard {
-        page,
-        snapshot: analysis.map(ClusterAnalysis::snapshot_cards).unwrap_or_default(),
-        has_warning: view
-            .as_ref()
-            .is_none_or(|view| !view.notices.is_empty() || view.analysis.has_warning()),
-        history: analysis.and_then(ClusterAnalysis::history_links),
-        times: history.map(|history| history.times.clone()).unwrap_or_default(),
-    };
-    if let Some(view) = view {
-        context.remember(cache_key(&view.analysis.params), Arc::new(view));
+    let view = view.map(Arc::new);
+    if let Some(view) = &view {
+        context.remember(cache_key(&view.analysis.params), view.clone());
     }
-    Ok(LeadershipScreen { dashboard, headline, caveats, lanes })
+    Ok((page, view))
 }
 
 /// Returns the page's data at `seq`. `Missing` if `seq` is later than the context's state.

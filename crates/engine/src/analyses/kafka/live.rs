@@ -3,7 +3,6 @@
 use crate::Engine;
 use crate::following::QUERY_TIMEOUT;
 use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
-use crate::parsing::compute;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis::framework::selection::query_of;
@@ -88,15 +87,17 @@ impl Engine {
         state: &Arc<State>,
         cluster: Cluster,
     ) -> Result<FollowedPage, ApiError> {
-        let (ledger, state) = (cluster.ledger.clone(), state.clone());
+        let (ledger, is_present) = (cluster.ledger.clone(), cluster.at.is_none());
         let mut page = FollowedPage::default();
         page.stream = Some(cluster.stream.key.clone());
         let reading =
             self.follower().read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
         page.problem = reading.problem;
         page.reading = match reading.content {
-            Some(Content::Leaders(leaders)) => {
-                Some(compute(&ledger, move || leadership::draw_reading(&state, &leaders)).await?)
+            Some(Content::Leaders(mut leaders)) => {
+                leaders.is_live = is_present && page.problem.is_none();
+                let context = self.open_context(&ledger, state);
+                Some(leadership::draw_page_reading(&context, leaders).await?)
             }
             Some(Content::Groups(groups)) => Some(groups),
             None => None,
