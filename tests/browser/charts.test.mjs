@@ -436,37 +436,21 @@ test("the charts of the demo and the recordings", async (t) => {
   await own.enter(context, own.ada);
   await page.goto(`${own.address}/i/${slug}/leadership`);
   await hydrated(page);
-  const lane = (broker) => page.locator(".lane", { hasText: `broker-${broker}` });
-  const toPercent = (clock) => (100 * (Date.parse(time(clock)) - Date.parse(time("23:37:40")))) / 660_000;
+  const readCount = (broker) => page.locator(`[data-broker$="broker-${broker}"]`).textContent();
   const BROKERS = ["21", "22", "23", "24"];
 
-  await t.test("each lane has its count in every phase of INDEX.md, and none where a scrape failed", async () => {
-    const [even, stopped, killed] = [[28, 30, 27, 119], [37, 37, 0, 130], [0, 43, 33, 128]];
-    const phases = [
-      ["23:37:40", "23:40:38", even], ["23:40:45", "23:41:50", stopped], ["23:42:16", "23:43:46", even],
-      ["23:44:17", "23:45:52", even], ["23:46:17", "23:47:27", even], ["23:48:05", "23:48:40", killed],
-    ];
-    const scrapes = (await readFile(`${RECORDING}/scrapes.tsv`, "utf8")).trim().split("\n").map((line) => line.split("\t"));
-    for (const [index, broker] of BROKERS.entries()) {
-      const labels = await lane(broker).locator("text:visible").evaluateAll((all) => all.map((text) => [Number.parseFloat(text.getAttribute("x")), Number(text.textContent)]));
-      for (const [from, to, counts] of phases) {
-        const shown = new Set(labels.filter(([x]) => toPercent(from) <= x && x <= toPercent(to)).map(([, count]) => count));
-        assert.deepEqual([...shown], [counts[index]], `broker ${broker} from ${from}`);
-      }
-      const stretches = (await lane(broker).locator("[data-counts]").getAttribute("data-counts")).split(";").map((one) => one.split("|").map(Number));
-      for (let at = Date.parse(time("23:37:40")); at <= Date.parse(time("23:48:35")); at += 5000) {
-        const [clock, x] = [at, at + 2500].map((at) => new Date(at).toISOString().slice(11, 23));
-        const hasAnswered = scrapes.findLast(([scraped, id]) => id === broker && scraped <= clock)[2] === "1";
-        assert.equal(stretches.some(([from, to, count]) => from < toPercent(x) && toPercent(x) < to && count > 0) && !hasAnswered, false, `${broker} at ${clock}`);
-      }
+  await t.test("a click on a lane shows the counts of each phase of INDEX.md", async () => {
+    const [even, stopped, killed] = [["28", "30", "27", "119"], ["37", "37", "Not reporting", "130"], ["Not reporting", "43", "33", "128"]];
+    const phases = [["23:39:00", even], ["23:41:20", stopped], ["23:43:00", even], ["23:48:20", killed]];
+    const lanes = page.locator(".leadership-lanes:visible");
+    for (const [clock, counts] of phases) {
+      const [start, end] = (await lanes.getAttribute("data-range")).split(" ").map(Number);
+      // Halfway between two samples.
+      const share = (Date.parse(time(clock)) + 2500 - start) / (end - start);
+      await lanes.click({ position: { x: (await lanes.boundingBox()).width * share, y: 5 } });
+      await page.getByText(`As of 24 Dec 2026 ${clock}`).waitFor();
+      assert.deepEqual(await Promise.all(BROKERS.map(readCount)), counts, clock);
     }
-  });
-
-  await t.test("a click on a lane moves the banner to its time", async () => {
-    const plot = lane("24").locator("[data-counts]");
-    await plot.click({ position: { x: ((await plot.boundingBox()).width * toPercent("23:41:02")) / 100, y: 5 } });
-    await page.locator(".notice", { hasText: /leads 130 of 204 .* As of 24 Dec 2026 23:41:00/ }).waitFor();
-    assert.match(await lane("23").locator(".lane-now").innerText(), /^0\s+0\.0×/);
   });
 
   const other = await openPage(browser, options);

@@ -11,29 +11,49 @@ import { openQuery } from "./leadership.mjs";
 
 const path = "/i/lock-convoy/leadership";
 
-/** The rows of the first table as lists of texts. */
-const rows = (page, place = 0) =>
-  page.locator("main table").nth(place).locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+const findChart = (page) => page.getByRole("region", { name: "Partitions led" });
 
-test("the demo shows the ranking of the account, its states and who did not report", async () => {
+/** The rows of the table at the selected time, as lists of texts. */
+const rows = (page) =>
+  page.locator("main details", { hasText: "Coverage and table" }).locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+
+/** What the chart's table of values has for a broker. */
+const readCount = (page, broker) => findChart(page).locator(`[data-broker="${broker}"]`).textContent();
+
+test("the demo opens at all partitions, and the job's are a view of their own", async (t) => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
-  await page.locator(".lanes svg").first().waitFor();
+  t.after(() => context.close());
+  const views = page.getByRole("navigation", { name: "Partitions counted" });
+  assert.deepEqual(await views.getByRole("link").allTextContents(), ["All partitions", "Leaders of the replication job's partitions"]);
+  assert.equal(await views.locator("[aria-current]").textContent(), "All partitions");
+  assert.match(await findChart(page).getByRole("heading").textContent(), /broker-a .*1,649.* 1\.35 times .*blocked/);
+  const whole = await page.locator("main").textContent();
+  assert.doesNotMatch(whole, /\b864\b|disagree/);
+  // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
+  assert.match(whole, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
+  // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
+  assert.match(whole, /Related items.*Timeline entry.*As a stall ended.*A-2.*As a stall ended/);
+
+  await views.getByRole("link", { name: "replication job" }).click();
+  await views.locator("[aria-current]", { hasText: "replication job" }).waitFor();
+  assert.equal(await readCount(page, "broker-a"), "864");
+  assert.doesNotMatch(await page.locator("main").textContent(), /1,?649|disagree/);
+  assert.deepEqual(complaints, []);
+});
+
+test("the job's partitions show the ranking of the account, its states and who did not report", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${path}?of=E-55`);
   const table = await rows(page);
   const text = await page.locator("main").textContent();
-  const bars = await page.getByRole("list", { name: "Partitions led" }).getByRole("listitem").allTextContents();
-  assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 864", "broker-h No stall seen 77"]);
+  const bars = await page.getByRole("list", { name: "FetchFollower local time" }).getByRole("listitem").allTextContents();
   await context.close();
+  assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 84 ms", "broker-h No stall seen 1.1 ms"]);
   assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "0", "0"]);
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("no baseline"), "clean", "clean", "unknown", "unknown"]);
-  // 864 of 4,742 over ten brokers.
-  assert.match(text, /broker-a, id 1 leads 864 of 4742 partitions, 1\.82 times an even share, and is blocked\./);
-  assert.match(text, /4742 partitions have a leader; balanced would be 474 on each of 10 brokers/);
+  // 864 of 4,742 over the eight brokers that report.
+  assert.match(text, /broker-a leads 864 of 4,742 partitions, 1\.46 times/);
   assert.match(text, /is the order of partitions led, 8 of 8 brokers \(Spearman 1\.00; of 40320 possible orders this is one\)/);
-  assert.match(text, /Not in the cluster: broker-i, id 9; broker-j, id 10/);
-  // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
-  assert.match(text, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
-  // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
-  assert.match(text, /Related items.*Timeline entry.*As a stall ended.*A-2.*As a stall ended/);
+  assert.match(text, /broker-i and broker-j are missing/);
   // The proof is on record.
   assert.match(text, /F-17.*From thread dumps.*E-61.*E-62.*E-63/);
   assert.deepEqual(complaints, []);
@@ -44,16 +64,17 @@ test("without scripts the page is whole: charts, table, choices with an address"
   await demo.enter(context, "demo-metrics");
   const page = await context.newPage();
   await page.goto(`${demo.address}${path}`);
-  const drawn = await page.locator(".lanes svg").first().isVisible();
+  const drawn = await findChart(page).locator("svg[role=img]:visible").count();
   await page.getByText("filter or compare").click();
+  await page.getByText("More options").click();
   await page.getByLabel("Leader counts").selectOption("E-109");
   await page.getByLabel("Time (UTC)").fill("2026-09-10 15:50");
   await page.getByRole("button", { name: "Apply" }).click();
   await page.waitForURL(/of=E-109/);
   const led = (await rows(page)).map(([broker, led]) => [broker, led]);
-  const bars = await page.getByRole("list", { name: "Partitions led" }).getByRole("listitem").count();
+  const bars = await findChart(page).locator("[data-broker]").count();
   await context.close();
-  assert.equal(drawn, true);
+  assert.equal(drawn, 1);
   assert.equal(bars, 10);
   // About 980 each after the rebalancing.
   assert.ok(led.length === 10 && led.every(([, count]) => Math.abs(Number(count) - 980) <= 10), JSON.stringify(led));
@@ -65,7 +86,7 @@ test("two minutes are compared broker by broker", async () => {
     rows.map((row) => [...row.children].map((cell) => cell.textContent)));
   await context.close();
   // A leads 1,649 of all while it is blocked; a broker that did not report has no change.
-  assert.deepEqual(place[0].slice(0, 2), ["broker-a, id 1", "1649"]);
+  assert.deepEqual(place[0].slice(0, 2), ["broker-a", "1649"]);
   assert.equal(Number(place[0][3]), Number(place[0][2]) - 1649);
   assert.deepEqual(place.at(-1).slice(1), ["no value", place.at(-1)[2], "no value"]);
 });
@@ -75,7 +96,7 @@ test("a minute that the evidence does not have is said beside the form, with the
   await page.getByText("has no sample at 10 Sep 16:30. Showing 10 Sep 13:30.").waitFor();
   await page.getByRole("link", { name: "Show 10 Sep 16:30 from E-109" }).click();
   await page.waitForURL(/of=E-109/);
-  await page.getByText("Partitions led per broker, 10 Sep 2026 16:30:00 UTC").waitFor();
+  await page.getByText("As of 10 Sep 2026 16:30:00 UTC.").waitFor();
   const missed = await page.getByText("has no sample at").count();
   await context.close();
   assert.equal(missed, 0);
@@ -145,13 +166,13 @@ test("charts, and what is typed and chosen, stay when more evidence comes, which
     await page.getByText("filter or compare").click();
     await page.getByRole("textbox", { name: "Topics" }).fill("orders");
     await page.getByLabel("Compare with").selectOption("E-1");
-    await page.locator(".bar-rows").first().evaluate((chart) => (chart.dataset.before = "yes"));
+    await page.locator(".leadership-chart").evaluate((chart) => (chart.dataset.before = "yes"));
     await paste("1-broker2-down");
     await page.getByLabel("Leader counts").locator("option", { hasText: "1-broker2-down" }).waitFor({ state: "attached" });
     const kept = {
       topics: await page.getByRole("textbox", { name: "Topics" }).inputValue(),
       compared: await page.getByLabel("Compare with").inputValue(),
-      chart: await page.locator(".bar-rows").first().getAttribute("data-before"),
+      chart: await page.locator(".leadership-chart").getAttribute("data-before"),
     };
     // Where nothing is named, the page goes on to the newest reading: the form does not.
     await page.goto(`${room.address}/i/${slug}/leadership`);
@@ -238,7 +259,6 @@ test("a gap in which the exporter was not reached is said to be one, with what i
     await sheet.locator(".chart-host svg").waitFor();
     const [text, whole] = [await sheet.innerText(), await page.locator("main").innerText()];
     const [line] = (await (await room.ada.get(`/i/${room.slug}/leadership/chart.json?part=history`)).json()).series;
-    assert.equal(await page.locator("[data-counts]").first().getAttribute("data-counts"), "0.00|29.75|60;69.42|100.00|60");
     await context.close();
     // What the words say the chart shows: no line, and a hatched area, from the last reading before the gap to the first one after it.
     const gap = [Date.UTC(2026, 8, 10, 13, 2, 55), Date.UTC(2026, 8, 10, 13, 7)];
@@ -250,6 +270,26 @@ test("a gap in which the exporter was not reached is said to be one, with what i
   } finally {
     await room.stop();
   }
+});
+
+test("sources that disagree about the same partitions become a contradiction", async (t) => {
+  const room = await startPrometheusRoom((_, response, body) => {
+    const counts = body.includes("leadercount") ? ["60", "40"] : ["40", "60"];
+    const result = counts.map((led, index) => ({ metric: { broker: String(index + 1) }, value: [Date.UTC(2026, 8, 10, 13) / 1000, led] }));
+    response.setHeader("content-type", "application/json");
+    response.end(JSON.stringify({ status: "success", data: { resultType: "vector", result } }));
+  });
+  t.after(() => room.stop());
+  const { ada, slug } = room;
+  for (const text of ['count_values("broker", kafka_topic_partition_leader)', "kafka_server_replicamanager_leadercount"]) {
+    await ada.run(slug, { stream: "prometheus", language: "promql", text, from: "", to: "2026-09-10 13:00", step: "instant" });
+  }
+  const { context, page } = await room.open(browser, ada, `/i/${slug}/leadership`);
+  t.after(() => context.close());
+  await page.getByRole("link", { name: "Record contradiction" }).click();
+  await submitDialog(dialog(page), "Record contradiction");
+  const recorded = JSON.stringify((await (await ada.get(`/i/${slug}/state`)).json()).state.contradictions);
+  for (const id of ["E-1", "E-2"]) assert.ok(recorded.includes(`"${id}"`), recorded);
 });
 
 test("where a source has several clusters, a reading is of the one that is named", async () => {
@@ -282,16 +322,15 @@ test("the coordinator works with the demo's leadership", async (t) => {
   const readState = async () => (await (await context.request.get(`${demo.address}/i/lock-convoy/state`)).json()).state;
 
   await t.test("the history's CSV has a row for each of the 73 samples", async () => {
-    const url = await page.getByLabel("Chart options for Leaders per broker over time").getByText("Download CSV").getAttribute("href");
+    const url = await page.getByLabel("Chart options for Partitions led").getByText("Download CSV").getAttribute("href");
     const lines = (await (await context.request.get(`${demo.address}${url}`)).text()).trim().split("\n");
     assert.deepEqual([lines[0].split('"')[1], lines.length], ["broker-a, id 1", 1 + 73]);
   });
 
-  await t.test("sources that disagree become a contradiction", async () => {
-    await page.getByRole("link", { name: "Record contradiction" }).click();
-    await submitDialog(dialog(page), "Record contradiction");
-    const recorded = JSON.stringify(Object.values((await readState()).contradictions).at(-1));
-    for (const id of ["E-55", "E-109"]) assert.ok(recorded.includes(`"${id}"`), recorded);
+  await t.test("the downloaded chart has the lanes of all partitions", async () => {
+    const url = await page.getByLabel("Chart options for Partitions led").getByText("Download SVG").getAttribute("href");
+    const svg = await (await context.request.get(`${demo.address}${url}`)).text();
+    for (const text of ["broker-a", "1,649", "Blocked", "Not reporting", "E-109"]) assert.ok(svg.includes(text), text);
   });
 
   await t.test("a user without a source asks for the data", async () => {
@@ -300,8 +339,16 @@ test("the coordinator works with the demo's leadership", async (t) => {
     assert.match(JSON.stringify((await readState()).questions), /How many partitions does each broker lead\?/);
   });
 
-  await t.test("the slider shows another time and keeps the focus", async () => {
-    await page.getByRole("slider", { name: "Sample time" }).press("End");
+  await t.test("a click on a lane shows its time", async () => {
+    const lanes = page.locator(".leadership-lanes:visible");
+    // The lanes run from 12:00 to 18:00, with a sample every five minutes.
+    await lanes.click({ position: { x: ((await lanes.boundingBox()).width * 272.5) / 360, y: 10 } });
+    await page.getByText("As of 10 Sep 2026 16:30:00 UTC.").waitFor();
+    assert.equal(await readCount(page, "broker-a"), "981");
+  });
+
+  await t.test("the arrow keys show another time and keep the focus", async () => {
+    await page.getByRole("group", { name: "The arrow keys show another time" }).press("End");
     await page.getByText("As of 10 Sep 2026 18:00:00 UTC.").waitFor();
     await page.keyboard.press("ArrowLeft");
     await page.getByText("As of 10 Sep 2026 17:55:00 UTC.").waitFor();
@@ -321,7 +368,8 @@ test("the stream's owner queries the demo's leadership", async (t) => {
   const form = await openQuery(page, "", "2026-09-10 13:30");
   await form.getByRole("button", { name: "Run query" }).click();
   await page.waitForURL(/of=E-/);
-  // Two brokers are down and the demo has no controller count, so the brokers' own total is unknown.
-  await page.getByText(/is incomplete\. Showing E-\d+, from the Kafka exporter/).waitFor();
-  await page.getByRole("list", { name: "Partitions led" }).getByText("864").waitFor();
+  // The demo's exporter covers only the job's partitions, so it cannot stand in for the brokers' counts.
+  await page.getByRole("navigation", { name: "Partitions counted" }).getByRole("link", { name: "4,742 partitions" }).or(page.getByRole("link", { name: "replication job" })).waitFor();
+  await page.getByText("As of 10 Sep 2026 13:30:00 UTC.").waitFor();
+  assert.equal(await readCount(page, "broker-a"), "1,649");
 });

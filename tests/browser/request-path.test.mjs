@@ -157,7 +157,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   const headline = `${broker(24)}: Requests get stuck before the handlers, and the handlers are slow too.`;
   await page.getByText(headline).waitFor();
   await page.getByText("4 of 4 brokers reported").waitFor();
-  await page.getByRole("link", { name: "Record finding" }).click();
+  await page.getByRole("link", { name: "Record as a finding" }).click();
   await submitDialog(dialog(page), "Record finding");
   await server.ada.send("pin", { slug, id: "F-1", pinned: "true" });
   assert.deepEqual(await findBarriers(page), []);

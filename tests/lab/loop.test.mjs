@@ -173,7 +173,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   const [name, value] = ada.cookie.split("=");
   await opened.addCookies([{ name, value, url: server.address }]);
   await page.goto(`${server.address}/i/${slug}/leadership?of=${leaders}`);
-  const table = await page.locator("main table").first().locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+  const table = await page.locator("main details", { hasText: "Coverage and table" }).locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
   const text = await page.locator("main").textContent();
   await opened.close();
   const expected = [864, 771, 756, 739, 674, 603, 258, 77];

@@ -16,7 +16,7 @@ import { replaceQuery } from "../../tests/browser/ui.mjs";
 export const SCREENS = {
   overview: { path: "", frame: ({ page }) => [page.locator("body")] },
   playbooks: { path: "/playbooks", frame: ({ main }) => [main, main.locator(".card").first()] },
-  leadership: { path: "/leadership", frame: ({ main }) => [main, main.locator(".card", { hasText: "Leaders per broker over time" }).last()] },
+  leadership: { path: "/leadership", frame: ({ main }) => [main, main.getByRole("region", { name: "Stall signal" })] },
   "request-path": { path: "/queue-map", frame: ({ main }) => [main, main.locator(".card", { hasText: "Time per stage" }).last()] },
   "refuted-by-episodes": {
     path: "/E-115",

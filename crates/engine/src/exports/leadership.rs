@@ -1,9 +1,9 @@
 //! The charts and tables of Kafka's Leadership page.
 
 use super::charts::{Caption, to_window};
-use crate::{Engine, failed};
 use crate::exports::csv::{format_table, write_rows};
 use crate::exports::drawing::{Size, add_title_and_caption};
+use crate::{Engine, failed};
 use analysis::kafka::leadership;
 use api::backend::Session;
 use api::charts::LeadershipChartRequest;

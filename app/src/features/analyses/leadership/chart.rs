@@ -11,9 +11,13 @@ use leptos::web_sys::Element;
 
 pub(super) fn render_chart(data: Data, show_time: Callback<Micros>) -> AnyView {
     let markup = select_part(data, |data| data.chart.clone());
-    let times = select_part(data, |data| {
-        if data.has_lanes { data.dashboard.times.clone() } else { Vec::new() }
-    });
+    let times =
+        select_part(
+            data,
+            |data| {
+                if data.has_lanes { data.dashboard.times.clone() } else { Vec::new() }
+            },
+        );
     let has_lanes = move || !times.read().is_empty();
     let shown = select_part(data, |data| data.dashboard.snapshot.first()?.as_of);
     // The keys go on from the time that was last asked for, which may be ahead of the response.

@@ -196,12 +196,12 @@ impl Sections {
             let params = [("text", text.as_str()), ("sides", &join_ids(&section.cites))];
             write_button("Record contradiction", "kafka-contradiction", &params)
         });
-        let tools = (chip_list(section.cites.iter().copied(), self.chips), contradiction).into_any();
+        let tools =
+            (chip_list(section.cites.iter().copied(), self.chips), contradiction).into_any();
         let table =
             (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
                 .into_any();
-        let LeadershipSection { title, about, charts, said: summary, remarks, .. } =
-            section;
+        let LeadershipSection { title, about, charts, said: summary, remarks, .. } = section;
         let body = view! {
             <div class="card-body stack tight">
                 {charts.into_iter().map(|chart| self.chart(chart)).collect_view()}

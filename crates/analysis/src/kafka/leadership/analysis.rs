@@ -167,7 +167,8 @@ impl Loader<'_> {
                 let is_filtered_alike =
                     matches!(topics, Topics::All) || history.has_topics() == has_topics;
                 let both = census.zip(Census::take(self.state, history, at));
-                is_filtered_alike && both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
+                is_filtered_alike
+                    && both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
             }
         });
         let history_reading = history_reading.map(|history| history.filter_topics(&topics));

@@ -1,11 +1,11 @@
 //! What the Leadership page shows of stored evidence: the headline, the chart and its population.
 
+use super::Loader;
 use super::analysis::ClusterAnalysis;
 use super::headline::write_banner;
 use super::populations::CountedSet;
 use super::views::{View, load_page};
 use super::worst_time::find_resolved_end;
-use super::Loader;
 use crate::framework::registry::Context;
 use api::charts::{LeadershipDashboard, LeadershipDisplay, LeadershipScreen};
 use api::error::ApiError;
@@ -80,7 +80,8 @@ async fn draw_page(
     let mut display = LeadershipDisplay::new(LeadershipDashboard {
         page,
         snapshot: analysis.map(ClusterAnalysis::snapshot_cards).unwrap_or_default(),
-        has_warning: view.is_none_or(|view| !view.notices.is_empty() || view.analysis.has_warning()),
+        has_warning: view
+            .is_none_or(|view| !view.notices.is_empty() || view.analysis.has_warning()),
         history: analysis.and_then(ClusterAnalysis::history_links),
         times: history.map(|history| history.times.clone()).unwrap_or_default(),
     });

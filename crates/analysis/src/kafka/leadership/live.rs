@@ -40,7 +40,11 @@ pub(crate) fn chart_reading(state: &State, leaders: &Leaders) -> LeadershipChart
     chart
 }
 
-pub(crate) fn describe_reading(leaders: &Leaders, onset: Option<Micros>, html: String) -> PageReading {
+pub(crate) fn describe_reading(
+    leaders: &Leaders,
+    onset: Option<Micros>,
+    html: String,
+) -> PageReading {
     let mut periods = list_periods(leaders);
     let mut reading = PageReading::default();
     reading.at = leaders.at;

@@ -61,7 +61,8 @@ impl ClusterAnalysis {
         let selected = &self.snapshot.distribution.counts().brokers;
         let find_position = |broker: &Broker| {
             let same_id = selected.iter().position(|one| one.id == broker.id);
-            same_id.or_else(|| selected.iter().position(|one| one.has_name(&broker.id, &self.known)))
+            same_id
+                .or_else(|| selected.iter().position(|one| one.has_name(&broker.id, &self.known)))
         };
         if history.brokers.iter().all(|past| find_position(&past.broker).is_none()) {
             return;

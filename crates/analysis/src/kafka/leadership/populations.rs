@@ -150,7 +150,8 @@ impl Loader<'_> {
 impl ClusterAnalysis {
     /// The choices of the page's switch. A topic filter is a set of its own.
     pub(super) fn name_populations(&self, state: &State, sets: &[CountedSet]) -> Vec<Population> {
-        let topics = Some(self.params.topics.trim()).filter(|_| self.has_topics).unwrap_or_default();
+        let topics =
+            Some(self.params.topics.trim()).filter(|_| self.has_topics).unwrap_or_default();
         let write_query = |census: &Census, topics: &str| {
             let has_time = census.window.overlaps(widen(self.find_instant()));
             let minute = if has_time { self.params.at.as_str() } else { "" };

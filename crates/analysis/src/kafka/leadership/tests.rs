@@ -1,6 +1,8 @@
 //! Tests the page on synthetic evidence. Expected values come from the incident report or from
 //! independent counts of recorded Kafka tool output.
 
+mod sets;
+
 use super::*;
 use crate::kafka::test_store::TestStore;
 use api::records::{MissingMinute, NOTHING};

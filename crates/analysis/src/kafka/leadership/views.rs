@@ -49,7 +49,8 @@ impl View {
     /// The parameters of the page whose chart has this history, if this page counts other partitions.
     pub fn find_page_of_history(&self) -> Result<Option<LeadershipParams>, ApiError> {
         let history = self.analysis.history.as_ref().ok_or(ApiError::Missing)?;
-        let params = LeadershipParams { of: history.id.to_string(), ..self.analysis.params.clone() };
+        let params =
+            LeadershipParams { of: history.id.to_string(), ..self.analysis.params.clone() };
         Ok((!self.analysis.has_lanes).then_some(params))
     }
 
