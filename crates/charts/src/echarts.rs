@@ -1,7 +1,7 @@
 //! Writes a chart as an ECharts option.
 //!
-//! Components are built with charming. Series and marks are plain JSON, because it lacks their dash
-//! patterns and individual styles.
+//! Components, lines and bars are built with charming. What it cannot express is added as plain JSON:
+//! dash patterns, marks with styles of their own, and an empty list of samples, which it leaves out.
 //!
 //! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes`, `isChange`,
 //! `displayName`, `isOutlier` and `episode`. The scripts in `app/web/src/` read some of them, turn the
@@ -16,7 +16,12 @@ use crate::model::{
 use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades, name_shades};
 use crate::{COLOURS, colour};
 use charming::component::{Axis, Grid, Legend, LegendType};
-use charming::element::{AxisLabel, ItemStyle, LineStyle, SplitLine, TextStyle, Tooltip, Trigger};
+use charming::datatype::{DataPoint, DataPointItem};
+use charming::element::{
+    AxisLabel, ItemStyle, Label, LabelPosition, LineStyle, LineStyleType, SplitLine, Symbol,
+    TextStyle, Tooltip, Trigger,
+};
+use charming::series;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
@@ -208,22 +213,35 @@ fn emphasize(lines: &[Line]) -> Vec<Line> {
     lines.iter().map(restyle).collect()
 }
 
+/// A series without its samples and marks.
+fn write_shape(line: &Line) -> Value {
+    let fill = ItemStyle::new().color(line.colour.as_str());
+    let stroke = LineStyle::new().color(line.colour.as_str()).width(line.width);
+    let stroke = match line.kind {
+        LineKind::Bars => return json!(series::Bar::new().name(&line.name).item_style(fill)),
+        LineKind::Reference => stroke.type_(LineStyleType::Dashed),
+        LineKind::Measured => stroke,
+    };
+    let typed = series::Line::new()
+        .name(&line.name)
+        .item_style(fill)
+        .line_style(stroke)
+        .connect_nulls(false)
+        .show_symbol(line.dots != Dots::None);
+    let mut shape = json!(match line.dots {
+        Dots::Solid => typed.symbol(Symbol::Circle).symbol_size(2.0),
+        _ => typed.symbol_size(4.0),
+    });
+    if line.kind == LineKind::Measured
+        && !line.dashes.is_empty()
+        && let Some(stroke) = shape.get_mut("lineStyle")
+    {
+        *stroke = merge([stroke.take(), json!({ "type": line.dashes })]);
+    }
+    shape
+}
+
 fn write_line(line: &Line) -> Value {
-    let dashes = match line.kind {
-        LineKind::Reference => Some(json!("dashed")),
-        _ => (!line.dashes.is_empty()).then(|| json!(line.dashes)),
-    };
-    let shape = match line.kind {
-        LineKind::Bars => json!({ "type": "bar" }),
-        LineKind::Measured | LineKind::Reference => json!({
-            "type": "line",
-            "lineStyle": merge([json!({ "color": line.colour, "width": line.width, "type": dashes })]),
-            "connectNulls": false,
-            "showSymbol": line.dots != Dots::None,
-            "symbol": (line.dots == Dots::Solid).then_some("circle"),
-            "symbolSize": if line.dots == Dots::Solid { 2 } else { 4 },
-        }),
-    };
     let outline = |ink: &str| json!({ "color": "none", "borderColor": ink, "borderWidth": 1.5 });
     // Just below the axis, where no value can be.
     let crosses = line.crosses.iter().map(|at| {
@@ -244,13 +262,13 @@ fn write_line(line: &Line) -> Value {
         })
     });
     let content = json!({
-        "name": line.name, "itemStyle": { "color": line.colour }, "data": line.points, "markPoint": marks,
+        "data": line.points, "markPoint": marks,
         "displayName": line.display_name.as_ref().filter(|shown| **shown != line.name),
     });
     // ECharts draws other lines at a height of 3 or less.
     let outlier =
         (line.emphasis == Emphasis::Outlier).then(|| json!({ "isOutlier": true, "z": 4 }));
-    merge([shape, content, outlier.unwrap_or_default()])
+    merge([write_shape(line), content, outlier.unwrap_or_default()])
 }
 
 /// Whatever draws the option lays out the label, because only it knows the width.
@@ -302,9 +320,11 @@ fn write_episode(EpisodeShade { number, window }: EpisodeShade) -> Value {
 fn write_bars(plot: &BarPlot) -> Vec<Value> {
     let write_panel = |(side, panel): (usize, &Panel)| {
         let write_bar = |(row, value): (&Row, &Option<f64>)| {
-            let fill = json!({ "color": row.colour.unwrap_or(colour(side)) });
-            let coloured = json!({ "value": value, "itemStyle": fill });
-            if plot.is_ranking { coloured } else { json!(value) }
+            if !plot.is_ranking {
+                return DataPoint::from(*value);
+            }
+            let fill = ItemStyle::new().color(row.colour.unwrap_or(colour(side)));
+            DataPoint::Item(DataPointItem::new(*value).item_style(fill))
         };
         let reference = panel.reference.as_ref().map(|(name, at)| {
             let label = json!({ "show": true, "formatter": name, "color": INK });
@@ -313,14 +333,16 @@ fn write_bars(plot: &BarPlot) -> Vec<Value> {
             let above = json!({ "label": { "position": "start" } });
             merge([write_rules((INK, "dashed", 1.5), vec![rule]), above])
         });
-        let label = json!({ "show": true, "position": "right", "color": INK });
-        merge([json!({
-            "type": "bar", "name": panel.name, "xAxisIndex": side, "yAxisIndex": side,
-            "itemStyle": { "color": colour(side) },
-            "label": plot.is_ranking.then_some(label),
-            "markLine": reference,
-            "data": plot.rows.iter().zip(&panel.values).map(write_bar).collect::<Value>(),
-        })])
+        let mut bars = series::Bar::new()
+            .name(&panel.name)
+            .x_axis_index(side as f64)
+            .y_axis_index(side as f64)
+            .item_style(ItemStyle::new().color(colour(side)))
+            .data(plot.rows.iter().zip(&panel.values).map(write_bar).collect::<Vec<_>>());
+        if plot.is_ranking {
+            bars = bars.label(Label::new().show(true).position(LabelPosition::Right).color(INK));
+        }
+        merge([json!({ "data": [] }), json!(bars), json!({ "markLine": reference })])
     };
     plot.panels.iter().enumerate().map(write_panel).collect()
 }
