@@ -8,6 +8,7 @@ use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Observed};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
+use ledger::rules::find_dismissal;
 use ledger::rules::steps::rows::{find_own_hypothesis, main_hypothesis};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::text::{citations, skip_cited_lines};
@@ -20,6 +21,7 @@ pub struct Meaning<'a> {
     hypothesis: Option<&'a str>,
     at: &'a str,
     author: Option<&'a ActorId>,
+    may_rename: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -89,7 +91,7 @@ impl<'a> Meaning<'a> {
     /// of an existing one, or the text of a new one. `at` is the time of a step.
     pub fn new(kind: &'a str, hypothesis: &'a str, at: &'a str) -> Self {
         let hypothesis = Some(hypothesis.trim()).filter(|name| !name.is_empty());
-        Self { kind: EnteredKind::parse(kind), hypothesis, at, author: None }
+        Self { kind: EnteredKind::parse(kind), hypothesis, at, author: None, may_rename: false }
     }
 
     /// Sets the author. A step that names no hypothesis can then join only a hypothesis of this
@@ -97,6 +99,13 @@ impl<'a> Meaning<'a> {
     #[must_use]
     pub fn by(self, author: &'a ActorId) -> Self {
         Self { author: Some(author), ..self }
+    }
+
+    /// Lets the first cause step rename a hypothesis that only copied the finding of an earlier step.
+    /// REST and MCP do so, but on a page a name changes only when somebody edits it.
+    #[must_use]
+    pub fn renaming(self) -> Self {
+        Self { may_rename: true, ..self }
     }
 
     /// Finds where release 0.4.0 would differ from [`add_to`](Self::add_to) with these arguments.
@@ -169,6 +178,13 @@ impl<'a> Meaning<'a> {
         let unmark = marked
             .map(|id| Command::set_attribute(Some(id.into()), Attribute::DescribesImpact, ""));
         let batch = batch.and(unmark, Vec::new(), |_, _| None);
+        let is_cause = relation == Relation::Step(StepRole::Cause);
+        let renamed = existing.filter(|id| self.may_rename && is_cause && awaits_name(state, *id));
+        let rename = renamed.map(|id| Command::EditText {
+            item: id.into(),
+            text: skip_cited_lines(text.trim()).to_owned(),
+        });
+        let batch = batch.and(rename, Vec::new(), |_, _| None);
         let mut undated = Vec::new();
         if is_trigger && entered.is_none() {
             undated = list_cited_evidence(&batch, finding, text, state);
@@ -206,6 +222,18 @@ pub fn add_impact(mut batch: Batch, finding: Option<FindingId>, state: &State) -
         let item = finding.map(AnyId::from).or(recorded)?;
         Some(Command::set_attribute(Some(item), Attribute::DescribesImpact, "true"))
     })
+}
+
+/// Whether a hypothesis has no cause step yet, and its text is that of another step's finding. A marked
+/// or dismissed hypothesis keeps its text.
+fn awaits_name(state: &State, id: HypothesisId) -> bool {
+    let Some(hypothesis) = state.hypotheses.get(&id) else { return false };
+    let steps = state.steps(id);
+    let mut findings = steps.iter().filter_map(|step| state.findings.get(&step.finding?));
+    hypothesis.cause.is_none()
+        && find_dismissal(state, hypothesis).is_none()
+        && steps.iter().all(|step| step.role != StepRole::Cause)
+        && findings.any(|finding| skip_cited_lines(&finding.text) == hypothesis.text)
 }
 
 /// Chooses the hypothesis of a step that names none. Without an `author`, it can be anybody's.

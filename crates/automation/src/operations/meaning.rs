@@ -38,7 +38,7 @@ impl MeaningFields {
         } else {
             warnings.extend(list_warnings(legacy));
         }
-        let meaning = Meaning::new(&kind, &hypothesis, &at).by(author);
+        let meaning = Meaning::new(&kind, &hypothesis, &at).by(author).renaming();
         Ok(meaning.add_to(batch, subject, &context.state, &times)?)
     }
 }
