@@ -52,6 +52,8 @@ fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
     matches.retain(|item| {
         words.split_whitespace().all(|word| item.text().to_lowercase().contains(word))
     });
+    // Enter chooses the first match, which should be the one whose name is being typed.
+    matches.sort_by_key(|item| !item.text().to_lowercase().starts_with(&words));
     if !query.is_empty() {
         let live = use_context::<Live>().unwrap_or_default();
         let items = live.with_displayed(|incident| {
