@@ -487,10 +487,8 @@ step("the coordinator's conclusion reaches everyone", async () => {
   await expectText(region(wall, "Hypotheses"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
 });
 
-step("the status and the chat use the conclusion's words, once the coordinator accepts them", async () => {
+step("the status and the chat use the conclusion's words", async () => {
   const words = `Root cause: ${CONCLUSION}`;
-  await expectText(status(ada), ["Out of date", `Draft ${words}`]);
-  await act(ada, (page) => acceptDrafts(page));
   await expectText(status(ada), [words], ["Draft", "Out of date", "Leading"]);
   await expectText(main(wall), [CONCLUSION], ["Out of date"]);
   assert.ok((await readChatCopy(ada)).includes(words));
