@@ -4,7 +4,7 @@
 import { embedChart, embedImage, readStyles } from "./rich-text/pictures.js";
 
 const CONTROLS = "script, style, button, form, input, details, [hidden], .screen-only";
-const CHARTS = ".figure-plot, .proof-trace, svg";
+const CHARTS = ".figure-plot, .leadership-chart, .proof-trace, svg";
 const KEPT_ATTRIBUTES = ["href", "colspan", "rowspan", "scope", "start"];
 /** The elements that only the style sheet puts on a line of their own. */
 const LINES = ".proof-log code, .references code, .figure-effect > p > :is(strong, small)";

@@ -1,17 +1,21 @@
-//! Released items that Inquest itself no longer uses. They take or return an ECharts option as JSON.
+//! Released items that Inquest itself no longer uses: the earlier charts of Kafka brokers, and functions
+//! that take or return an ECharts option as JSON. `inline` has such a module too.
 
+mod distribution;
+mod history;
 mod option;
+mod ranking;
 
 use crate::model::Chart;
-use crate::{
-    Annotation, BrokerChart, ChartParams, EffectChart, HistoryChart, Marker, Palette, RankingRow,
-};
+use crate::{Annotation, ChartParams, EffectChart, Marker, Palette};
 use evidence::kafka::{Distribution, Leadership};
 use evidence::reading::Data;
 use evidence::time::Window;
 use option::edit;
 
 pub use crate::{Annotation as Noted, ChartParams as Asked, distinguishing_names as telling_names};
+pub use history::{HistoryChart, HistoryLine};
+pub use ranking::{BrokerChart, Mark, RankingRow};
 pub use {with_annotations as with_noted, with_time_range as on_clock};
 
 pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {

@@ -4,9 +4,9 @@
 mod axis;
 mod bars;
 mod binary;
+mod compat;
 mod figure;
 mod lane_frame;
-mod lanes;
 mod level_lanes;
 mod over_time;
 mod plot_area;
@@ -19,13 +19,14 @@ mod time;
 mod values;
 
 pub use bars::{Bar, BarChart, Status, Tone};
-pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, name_unit};
-pub use lanes::{Lane, LaneChart};
+pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, LeadershipFigure, name_unit};
 pub use level_lanes::{LevelLane, draw_level_lanes};
 pub use over_time::{Overlay, draw_histogram};
 
 #[doc(hidden)]
 pub use crate::compat::released_inline::*;
+#[doc(hidden)]
+pub use compat::lanes::{Lane, LaneChart};
 
 use ledger::text::{escape_html, printable};
 

@@ -20,6 +20,8 @@ pub struct LeadershipChart {
     pub brokers: Vec<LeadershipBroker>,
     /// The time that the lanes may cover. `None` for a single snapshot, which has bars alone.
     pub window: Option<Window>,
+    /// Whether a figure has lanes alone, over all of `window`, to line up with the charts next to it.
+    pub fills_window: bool,
     /// The time of the bars.
     pub at: Micros,
     /// Whether the chosen time is the present.
@@ -31,6 +33,8 @@ pub struct LeadershipChart {
 #[non_exhaustive]
 pub struct LeadershipBroker {
     pub name: String,
+    /// Whether an author left it out of a figure. It still counts towards the even share.
+    pub is_hidden: bool,
     /// In time order. The broker did not report between spans that do not touch.
     pub spans: Vec<LedSpan>,
     /// The periods in which it was blocked, in time order.

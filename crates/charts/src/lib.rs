@@ -8,7 +8,6 @@
 //! | `model` | What a chart shows, whichever renderer draws it |
 //! | `names`, `palette`, `outliers`, `gaps` | The names, colours, outliers and missing samples of series |
 //! | `lines`, `bars`, `binary`, `effect` | Charts of series, tables, on/off states and actions |
-//! | `leadership`, `history`, `ranking` | Charts of Kafka brokers |
 //! | `leadership_chart` | The chart of partition leadership, in all its layouts |
 //! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
 //! | `echarts` | Rendering as an ECharts option |
@@ -22,9 +21,7 @@ mod crop;
 mod echarts;
 mod effect;
 mod gaps;
-mod history;
 pub mod inline;
-mod leadership;
 mod leadership_chart;
 mod lines;
 mod markers;
@@ -32,11 +29,9 @@ mod model;
 mod names;
 mod outliers;
 mod palette;
-mod ranking;
 mod shading;
 
 pub use effect::{EffectChart, Side};
-pub use history::{HistoryChart, HistoryLine};
 pub use leadership_chart::{
     DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LeadershipLayout,
     LedSpan,
@@ -45,7 +40,6 @@ pub use markers::{Annotation, Marker};
 pub use model::Chart;
 pub use names::{distinguishing_names, list_display_names, name_only_series};
 pub use palette::Palette;
-pub use ranking::{BrokerChart, Mark, RankingRow};
 
 #[doc(hidden)]
 pub use compat::*;

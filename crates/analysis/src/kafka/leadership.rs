@@ -41,6 +41,7 @@ pub use self::lanes::draw_document_lanes;
 pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
 pub use self::live::draw_page_reading;
 pub use self::model::chart_leaders;
+pub use self::proof::load_document_figure;
 pub use self::queries::{is_available, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;

@@ -3,6 +3,7 @@
 use super::axis::{NAME_WIDTH, NameFitter, measure, strip_shared_words};
 use super::shapes::draw_horizontal_line;
 use super::{escape, wrap_legend, wrap_svg};
+use crate::model::{BarPlot, Chart, Panel, Plot, Row};
 use evidence::display::format_value;
 use evidence::display::geometry::ValueRange;
 use std::collections::BTreeSet;
@@ -75,6 +76,19 @@ pub struct BarChart {
 }
 
 impl BarChart {
+    /// The same bars as an ordinary chart, which has no states.
+    pub fn to_chart(&self, description: &str) -> Chart {
+        let rows = self.bars.iter().map(|bar| Row {
+            name: bar.name.clone(),
+            is_missing: bar.value.is_none(),
+            ..Row::default()
+        });
+        let values = self.bars.iter().map(|bar| bar.value);
+        let panel = Panel { reference: self.reference.clone(), ..Panel::new(&self.title, values) };
+        let plot = BarPlot { rows: rows.collect(), panels: vec![panel], is_ranking: false };
+        Chart::new(Plot::Bars(plot), &self.unit, description)
+    }
+
     /// Draws the first `limit` bars as rows, and counts the rest.
     pub fn to_rows(&self, limit: usize) -> String {
         let range = self.range();

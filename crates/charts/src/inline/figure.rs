@@ -5,6 +5,7 @@
 
 mod bars;
 mod claim;
+mod compat;
 mod course;
 mod description;
 mod drawing;
@@ -24,6 +25,7 @@ mod selection;
 mod tests;
 
 pub use effect::{EffectFigure, EffectRow};
+pub use leadership::LeadershipFigure;
 pub use metrics::name_unit;
 
 use super::axis::TimeAxis;
@@ -132,6 +134,11 @@ impl FigureOptions {
         if self.is_key_chart || presentation.find_chosen_marks().is_some_and(<[_]>::is_empty) {
             self.episodes.clear();
         }
+    }
+
+    /// The part of `window` that lies in the chosen range. `None` if there is none.
+    pub fn crop_window(&self, window: Window) -> Option<Window> {
+        Some(self.crop(TimeAxis::of_window(window))?.to_window())
     }
 
     /// `name` is the name of a series in the legend of the interactive chart.

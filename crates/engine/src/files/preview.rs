@@ -3,6 +3,8 @@
 use analysis::{FileAnalysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::Chart;
+use charts::inline::{Bar, BarChart};
+use evidence::kafka::Broker;
 use evidence::logs::entries::Entry;
 use evidence::reading::{Table, Total};
 use ledger::model::command::MAX_TIMELINE_ENTRIES;
@@ -72,10 +74,17 @@ pub(crate) fn find_table(analysis: &FileAnalysis) -> Option<Table> {
     })
 }
 
-/// The chart of a partition listing.
+/// The counts of a partition listing as plain bars. The Kafka page compares them with the even share.
 pub(crate) fn build_chart(text: &[u8]) -> Option<Chart> {
     let Report::Topics(topics) = analyze(text, &Options::default()).ok()?.report else {
         return None;
     };
-    Chart::of_distribution(&topics.distribution)
+    let to_bar = |broker: &Broker| Bar {
+        name: broker.name(),
+        value: broker.led.map(|led| led as f64),
+        status: None,
+    };
+    let bars: Vec<Bar> = topics.distribution.counts().brokers.iter().map(to_bar).collect();
+    let chart = BarChart { title: "partitions led".to_owned(), bars, ..BarChart::default() };
+    (!chart.bars.is_empty()).then(|| chart.to_chart(&topics.distribution.describe()))
 }

@@ -1,16 +1,20 @@
-//! The chart of the Leadership page that proves a claim: the ranking at one time, or the lanes.
+//! The chart of leadership beneath a claim, or in a document.
+
+mod earlier;
 
 use super::analysis::ClusterAnalysis;
-use super::chart::Naming;
+use super::cards::label_broker;
 use super::kinds::is_ranking_signal;
+use super::ranked::{RankedBrokers, RankedRow};
 use super::{Loader, NAME, is_close, read_params};
 use crate::framework::proofs::{Wording, find_settings, list_cited};
-use crate::framework::registry::Context;
+use crate::framework::registry::{Context, EvidenceStore};
 use crate::framework::selection::query_of;
 use api::records::{LeadershipParams, NOTHING};
-use charts::Chart;
-use charts::inline::FigureOptions;
+use charts::inline::{Bar, BarChart, FigureOptions, LeadershipFigure};
+use charts::{LeadershipChart, LeadershipLayout, Marker};
 use evidence::kafka::origin_of;
+use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
@@ -26,11 +30,33 @@ pub(super) fn list_readings(state: &State, claim: &Claim) -> Vec<EvidenceId> {
     readings.map(|record| record.id).collect()
 }
 
+/// The figure that documents have for a query of leader counts. `None` for other evidence.
+pub async fn load_document_figure(
+    store: &dyn EvidenceStore,
+    id: EvidenceId,
+    markers: Vec<Marker>,
+) -> Option<LeadershipFigure> {
+    origin_of(store.state().find_run(id)?.query.ask.text())?;
+    let params = LeadershipParams {
+        of: id.to_string(),
+        over: id.to_string(),
+        ..LeadershipParams::default()
+    };
+    let analysis = Loader::new(store).analyze_cited(id, params, Micros(0)).await?;
+    let options = FigureOptions::default();
+    let mut chart = analysis.to_chart();
+    chart.markers = markers;
+    let signal =
+        analysis.choose_signal(false).and_then(|ranked| analysis.draw_signal(ranked, &options));
+    Some(LeadershipFigure::new(chart, id, &options)?.with_signal(signal))
+}
+
 pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof> {
     let loader = Loader::new(context.evidence());
     let state = loader.state;
     let settings = find_settings(state, claim, NAME);
-    let is_drafted = settings.is_some();
+    // The page of earlier releases drafted findings about one time, even if the reading had a history.
+    let omits_history = settings.is_some() && state.predates_editor();
     let mut params = read_params(&settings.unwrap_or_default());
     if params.signal.is_empty()
         && let Some(signal) = list_cited(state, claim).find(|record| is_ranking_signal(record))
@@ -41,60 +67,141 @@ pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof>
     let finding = claim.finding.and_then(|id| state.findings.get(&id));
     let now = finding.map_or_else(|| context.now(), |finding| finding.recorded.at);
     for id in list_readings(state, claim) {
-        let Some(reading) = loader.load_reading(id).await else { continue };
-        let over = if is_drafted { NOTHING.to_owned() } else { id.to_string() };
+        let over = if omits_history { NOTHING.to_owned() } else { id.to_string() };
         let params = LeadershipParams { of: id.to_string(), over, ..params.clone() };
-        let (analysis, _) = loader.analyze(reading, params, &[], now).await.ok()?;
-        return analysis.to_proof(state, claim);
+        let Some(mut analysis) = loader.analyze_cited(id, params.clone(), now).await else {
+            continue;
+        };
+        let mut options = FigureOptions::for_claim(state, &Wording::of(state, claim).join());
+        if state.predates_editor() {
+            return analysis.rebuild_proof(state, claim, options);
+        }
+        if let Some(presentation) = &claim.presentation {
+            options.present(state, id, presentation);
+        }
+        let claimed_at = claim.at.filter(|_| params.at.is_empty());
+        if let Some(at) = analysis.choose_other_time(claimed_at, &options) {
+            let params = LeadershipParams { at: at.rfc3339(), ..params };
+            analysis = loader.analyze_cited(id, params, now).await?;
+        }
+        return analysis.draw_proof(context, claim, &options).await;
     }
     None
 }
 
+impl Loader<'_> {
+    async fn analyze_cited(
+        &self,
+        id: EvidenceId,
+        params: LeadershipParams,
+        now: Micros,
+    ) -> Option<ClusterAnalysis> {
+        let reading = self.load_reading(id).await?;
+        Some(self.analyze(reading, params, &[], now).await.ok()?.0)
+    }
+}
+
 impl ClusterAnalysis {
-    /// The page drafts findings about its ranking, even if the reading also has a history.
-    fn to_proof(&self, state: &State, claim: &Claim) -> Option<Proof> {
-        let id = self.snapshot.id;
-        let wording = Wording::of(state, claim);
-        let mut options = FigureOptions::for_claim(state, &wording.join());
-        if let Some(presentation) = &claim.presentation {
-            options.present(state, id, presentation);
-        }
-        let is_about_ranking =
-            self.ranking.as_ref().is_some_and(|ranked| wording.contains(&ranked.sentence));
-        if let Some(history) = &self.history
-            && !is_about_ranking
-        {
-            let title = self.add_topics("Partitions led over time");
-            if claim.presentation.is_some() {
-                return Some(self.draw_figure_lanes(&options)?.into_proof(id, title));
-            }
-            let svg = self.draw_proof_lanes()?;
-            let html = format!("<div class=\"figure-drawing\">{svg}</div>");
-            let chart = ChartProof::new(html, svg, history.describe());
-            return Some(Proof::new(id, title, String::new(), ProofContent::Chart(chart)));
-        }
-        // An order needs the healthy brokers at its end too, so it gets as many bars as a key chart.
-        options.is_key_chart = true;
-        // A caption gives one time for the figure, so it has a signal of another only if that is cited.
-        let is_distant = |at| !state.predates_editor() && !is_close(at, self.snapshot.at);
-        let is_cited = |id| claim.evidence.iter().any(|cited| cited.id == id);
-        let ranking = (self.ranking.as_ref())
-            .filter(|ranked| !is_distant(ranked.at) || is_about_ranking || is_cited(ranked.id));
-        let mut rows = ranking.iter().flat_map(|ranked| &ranked.rows);
-        // A signal that names none of these brokers would be a column without values.
-        let chart = if rows.any(|row| row.value.is_some()) {
-            self.ranking_chart(Naming::WordsOnly)?
-        } else {
-            Chart::of_distribution(&self.snapshot.distribution)?
+    /// The bars show the time that the claim gives, and never a time outside the figure's range. `None`
+    /// if the selected time will do.
+    fn choose_other_time(
+        &self,
+        claimed_at: Option<Micros>,
+        options: &FigureOptions,
+    ) -> Option<Micros> {
+        let history = self.history.as_ref()?;
+        let shown = options.crop_window(history.window)?;
+        let is_shown = |at: &Micros| (shown.start..=shown.end).contains(at);
+        let mut times = history.times.iter().copied().filter(is_shown);
+        let at = match claimed_at.filter(is_shown) {
+            Some(claimed) => times.find(|at| *at >= claimed),
+            None if is_shown(&self.snapshot.at) => None,
+            None => times.rfind(|at| *at < shown.end),
         };
-        let figure = chart.to_figure(&options)?;
-        let mut proof = figure.into_proof(id, self.add_topics("Leadership per broker"));
-        let mut details = vec![self.snapshot.at.short(), std::mem::take(&mut proof.detail)];
-        let signal_time = ranking.map(|ranked| ranked.at).filter(|at| is_distant(*at));
-        details.extend(signal_time.map(|at| format!("The signal is from {}", at.short())));
-        details.extend(self.find_warning());
-        details.retain(|detail| !detail.is_empty());
+        at.filter(|at| *at != self.snapshot.at)
+    }
+
+    async fn draw_proof(
+        &self,
+        context: &dyn Context,
+        claim: &Claim,
+        options: &FigureOptions,
+    ) -> Option<Proof> {
+        let id = self.snapshot.id;
+        let wording = Wording::of(context.evidence().state(), claim);
+        let is_about_signal = self.ranking.as_ref().is_some_and(|ranked| {
+            wording.contains(&ranked.sentence)
+                || claim.evidence.iter().any(|cited| cited.id == ranked.id)
+        });
+        let signal = self.choose_signal(is_about_signal);
+        let bars = signal.and_then(|ranked| self.draw_signal(ranked, options));
+        let figure = LeadershipFigure::new(self.chart_figure(options), id, options)?;
+        let drawn = context.draw_leadership(figure.chart(), LeadershipLayout::Figure).await.ok()?;
+        let title = self.add_topics("Leadership per broker");
+        let mut proof = figure.with_signal(bars).finish(&drawn).into_proof(id, title);
+        for name in &mut proof.series {
+            *name = self.find_hidden_name(name, options).unwrap_or_else(|| name.clone());
+        }
+        let time = self.history.is_none().then(|| self.snapshot.at.short());
+        let signal_time =
+            signal.map(|ranked| ranked.at).filter(|at| !is_close(*at, self.snapshot.at));
+        let details: Vec<String> = time
+            .into_iter()
+            .chain([std::mem::take(&mut proof.detail)])
+            .chain(signal_time.map(|at| format!("The signal is from {}", at.short())))
+            .chain(self.find_warning())
+            .filter(|detail| !detail.is_empty())
+            .collect();
         proof.detail = details.join(". ");
         Some(proof)
+    }
+
+    /// The page's markers are left out, because their words are not for every reader of a document.
+    fn chart_figure(&self, options: &FigureOptions) -> LeadershipChart {
+        let mut chart = self.to_chart();
+        chart.markers.clear();
+        for broker in &mut chart.brokers {
+            broker.is_hidden = self.find_hidden_name(&broker.name, options).is_some();
+        }
+        chart
+    }
+
+    /// The name under which an author left out the broker `label`. The figures of earlier releases
+    /// named a broker with its ID and its state.
+    fn find_hidden_name(&self, label: &str, options: &FigureOptions) -> Option<String> {
+        let all = &self.snapshot.distribution.counts().brokers;
+        if options.hides(label) {
+            return Some(label.to_owned());
+        }
+        let broker = all.iter().find(|broker| label_broker(broker, all) == label)?;
+        let rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
+        let ranked_names = rows.filter(|row| row.broker.id == broker.id).map(RankedRow::label);
+        ranked_names.chain([broker.name(), broker.called()]).find(|name| options.hides(name))
+    }
+
+    /// Unless the claim is about it, the signal is shown only beside a snapshot of the same time.
+    fn choose_signal(&self, is_about_signal: bool) -> Option<&RankedBrokers> {
+        let is_beside = |at| self.history.is_none() && is_close(at, self.snapshot.at);
+        self.ranking.as_ref().filter(|ranked| is_about_signal || is_beside(ranked.at))
+    }
+
+    /// The brokers are in the order of their counts. `None` if the signal names none of them.
+    fn draw_signal(&self, ranked: &RankedBrokers, options: &FigureOptions) -> Option<ChartProof> {
+        let all = &self.snapshot.distribution.counts().brokers;
+        let to_bar = |row: &RankedRow| Bar {
+            name: label_broker(&row.broker, all),
+            value: row.value,
+            status: None,
+        };
+        let bars = ranked.rows.iter().map(to_bar);
+        let bars = bars.filter(|bar| self.find_hidden_name(&bar.name, options).is_none()).collect();
+        let chart = BarChart { title: ranked.signal.label(), bars, ..BarChart::default() };
+        // An order needs the healthy brokers at its end too, so it gets as many bars as a key chart.
+        let mut options = options.clone();
+        options.is_key_chart = true;
+        match chart.to_chart("").to_figure(&options)?.content {
+            ProofContent::Chart(drawn) => Some(drawn),
+            _ => None,
+        }
     }
 }

@@ -8,7 +8,7 @@ use ledger::proof::ChartProof;
 
 /// In pixels.
 const FILE_WIDTH: f64 = 720.0;
-const FILE_PADDING: f64 = 8.0;
+pub(super) const FILE_PADDING: f64 = 8.0;
 const HEADING_HEIGHT: f64 = 16.0;
 const NOTE_HEIGHT: f64 = 13.0;
 /// The margin of charts that share their time axis. It fits a name such as `events-broker-2`.
@@ -100,6 +100,29 @@ impl Drawing {
     fn group(&self, labels: &str) -> String {
         format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{}{labels}</g>", self.shapes)
     }
+}
+
+/// Makes one file of several, each beneath the last. A file without a view box is left out.
+pub(super) fn stack_files<'a>(files: impl Iterator<Item = &'a str>) -> String {
+    let mut width: f64 = 0.0;
+    let mut height = 0.0;
+    let mut parts = String::new();
+    for file in files {
+        let Some([own_width, own_height]) = read_size(file) else { continue };
+        parts.push_str(&format!("<g transform=\"translate(0 {height})\">{file}</g>"));
+        width = width.max(own_width);
+        height += own_height;
+    }
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+         viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\">{parts}</svg>"
+    )
+}
+
+fn read_size(file: &str) -> Option<[f64; 2]> {
+    let (_, rest) = file.split_once("viewBox=\"0 0 ")?;
+    let (width, height) = rest.split_once('"')?.0.split_once(' ')?;
+    Some([width.parse().ok()?, height.parse().ok()?])
 }
 
 pub(super) fn draw_stroke(path: &str, colour: &str, width: f64, dashes: &str) -> String {

@@ -1,103 +1,246 @@
-//! The partitions that each broker led over time, with the range and the marks of any other figure.
+//! The chart of leadership as a figure: with its headline, and with the range and the marks of any other
+//! figure. The engine draws the chart itself, so a figure is made in two steps.
 
-use super::drawing::Drawing;
+use super::drawing::{Drawing, FILE_PADDING, stack_files};
 use super::labelled_marks::LabelledMarks;
-use super::lanes::{PADDING, add_marks_and_times, fit_names};
-use super::plot::TOP;
+use super::marks::{TRIGGER, TimeMark, list_marks};
 use super::{Figure, FigureOptions, Omitted};
-use crate::inline::Status;
 use crate::inline::axis::{TimeAxis, measure};
-use crate::inline::lanes::{HATCH_PATTERN, Lane, LaneChart, LaneKey, LanePart};
+use crate::inline::escape;
 use crate::inline::shapes::escape_text;
+use crate::{
+    Annotation, DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LedSpan,
+    Marker,
+};
+use evidence::display::{format_count, format_grouped, format_value};
 use evidence::time::Window;
-use ledger::proof::ProofContent;
+use ledger::id::EvidenceId;
+use ledger::proof::{ChartProof, ProofContent};
+use std::cmp::Reverse;
+use std::time::Duration;
 
-/// In pixels.
-const KEY_ROW_HEIGHT: f64 = 15.0;
-const SAMPLE_WIDTH: f64 = 14.0;
+/// A description gives the counts of this many brokers, and the range of the rest.
+const MAX_DESCRIBED: usize = 12;
+/// The room for the headline of a file, and the height of each of its lines, in pixels.
+const HEADLINE_WIDTH: f64 = 620.0;
+const LINE_HEIGHT: f64 = 17.0;
 
-impl LaneChart<'_> {
-    /// Draws about `limit` lanes with their counts. `description` is that of the whole window. `None`
-    /// if `options` leave nothing to show.
-    pub fn to_figure(
-        &self,
-        limit: usize,
-        description: &str,
+pub struct LeadershipFigure {
+    chart: LeadershipChart,
+    /// `None` if it would name a broker that is left out.
+    headline: Option<LeadershipHeadline>,
+    /// The names of numbered marks, which stand beneath the chart.
+    notes: Drawing,
+    /// The marks in words.
+    mark_sentences: Vec<String>,
+    /// The bars of a signal beside the counts.
+    signal: Option<ChartProof>,
+}
+
+impl LeadershipFigure {
+    /// `evidence` has the counts. `None` if `options` or the hidden brokers leave nothing to show.
+    pub fn new(
+        mut chart: LeadershipChart,
+        evidence: EvidenceId,
         options: &FigureOptions,
-    ) -> Option<Figure> {
-        let drawn = options.crop(self.axis())?;
-        let axis = options.find_shared_axis().unwrap_or(drawn);
-        let shown = Vec::from_iter(self.lanes.iter().filter(|lane| !options.hides(lane.name)));
-        shown.first()?;
-        let states = Vec::from_iter(shown.iter().map(|lane| crop_states(lane, drawn)));
-        let lanes = shown.iter().zip(&states).map(|(lane, states)| Lane { states, ..**lane });
-        let parts = LaneChart { lanes: lanes.collect(), ..*self }.draw_parts(limit, drawn, axis);
-
-        let mut drawing =
-            Drawing { height: TOP, shapes: HATCH_PATTERN.to_owned(), ..Drawing::default() };
-        let names = fit_names(parts.lanes.iter().map(|lane| lane.name.as_str()).collect(), options);
-        for (lane, name) in parts.lanes.into_iter().zip(names) {
-            drawing.append(&name_lane(lane, &name));
+    ) -> Option<Self> {
+        chart.brokers.iter().find(|broker| !broker.is_hidden)?;
+        if let Some(window) = chart.window {
+            crop(&mut chart, options.crop_window(window)?);
         }
-        add_marks_and_times(&mut drawing, axis, options);
-        let marks = LabelledMarks::new(options, axis);
-        drawing.append(&draw_keys("Ratio to even", &parts.shares));
-        drawing.append(&draw_keys("Stall strip", &parts.stalls));
-        drawing.append(&marks.draw_key());
-        drawing.line_up(options);
+        let headline = Some(chart.headline()).filter(|headline| {
+            let text = format!("{} {}", headline.lead, headline.rest);
+            !chart.brokers.iter().any(|broker| broker.is_hidden && has_name(&text, &broker.name))
+        });
+        let mut figure = Self {
+            chart,
+            headline,
+            notes: Drawing::default(),
+            mark_sentences: Vec::new(),
+            signal: None,
+        };
+        if let Some(window) = figure.chart.window {
+            let shared = options.find_shared_axis();
+            let axis = shared.unwrap_or(TimeAxis::of_window(window));
+            figure.chart.window = Some(axis.to_window());
+            figure.chart.fills_window = shared.is_some();
+            let marks = list_marks(options, axis);
+            figure.chart.markers.extend(marks.iter().map(|mark| to_marker(mark, axis, evidence)));
+            let labelled = LabelledMarks::new(options, axis);
+            figure.notes = labelled.draw_key();
+            figure.mark_sentences = labelled.describe();
+        }
+        Some(figure)
+    }
 
-        let is_cropped =
-            self.window.start.millis() < drawn.start || drawn.end < self.window.end.millis();
-        let mut sentences =
-            Vec::from_iter(is_cropped.then(|| format!("Over all of {}:", self.window.text())));
-        sentences.push(description.to_owned());
-        sentences.extend(marks.describe());
-        Some(Figure {
-            content: ProofContent::Chart(drawing.into_chart(sentences.join(" ")).with_time_axis()),
-            detail: Omitted { series: self.lanes.len() - shown.len(), ..Omitted::default() }
-                .describe(),
-            series: self.lanes.iter().map(|lane| lane.name.to_owned()).collect(),
-        })
+    #[must_use]
+    pub fn with_signal(self, signal: Option<ChartProof>) -> Self {
+        Self { signal, ..self }
+    }
+
+    /// What the engine has to draw.
+    pub fn chart(&self) -> &LeadershipChart {
+        &self.chart
+    }
+
+    pub fn finish(self, drawn: &DrawnLeadership) -> Figure {
+        let mut chart = ChartProof::new(self.to_html(drawn), self.to_file(drawn), self.describe());
+        chart.is_over_time = self.chart.window.is_some();
+        let brokers = &self.chart.brokers;
+        let hidden = brokers.iter().filter(|broker| broker.is_hidden).count();
+        Figure {
+            content: ProofContent::Chart(chart),
+            detail: Omitted { series: hidden, ..Omitted::default() }.describe(),
+            series: brokers.iter().map(|broker| broker.name.clone()).collect(),
+        }
+    }
+
+    fn has_notes(&self) -> bool {
+        self.notes.height > 0.0
+    }
+
+    fn to_html(&self, drawn: &DrawnLeadership) -> String {
+        let headline = self.headline.as_ref().map(|LeadershipHeadline { lead, rest, .. }| {
+            format!("<p><strong>{}</strong> {}</p>", escape(lead), escape(rest))
+        });
+        let notes = self.has_notes().then(|| self.notes.to_html(&self.mark_sentences.join(" ")));
+        let shape = match self.chart.window {
+            None => "has-bars-only",
+            Some(_) if self.chart.fills_window => "is-aligned",
+            Some(_) => "has-lanes",
+        };
+        format!(
+            "<div class=\"figure-leadership {shape}\">{}{}{}{}</div>",
+            headline.unwrap_or_default(),
+            drawn.html,
+            notes.unwrap_or_default(),
+            self.signal.as_ref().map_or("", |signal| &signal.html),
+        )
+    }
+
+    fn to_file(&self, drawn: &DrawnLeadership) -> String {
+        let parts = [
+            self.headline.as_ref().map(draw_headline),
+            Some(drawn.svg.clone()),
+            self.has_notes().then(|| self.notes.to_file()),
+            self.signal.as_ref().map(|signal| signal.svg.clone()),
+        ];
+        stack_files(parts.iter().flatten().map(String::as_str))
+    }
+
+    fn describe(&self) -> String {
+        let headline = self.headline.iter().flat_map(|one| [one.lead.clone(), one.rest.clone()]);
+        let sentences: Vec<String> = headline
+            .chain([describe_counts(&self.chart)])
+            .chain(self.mark_sentences.iter().cloned())
+            .chain(self.signal.iter().map(|signal| signal.description.clone()))
+            .filter(|sentence| !sentence.is_empty())
+            .collect();
+        sentences.join(" ")
     }
 }
 
-fn crop_states(lane: &Lane<'_>, drawn: TimeAxis) -> Vec<(Window, Status)> {
-    let cropped = lane.states.iter().filter_map(|(period, status)| {
-        Some((TimeAxis::of_window(*period).intersect(drawn)?.to_window(), *status))
-    });
-    cropped.collect()
+/// Forgets what happened outside `window`, so that the headline tells only of what is shown.
+fn crop(chart: &mut LeadershipChart, window: Window) {
+    chart.window = Some(window);
+    for broker in &mut chart.brokers {
+        broker.spans.retain_mut(|LedSpan { start, end, .. }| {
+            (*start, *end) = (window.start.max(*start), window.end.min(*end));
+            start < end
+        });
+        broker.blocked.retain_mut(|Window { start, end }| {
+            (*start, *end) = (window.start.max(*start), window.end.min(*end));
+            start < end
+        });
+    }
 }
 
-fn name_lane(lane: LanePart, name: &str) -> Drawing {
-    let shapes = format!(
-        "{}<text x=\"-{PADDING}\" y=\"14\" text-anchor=\"end\" fill=\"var(--text)\">{}</text>",
-        lane.shapes,
-        escape_text(name)
-    );
-    Drawing { height: lane.height, margin: measure(name) + PADDING, shapes, labels: lane.counts }
+/// Whether `text` has the whole name: `kafka-12` does not name `kafka-1`.
+fn has_name(text: &str, name: &str) -> bool {
+    text.match_indices(name).any(|(start, _)| {
+        let after = text.get(start + name.len()..).unwrap_or_default();
+        !after.starts_with(char::is_alphanumeric)
+    })
 }
 
-/// All layouts have one height, so a legend that is too wide for one is scaled down there.
-fn draw_keys(title: &str, keys: &[LaneKey]) -> Drawing {
-    if keys.is_empty() {
-        return Drawing::default();
+fn to_marker(mark: &TimeMark<'_>, axis: TimeAxis, evidence: EvidenceId) -> Marker {
+    let length = Duration::from_millis(axis.end.abs_diff(axis.start));
+    let offset = length.mul_f64((mark.x / 100.0).clamp(0.0, 1.0));
+    let mut at = axis.to_window().start;
+    at.0 = at.0.saturating_add(i64::try_from(offset.as_micros()).unwrap_or(i64::MAX));
+    Marker {
+        place: Annotation { id: evidence.into(), at, until: None, series: String::new() },
+        label: mark.name.to_owned(),
+        is_change: true,
+        is_trigger: mark.name == TRIGGER,
     }
-    let mut entries = String::new();
-    let mut x = 0.0;
-    for LaneKey { fill, height, label } in keys {
-        entries.push_str(&format!(
-            "<rect x=\"{x:.0}\" y=\"{}\" width=\"{SAMPLE_WIDTH}\" height=\"{height}\" fill=\"{fill}\" \
-             stroke=\"var(--border-strong)\" stroke-width=\"0.5\"/><text x=\"{:.0}\" y=\"11\">{}</text>",
-            (KEY_ROW_HEIGHT - height) / 2.0,
-            x + SAMPLE_WIDTH + PADDING / 2.0,
-            escape_text(label)
-        ));
-        x += SAMPLE_WIDTH + measure(label) + 2.0 * PADDING;
+}
+
+/// A file has no automatic line breaks.
+fn draw_headline(headline: &LeadershipHeadline) -> String {
+    let mut texts = String::new();
+    let mut y = 0.0;
+    for (sentences, weight) in [(&headline.lead, 600), (&headline.rest, 400)] {
+        for line in break_lines(sentences) {
+            y += LINE_HEIGHT;
+            texts.push_str(&format!(
+                "<text x=\"{FILE_PADDING}\" y=\"{y}\" font-weight=\"{weight}\">{}</text>",
+                escape_text(&line)
+            ));
+        }
     }
-    let shapes = format!(
-        "<text x=\"-{PADDING}\" y=\"11\" text-anchor=\"end\">{title}</text>\
-         <svg width=\"100%\" height=\"{KEY_ROW_HEIGHT}\" viewBox=\"0 0 {x:.0} {KEY_ROW_HEIGHT}\" \
-         preserveAspectRatio=\"xMinYMid\">{entries}</svg>"
-    );
-    Drawing { height: KEY_ROW_HEIGHT, margin: measure(title), shapes, ..Drawing::default() }
+    let height = y + FILE_PADDING;
+    format!(
+        "<svg width=\"{HEADLINE_WIDTH}\" height=\"{height}\" \
+         viewBox=\"0 0 {HEADLINE_WIDTH} {height}\" overflow=\"visible\" font-size=\"12\" \
+         fill=\"var(--text)\">{texts}</svg>"
+    )
+}
+
+fn break_lines(text: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match lines.last_mut() {
+            Some(line) if measure(line) + measure(word) < HEADLINE_WIDTH => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
+/// Such as `Partitions led at 10 Sep 13:30. kafka-1: 22; kafka-2: not reporting; Even share 21.`
+fn describe_counts(chart: &LeadershipChart) -> String {
+    let mut shown: Vec<&LeadershipBroker> =
+        chart.brokers.iter().filter(|broker| !broker.is_hidden).collect();
+    shown.sort_by_key(|broker| Reverse((broker.is_blocked, broker.led.is_none(), broker.led)));
+    // One remaining broker takes no more words than a range does.
+    let listed = if shown.len() > MAX_DESCRIBED + 1 { MAX_DESCRIBED } else { shown.len() };
+    let rest = shown.split_off(listed);
+    shown.sort_by_key(|broker| Reverse(broker.led));
+    let mut parts: Vec<String> = shown.into_iter().map(describe_broker).collect();
+    let counts = || rest.iter().filter_map(|broker| broker.led);
+    if let Some((least, most)) = counts().min().zip(counts().max()) {
+        let others = format_count(counts().count(), "other broker");
+        let [least, most] = [least, most].map(format_grouped);
+        parts.push(if least == most {
+            format!("{others}: {most} each")
+        } else {
+            format!("{others}: {least} to {most}")
+        });
+    }
+    let silent = rest.len() - counts().count();
+    if silent > 0 {
+        parts.push(format!("{}: not reporting", format_count(silent, "other broker")));
+    }
+    parts.extend(chart.even_share().map(|share| format!("Even share {}", format_value(share, ""))));
+    format!("Partitions led at {}. {}.", chart.at.short(), parts.join("; "))
+}
+
+fn describe_broker(broker: &LeadershipBroker) -> String {
+    let count = broker.led.map_or_else(|| "not reporting".to_owned(), format_grouped);
+    let blocked = if broker.is_blocked { ", blocked" } else { "" };
+    let state = broker.state.map(|state| format!(" ({})", state.label)).unwrap_or_default();
+    format!("{}: {count}{blocked}{state}", broker.name)
 }

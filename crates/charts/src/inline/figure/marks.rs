@@ -19,13 +19,14 @@ const BASELINE: f64 = 11.0;
 const OVERHANG: f64 = 14.0;
 /// More labels never fit in a row, and each one doubles the placements to try.
 const MAX_LABELS: usize = 10;
+pub(super) const TRIGGER: &str = "Trigger";
 const IMPACT_BEGAN: &str = "Impact began";
 
 #[derive(Clone, Copy)]
 pub(super) struct TimeMark<'a> {
     /// In percent of the width.
     pub x: f64,
-    name: &'a str,
+    pub name: &'a str,
     ink: &'static str,
 }
 
@@ -68,7 +69,7 @@ pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMar
     let mark = |at, name, ink| locate(at).map(|x| TimeMark { x, name, ink });
     let mut marks = Vec::new();
     if options.has_mark(MarkName::Trigger) {
-        marks.extend(mark(times.trigger, "Trigger", "var(--danger)"));
+        marks.extend(mark(times.trigger, TRIGGER, "var(--danger)"));
     }
     if options.has_mark(MarkName::Impact) {
         for (position, period) in options.list_periods().into_iter().enumerate() {

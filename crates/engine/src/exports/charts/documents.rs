@@ -7,12 +7,13 @@ use super::markers::{generalize, list_markers};
 use crate::exports::drawing::{ChartRenderer, Size};
 use crate::parsing::{ParseCache, StoredEvidence};
 use crate::{Engine, failed};
-use analysis::kafka::leadership::draw_document_lanes;
+use analysis::kafka::leadership::load_document_figure;
 use api::error::ApiError;
-use charts::{Chart, Marker, Palette};
+use charts::{Chart, LeadershipLayout, Marker, Palette};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::model::state::State;
 use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
+use ledger::proof::{ChartProof, ProofContent};
 use std::sync::Arc;
 use store::blobs::BlobStore;
 
@@ -69,15 +70,32 @@ pub(super) struct DocumentCharts<'a> {
 impl DocumentCharts<'_> {
     pub async fn draw(&self, renderer: &ChartRenderer, id: AnyId) -> Result<Arc<str>, ApiError> {
         if let AnyId::EvidenceId(id) = id {
-            let (markers, _) = self.list_markers(id);
-            if let Some(lanes) = Box::pin(draw_document_lanes(&self.stored, id, &markers)).await {
-                return Ok(lanes.into());
+            if let Some(chart) = Box::pin(self.draw_leadership(renderer, id)).await? {
+                return Ok(chart.svg.into());
             }
             if let Some(chart) = Box::pin(draw_mixed_result(self.stored, id, None)).await {
                 return Ok(chart.svg.into());
             }
         }
         renderer.draw(self.build_chart(id).await?.to_json(), Size::WIDE).await.map_err(failed)
+    }
+
+    /// `None` unless the evidence is a query of leader counts.
+    pub async fn draw_leadership(
+        &self,
+        renderer: &ChartRenderer,
+        id: EvidenceId,
+    ) -> Result<Option<ChartProof>, ApiError> {
+        let (markers, _) = self.list_markers(id);
+        let Some(figure) = load_document_figure(&self.stored, id, markers).await else {
+            return Ok(None);
+        };
+        let drawing = renderer.draw_leadership(figure.chart(), LeadershipLayout::Figure);
+        let drawn = drawing.await.map_err(failed)?;
+        Ok(match figure.finish(&drawn).content {
+            ProofContent::Chart(chart) => Some(chart),
+            _ => None,
+        })
     }
 
     pub async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {

@@ -83,6 +83,15 @@ impl Engine {
             self.audit_export(session, slug, &format!("Chart of {id}")).await?;
         }
         if let AnyId::EvidenceId(id) = id
+            && request.document
+            && !request.alone
+        {
+            let charts = self.open_document_charts(&ledger, &state, false).await;
+            if let Some(chart) = Box::pin(charts.draw_leadership(&self.0.renderer, id)).await? {
+                return Ok(caption_drawing(&chart.svg, "", caption));
+            }
+        }
+        if let AnyId::EvidenceId(id) = id
             && (request.file || request.document)
         {
             let stored =

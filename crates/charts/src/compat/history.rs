@@ -1,8 +1,8 @@
 //! Partitions led by every broker over time, in one chart.
 
-use super::gaps::list_points;
-use super::lines::choose_dashes;
-use super::model::{Band, Chart, Dots, Extent, Fill, Line, Plot, TimePlot};
+use crate::gaps::list_points;
+use crate::lines::choose_dashes;
+use crate::model::{Band, Chart, Dots, Extent, Fill, Line, Plot, TimePlot};
 use evidence::kafka::{Judgement, Stall};
 use evidence::time::{Micros, Window};
 

@@ -1,6 +1,6 @@
 //! Partitions led per broker, compared with an even distribution.
 
-use super::model::{BarPlot, Chart, Panel, Plot, Row};
+use crate::model::{BarPlot, Chart, Panel, Plot, Row};
 use evidence::kafka::{Distribution, Totals};
 
 impl Chart {

@@ -1,8 +1,8 @@
 //! Broker rankings, and one broker's leader count over time.
 
-use super::gaps::list_points;
-use super::leadership::build_led_panel;
-use super::model::{
+use crate::gaps::list_points;
+use super::distribution::build_led_panel;
+use crate::model::{
     Band, BarPlot, Chart, Extent, Fill, Line, MarkerKind, Panel, Plot, Row, Scale, Size,
     TimeMarker, TimePlot,
 };

@@ -10,11 +10,11 @@ mod svg;
 #[cfg(test)]
 mod tests;
 
-pub(super) use parts::{HATCH_PATTERN, LaneKey, LanePart};
+pub(in crate::inline) use parts::{HATCH_PATTERN, LaneKey, LanePart};
 
-use super::axis::TimeAxis;
-use super::{Status, Tone};
 use crate::Marker;
+use crate::inline::axis::TimeAxis;
+use crate::inline::{Status, Tone};
 use crate::model::TimeMarker;
 use evidence::time::{Micros, Window};
 use std::cmp::Reverse;
@@ -135,7 +135,7 @@ impl Row<'_> {
 
 impl LaneChart<'_> {
     /// Extends past the window as needed to show the last sample.
-    pub(super) fn axis(&self) -> TimeAxis {
+    pub(in crate::inline) fn axis(&self) -> TimeAxis {
         let end = self.times.len().checked_sub(1).and_then(|last| self.find_end(last));
         let end = end.map_or(self.window.end, |end| end.max(self.window.end));
         TimeAxis { start: self.window.start.millis(), end: end.millis() }
