@@ -1,6 +1,7 @@
 //! How many partitions each broker leads, for the overview and the wall.
 
 use evidence::display::format_duration;
+use evidence::kafka::Circumstances;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
@@ -16,8 +17,11 @@ pub struct Leaders {
     pub problem: Option<String>,
     /// In the order of their names.
     pub brokers: Vec<BrokerLeaders>,
-    /// `None` if the total is unknown.
+    /// The total divided by all brokers, including missing ones. `None` if the total is unknown.
+    /// Screens show the mean of the brokers that report instead.
     pub even_share: Option<f64>,
+    #[serde(default)]
+    pub circumstances: Circumstances,
     pub balance: Balance,
     /// The main result in one sentence.
     pub summary: String,

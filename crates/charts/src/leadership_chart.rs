@@ -1,14 +1,17 @@
 //! The one chart of partition leadership. Lanes show when, bars show how much, and only the
 //! exception has colour.
 
+mod episodes;
 mod headline;
 mod levels;
+mod share;
 mod table;
 
 pub use headline::LeadershipHeadline;
 
 use crate::Marker;
 use crate::inline::Status;
+use evidence::kafka::Circumstances;
 use evidence::time::{Micros, Window};
 use std::ops::Range;
 
@@ -26,6 +29,8 @@ pub struct LeadershipChart {
     pub at: Micros,
     /// Whether the chosen time is the present.
     pub is_live: bool,
+    /// Those of the counts at the chosen time.
+    pub circumstances: Circumstances,
     pub markers: Vec<Marker>,
 }
 
@@ -41,6 +46,10 @@ pub struct LeadershipBroker {
     pub blocked: Vec<Window>,
     /// Its count at the chosen time. `None` if it did not report, even if it must have led nothing.
     pub led: Option<u64>,
+    /// Whether its scrape failed, so that `led` is its last count, which the total confirms.
+    pub has_missed_scrape: bool,
+    /// Whether its follower fetches are slower than its baseline at the chosen time.
+    pub is_slow: bool,
     /// Whether it is blocked at the chosen time.
     pub is_blocked: bool,
     /// Anything else that is unusual at the chosen time, such as an offline log directory.

@@ -3,13 +3,14 @@
 //! Columns vary between versions and are not always numeric: a missing leader is printed as `none`,
 //! `-1` or nothing. A broker that did not report must not be counted as leading zero partitions.
 //!
-//! Without the `readers` feature, only the queue map remains, which the browser renders.
+//! Without the `readers` feature, only the types that reach the browser remain.
 //!
 //! This module calculates from the data that it is given, while `analysis::kafka` selects and loads
 //! that data from an incident.
 
 #[cfg(feature = "readers")]
 mod brokers;
+mod circumstances;
 #[cfg(feature = "readers")]
 mod conditions;
 #[cfg(feature = "readers")]
@@ -63,6 +64,7 @@ pub use crate::compat::queue_map::*;
 pub use crate::query::promql::context::has_context;
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
+pub use circumstances::Circumstances;
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};
 #[cfg(feature = "readers")]

@@ -23,8 +23,10 @@ mod queries;
 mod ranked;
 mod reading;
 mod scrapes;
+mod screen_tables;
 mod sections;
 mod shifts;
+mod stored_wording;
 #[cfg(test)]
 mod tests;
 mod views;
@@ -126,6 +128,7 @@ impl Analysis for LeadershipAnalysis {
                 result.drafts.push(Draft::new(&section.said, *evidence, None));
             }
         }
+        result.drafts.extend(stored_wording::list_drafts(context, &screen.dashboard.page).await);
         Ok(result)
     }
 
@@ -214,10 +217,12 @@ async fn page(
     let (signals, names) = (list_choices(is_signal), list_choices(is_broker_info));
     let readings: Vec<Choice> =
         readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
+    let share = view.as_ref().and_then(|view| view.analysis.to_chart().even_share());
     let truncate_table = |section: &LeadershipSection| {
         let mut section = section.clone();
-        if let Some(table) = &mut section.table {
+        if let Some((table, view)) = section.table.as_mut().zip(view.as_ref()) {
             table.rows.truncate(MAX_ROWS);
+            screen_tables::restate(table, &view.analysis.snapshot.distribution, share);
         }
         section
     };

@@ -104,6 +104,11 @@ impl Distribution {
         self.counts.brokers.iter().filter(is_missing).collect()
     }
 
+    /// The name of one of its brokers on every screen.
+    pub fn label(&self, broker: &Broker) -> String {
+        broker.label(&self.counts.brokers)
+    }
+
     /// `None` if the total is unknown; [`Coverage::shortfall`] says why.
     pub fn totals(&self) -> Option<Totals<'_>> {
         (self.coverage.shortfall.is_none() && !self.counts.brokers.is_empty())
@@ -156,12 +161,22 @@ impl<'a> Totals<'a> {
         self.0.counts.brokers.iter().filter_map(|broker| broker.led).fold(0, u64::saturating_add)
     }
 
-    /// Partitions per broker if all expected brokers led the same number.
+    /// The even share that screens and sentences use: the mean of the brokers that report.
+    pub fn reporting_share(self) -> f64 {
+        self.led() as f64 / self.count_reporting().max(1) as f64
+    }
+
+    /// The brokers that are left to lead the partitions.
+    pub(super) fn count_reporting(self) -> usize {
+        self.0.counts.brokers.len() - self.0.list_missing().len()
+    }
+
+    /// Partitions per broker if all expected brokers, including missing ones, led the same number.
     pub fn even_share(self) -> f64 {
         self.led() as f64 / self.0.counts.brokers.len() as f64
     }
 
-    /// `led` as a multiple of the even share; `None` if no partition has a leader.
+    /// `led` as a multiple of [`Self::even_share`]; `None` if no partition has a leader.
     pub fn ratio(self, led: u64) -> Option<f64> {
         (self.led() > 0).then(|| led as f64 / self.even_share())
     }
@@ -207,8 +222,7 @@ impl<'a> Totals<'a> {
 
     /// Like [`Self::is_skewed`], among the brokers that are left to lead the partitions.
     pub fn is_skewed_among_remaining(self, led: u64) -> bool {
-        let remaining = self.0.counts.brokers.len() - self.0.list_missing().len();
-        let share = self.led() as f64 / remaining as f64;
+        let share = self.reporting_share();
         led as f64 > share.ceil() && led as f64 / share >= SKEWED_RATIO
     }
 

@@ -2,7 +2,7 @@
 //!
 //! The broker that leads most is then a healthy one, and an election cannot help.
 
-use super::{Broker, Distribution};
+use super::{Broker, Circumstances, Distribution, Shortfall};
 use crate::display::format_count;
 
 /// What Kafka itself reports beside the leader counts. The default says nothing about its health.
@@ -21,6 +21,22 @@ impl Distribution {
     /// The faults that were reported at the time of the counts.
     pub fn faults(&self) -> &ClusterFaults {
         &self.faults
+    }
+
+    /// What a chart of the counts must know besides them.
+    pub fn circumstances(&self) -> Circumstances {
+        let mut faults = self.describe_faults();
+        if let Some(count) = self.counts.no_leader.filter(|count| *count > 0) {
+            let verb = if count == 1 { "is" } else { "are" };
+            faults.push(format!("{} {verb} offline.", format_count(count, "partition")));
+        }
+        let shortfall = self.coverage.shortfall;
+        Circumstances {
+            is_total_known: self.totals().is_some(),
+            is_unreliable: shortfall.is_some_and(|reason| reason != Shortfall::MissingBrokers),
+            omits_idle_brokers: self.counts.only_leaders,
+            faults,
+        }
     }
 
     /// Whether something must be repaired before leadership can be evened out.
@@ -43,7 +59,7 @@ impl Distribution {
         }
         let damaged =
             self.counts.brokers.iter().filter(|broker| self.has_offline_directory(broker));
-        match Vec::from_iter(damaged.map(Broker::called)).as_slice() {
+        match damaged.map(|broker| self.label(broker)).collect::<Vec<_>>().as_slice() {
             [] => {}
             [only] => sentences.push(format!("{only} has an offline log directory.")),
             names => {

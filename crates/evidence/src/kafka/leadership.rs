@@ -71,7 +71,23 @@ impl Broker {
         is_same_broker(&self.id, name, known)
     }
 
-    /// Its name in a sentence.
+    /// Its name on every screen: its host without the domain and port, unless that is an IP address
+    /// or also the host of another of `all`.
+    pub fn label(&self, all: &[Self]) -> String {
+        let name = self.short_host();
+        let is_unique = all.iter().filter(|other| other.short_host() == name).count() == 1;
+        if is_unique && name.starts_with(char::is_alphabetic) {
+            name.to_owned()
+        } else {
+            self.called()
+        }
+    }
+
+    fn short_host(&self) -> &str {
+        self.host.as_ref().unwrap_or(&self.id).split(['.', ':']).next().unwrap_or_default()
+    }
+
+    /// Its full name in a sentence.
     pub fn called(&self) -> String {
         called(&self.short_name())
     }

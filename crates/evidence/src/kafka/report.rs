@@ -26,7 +26,7 @@ impl Distribution {
                 .brokers
                 .iter()
                 .filter(|broker| includes(broker))
-                .map(Broker::called)
+                .map(|broker| self.label(broker))
                 .collect();
             sentences
                 .extend((!names.is_empty()).then(|| format!("{title}: {}.", names.join("; "))));
@@ -85,7 +85,7 @@ impl Distribution {
         let is_down = |broker: &&Broker| broker.out == Some(Unavailability::InSyncNowhere);
         let down: Vec<&Broker> = self.counts.brokers.iter().filter(is_down).collect();
         let awaited = match down.as_slice() {
-            [only] => only.called(),
+            [only] => self.label(only),
             _ => "an in-sync replica".to_owned(),
         };
         let subject = if offline == 1 { "partition is" } else { "partitions are" };
@@ -116,7 +116,7 @@ impl Distribution {
         table
     }
 
-    /// A broker's multiple of the even share; empty if the total is unknown.
+    /// A broker's multiple of [`Totals::even_share`]; empty if the total is unknown.
     pub fn ratio_cell(&self, broker: &Broker) -> Cell {
         round_ratio(self.totals().zip(broker.led).and_then(|(totals, led)| totals.ratio(led)))
     }
@@ -132,8 +132,8 @@ impl Distribution {
 }
 
 impl<'a> Totals<'a> {
-    /// One broker's share, as a clause: "broker 1 leads 6 of 9 partitions, 2.00 times an even
-    /// share".
+    /// One broker's share among all expected brokers, as stored findings may quote it: "broker 1
+    /// leads 6 of 9 partitions, 2.00 times an even share".
     pub fn describe_share(self, broker: &Broker) -> String {
         let (counts, led) = (&self.0.counts, broker.led.unwrap_or(0));
         // Brokers that the metric omits would lower the even share.
@@ -144,8 +144,24 @@ impl<'a> Totals<'a> {
         format!("{} leads {led} of {} partitions{ratio}", broker.called(), self.led())
     }
 
+    /// What the column `ratio to balanced` divides by. `None` unless missing brokers make that differ
+    /// from the even share.
+    pub fn describe_restored(self) -> Option<String> {
+        let counts = &self.0.counts;
+        let is_told =
+            self.count_reporting() < counts.brokers.len() && counts.no_leader.unwrap_or(0) == 0;
+        is_told.then(|| {
+            let (share, brokers) = (self.even_share(), counts.brokers.len());
+            format!(
+                "With every broker back, balanced would be {share:.0} on each of {brokers} brokers."
+            )
+        })
+    }
+
     fn describe(self) -> Vec<String> {
-        let (counts, led, brokers) = (&self.0.counts, self.led(), self.by_load());
+        let (counts, led, missing) = (&self.0.counts, self.led(), self.0.list_missing());
+        let mut brokers = self.by_load();
+        brokers.retain(|(broker, _)| !missing.contains(broker));
         let of_all = counts
             .no_leader
             .map_or_else(String::new, |offline| format!(" of {}", led.saturating_add(offline)));
@@ -155,14 +171,17 @@ impl<'a> Totals<'a> {
         if let [(first, most), .., (last, fewest)] = brokers.as_slice()
             && counts.no_leader.unwrap_or(0) == 0
         {
-            sentences.push(format!(
-                "{total}; balanced would be {:.0} on each of {} brokers.",
-                self.even_share(),
-                brokers.len()
-            ));
-            sentences.extend((most > fewest).then(|| {
-                format!("Most: {} ({most}). Fewest: {} ({fewest}).", first.called(), last.called())
-            }));
+            let (share, reporting) = (self.reporting_share(), self.count_reporting());
+            sentences.push(if missing.is_empty() {
+                format!("{total}; balanced would be {share:.0} on each of {reporting} brokers.")
+            } else {
+                format!("{total}; the {reporting} brokers that report lead {share:.0} on average.")
+            });
+            let (first, last) = (self.0.label(first), self.0.label(last));
+            sentences.extend(
+                (most > fewest)
+                    .then(|| format!("Most: {first} ({most}). Fewest: {last} ({fewest}).")),
+            );
         } else {
             sentences.push(format!("{total}."));
         }

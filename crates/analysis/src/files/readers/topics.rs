@@ -5,7 +5,7 @@ use crate::files::report::{Content, Present, Report, Section};
 use crate::input::text::{contains_any, copy_field};
 use crate::input::{Input, OVER_LIMIT, Sample, find_json};
 use evidence::display::format_count;
-use evidence::kafka::{Distribution, KnownBrokers, Listing, count_announced_partitions};
+use evidence::kafka::{Distribution, KnownBrokers, Listing, Totals, count_announced_partitions};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::io;
@@ -113,7 +113,10 @@ impl Serialize for Topics {
 
 impl Present for Topics {
     fn summarize(&self) -> String {
-        self.distribution.describe()
+        let mut summary = self.distribution.describe();
+        let restored = self.distribution.totals().and_then(Totals::describe_restored);
+        summary.extend(restored.map(|sentence| format!(" {sentence}")));
+        summary
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

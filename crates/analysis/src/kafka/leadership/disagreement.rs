@@ -1,12 +1,13 @@
 //! Sources that give different leader counts for the same time.
 
-use super::analysis::ClusterAnalysis;
+use super::analysis::{ClusterAnalysis, is_other_set};
 use super::fallback::are_paired;
 use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::Snapshot;
+use super::screen_tables::find_label;
 use super::{CLOSE_SECS, Loader};
 use api::records::LeadershipSection;
-use evidence::kafka::{Difference, Totals, called};
+use evidence::kafka::{Difference, Distribution, Origin, Totals, called};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::EvidenceId;
 
@@ -37,8 +38,11 @@ impl Disagreement {
     }
 
     pub fn describe(&self, selected: &Snapshot) -> String {
-        let brokers: Vec<String> =
-            self.differences.iter().map(|difference| called(&difference.broker)).collect();
+        let name = |difference: &Difference| {
+            find_label(&selected.distribution, &difference.broker)
+                .unwrap_or_else(|| called(&difference.broker))
+        };
+        let brokers: Vec<String> = self.differences.iter().map(name).collect();
         let subject = match brokers.len() {
             0 => "the leader counts".to_owned(),
             1..=3 => brokers.join(" and "),
@@ -47,7 +51,7 @@ impl Disagreement {
         let reason = match (self.listing, self.same_total) {
             (Some(_), _) => "Leadership may have changed between them.",
             (None, Some(true)) => "kafka_exporter is probably serving stale metadata.",
-            (None, _) => "kafka_exporter may be stale, or may not cover all topics.",
+            (None, _) => "kafka_exporter may be stale.",
         };
         format!(
             "{} and {} disagree about {subject} at {} UTC. {reason}",
@@ -83,7 +87,7 @@ impl Loader<'_> {
             let listing = [(analysis.snapshot.id, ours), (id, theirs)]
                 .into_iter()
                 .find(|(_, side)| *side == Provenance::Tool);
-            found.extend(self.compare(analysis, id, listing.map(|(id, _)| id)).await);
+            found.extend(self.compare(analysis, id, theirs, listing.map(|(id, _)| id)).await);
         }
         found
     }
@@ -92,6 +96,7 @@ impl Loader<'_> {
         &self,
         analysis: &ClusterAnalysis,
         other: EvidenceId,
+        provenance: Provenance,
         listing: Option<EvidenceId>,
     ) -> Option<Disagreement> {
         let reading = self.load_reading(other).await?;
@@ -112,6 +117,14 @@ impl Loader<'_> {
             return None;
         }
         let differences = ours.find_differences(&theirs, &analysis.known)?;
+        let is_part = if provenance == Provenance::Metric(Origin::Exporter) {
+            counts_part(&theirs, ours, differences.iter().all(|one| one.theirs < one.ours))
+        } else {
+            counts_part(ours, &theirs, differences.iter().all(|one| one.ours < one.theirs))
+        };
+        if is_part {
+            return None;
+        }
         Some(Disagreement {
             other,
             differences,
@@ -120,6 +133,15 @@ impl Loader<'_> {
             is_paired: are_paired(self.state, analysis.snapshot.id, other),
         })
     }
+}
+
+/// Whether kafka_exporter counts only some of the brokers' partitions, as it does with a topic filter.
+/// A stale exporter has about their total instead, and credits some broker with too many.
+fn counts_part(exporter: &Distribution, brokers: &Distribution, is_never_higher: bool) -> bool {
+    let [part, whole] = [exporter, brokers].map(|side| {
+        side.counts().brokers.iter().filter_map(|broker| broker.led).fold(0, u64::saturating_add)
+    });
+    part < whole && (is_never_higher || is_other_set(part, whole))
 }
 
 /// `None` if all readings agree.

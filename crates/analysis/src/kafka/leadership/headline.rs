@@ -1,20 +1,15 @@
 //! The top of the page: what the evidence shows at the selected time, and what to read next.
 
 use super::analysis::ClusterAnalysis;
-use super::cards::label_broker;
 use super::ranked::{RankedBrokers, RankedRow};
-use super::reading::Snapshot;
 use api::records::NOTHING;
-use evidence::display::format_count;
+use charts::LeadershipChart;
 use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
 use ledger::id::AnyId;
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
-use std::cmp::Reverse;
 
-/// The headline names at most this many stalled brokers.
-const MAX_STALLED: usize = 3;
 const NO_STALL: &str = "No stall shows at this minute.";
 const WIDEN_WINDOW: &str = "Query a longer window to find the nearest complete time.";
 
@@ -24,131 +19,63 @@ pub(super) fn summarize(analysis: &ClusterAnalysis) -> Vec<String> {
     let mut sentences: Vec<String> =
         disagreement.map(|one| one.describe(&analysis.snapshot)).into_iter().collect();
     sentences.push(format!("{} UTC:", analysis.snapshot.at.day_time()));
-    sentences.extend(analysis.snapshot.distribution.describe_coverage());
-    sentences.extend(describe_brokers(analysis));
+    let chart = analysis.to_chart();
+    sentences.extend(describe_coverage(&analysis.snapshot.distribution, &chart));
+    sentences.extend(chart.describe_moment());
     sentences.extend(
         analysis.ranking.as_ref().filter(|ranked| is_healthy(ranked)).map(|_| NO_STALL.to_owned()),
     );
     sentences
 }
 
-/// The main result in one sentence, and the lines below it. Brokers are named as in the charts.
+/// The lead of the chart's headline, and the lines below it.
 pub(super) fn write_banner(
     analysis: &ClusterAnalysis,
     notices: &[String],
 ) -> (String, Vec<String>) {
-    let Snapshot { at, distribution, .. } = &analysis.snapshot;
-    let (mut results, mut coverage) =
-        (describe_brokers(analysis), distribution.describe_coverage());
-    let disagreement = analysis.disagreements.iter().find(|one| one.is_direct());
-    let headline = if let Some(disagreement) = disagreement {
-        results.insert(0, disagreement.describe(&analysis.snapshot));
-        Some("The sources disagree about who leads how many partitions.".to_owned())
-    } else if results.is_empty() {
-        // Without a total, the coverage ends with the reason.
-        coverage.pop()
-    } else {
-        Some(results.remove(0))
-    };
+    let chart = analysis.to_chart();
+    let headline = chart.headline();
+    let (mut lead, mut results) = (headline.lead, vec![headline.rest]);
+    if let Some(disagreement) = analysis.disagreements.iter().find(|one| one.is_direct()) {
+        results.splice(..0, [disagreement.describe(&analysis.snapshot), lead]);
+        lead = "The sources disagree about who leads how many partitions.".to_owned();
+    }
     let is_calm = analysis.ranking.as_ref().is_some_and(is_healthy);
     results.extend(is_calm.then(|| NO_STALL.to_owned()));
-    coverage.insert(0, format!("As of {} UTC.", at.day_time()));
+    results.retain(|sentence| !sentence.is_empty());
+    let mut coverage = describe_coverage(&analysis.snapshot.distribution, &chart);
+    coverage.insert(0, format!("As of {} UTC.", chart.at.day_time()));
     let lines = [[notices, &results].concat().join(" "), coverage.join(" ")];
-    let shorten = |text: String| shorten_names(distribution, text);
-    let lines = lines.into_iter().filter(|line| !line.is_empty()).map(shorten).collect();
-    (shorten(headline.unwrap_or_default()), lines)
+    (lead, lines.into_iter().filter(|line| !line.is_empty()).collect())
 }
 
-/// Replaces the brokers' addresses with the names that the charts use.
-pub(super) fn shorten_names(distribution: &Distribution, mut text: String) -> String {
-    let brokers = &distribution.counts().brokers;
-    for broker in brokers {
-        let name = broker.called();
-        if name.contains(['.', ':']) && text.contains(&name) {
-            text = text.replace(&name, &label_broker(broker, brokers));
-        }
+/// The coverage of the counts. It lacks the reason for an unknown total if the history shows that
+/// the brokers that report lead all partitions.
+pub(super) fn describe_coverage(
+    distribution: &Distribution,
+    chart: &LeadershipChart,
+) -> Vec<String> {
+    let mut coverage = distribution.describe_coverage();
+    if distribution.totals().is_none() && chart.even_share().is_some() {
+        coverage.pop();
     }
-    text
+    coverage
 }
 
 /// The order of the brokers if there are enough of them, and otherwise who leads how much.
 pub(super) fn draft_finding(analysis: &ClusterAnalysis) -> Option<String> {
-    let Snapshot { at, distribution, .. } = &analysis.snapshot;
     let is_telling = |ranked: &&RankedBrokers| ranked.has_telling_order() && !is_healthy(ranked);
     let text = if let Some(ranked) = analysis.ranking.as_ref().filter(is_telling) {
         ranked.sentence.clone()
     } else {
-        let mut sentences = describe_brokers(analysis);
-        if distribution.totals().is_none() {
-            sentences.extend(distribution.describe_coverage());
+        let chart = analysis.to_chart();
+        let mut sentences = chart.describe_moment();
+        if chart.even_share().is_none() {
+            sentences.extend(analysis.snapshot.distribution.describe_coverage());
         }
-        shorten_names(distribution, sentences.join(" "))
+        sentences.join(" ")
     };
-    (!text.is_empty()).then(|| format!("At {} UTC: {text}", at.short()))
-}
-
-fn describe_brokers(analysis: &ClusterAnalysis) -> Vec<String> {
-    let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
-    describe_counts(&analysis.snapshot.distribution, rows, analysis.snapshot.at)
-}
-
-/// What has failed, the stalled brokers, the one that leads most and those that lead nothing. The
-/// counts come before the stalls unless a broker is blocked.
-pub(super) fn describe_counts(
-    distribution: &Distribution,
-    rows: &[RankedRow],
-    at: Micros,
-) -> Vec<String> {
-    let totals = distribution.totals();
-    let mut stalled: Vec<&RankedRow> =
-        rows.iter().filter(|row| row.condition.and_then(Condition::stall).is_some()).collect();
-    stalled.sort_by_key(|row| Reverse(row.condition));
-    let omitted = stalled.len().saturating_sub(MAX_STALLED);
-    stalled.truncate(MAX_STALLED);
-    let mut sentences: Vec<String> =
-        stalled.iter().map(|row| describe_stall(at, distribution, row)).collect();
-    sentences.extend((omitted > 0).then(|| format!("Other stalled brokers: {omitted}.")));
-    let mut counts = describe_losses(distribution);
-    if let Some(totals) = totals
-        && let Some(&(broker, led)) = totals.by_load().first()
-    {
-        let is_named = stalled.iter().any(|row| row.broker.id == broker.id);
-        let is_only_news = stalled.is_empty() && !distribution.needs_repair();
-        if is_only_news && totals.is_even() {
-            counts.push(format!("Leadership is even: {}.", describe_range(totals)));
-        } else if is_only_news || totals.is_skewed_among_remaining(led) && !is_named {
-            counts.push(format!("{}.", totals.describe_share(broker)));
-        }
-    }
-    let idle = list_idle(distribution);
-    if !idle.is_empty() {
-        let verb = if idle.len() == 1 { "leads" } else { "lead" };
-        counts.push(format!("{} {verb} no partitions.", name_brokers(&idle)));
-    }
-    let is_blocked = stalled.iter().any(|row| row.condition == Some(Condition::Blocked));
-    let faults = distribution.describe_faults();
-    if is_blocked {
-        [faults, sentences, counts].concat()
-    } else {
-        [faults, counts, sentences].concat()
-    }
-}
-
-/// The missing brokers, and the partitions that have no leader.
-fn describe_losses(distribution: &Distribution) -> Vec<String> {
-    let mut sentences = Vec::new();
-    let missing = distribution.list_missing();
-    if let Some(totals) = distribution.totals().filter(|_| !missing.is_empty()) {
-        let verb = if missing.len() == 1 { "is" } else { "are" };
-        let (names, led) = (name_brokers(&missing), totals.led());
-        sentences
-            .push(format!("{names} {verb} missing, and the other brokers lead {led} partitions."));
-    }
-    if let Some(count) = distribution.counts().no_leader.filter(|count| *count > 0) {
-        let verb = if count == 1 { "is" } else { "are" };
-        sentences.push(format!("{} {verb} offline.", format_count(count, "partition")));
-    }
-    sentences
+    (!text.is_empty()).then(|| format!("At {} UTC: {text}", analysis.snapshot.at.short()))
 }
 
 /// Such as `each broker leads 8 to 10 of 27 partitions`.
@@ -168,37 +95,6 @@ pub(super) fn list_idle(distribution: &Distribution) -> Vec<&Broker> {
     brokers
         .filter(|broker| has_enough && broker.led == Some(0) && !missing.contains(broker))
         .collect()
-}
-
-fn name_brokers(brokers: &[&Broker]) -> String {
-    match brokers {
-        [only] => only.called(),
-        [first, second] => format!("{} and {}", first.called(), second.called()),
-        _ => format!("{} brokers", brokers.len()),
-    }
-}
-
-fn describe_stall(at: Micros, distribution: &Distribution, row: &RankedRow) -> String {
-    // A share that is high only because a broker is missing would read as a skew.
-    let is_telling = |totals: &Totals<'_>| {
-        distribution.list_missing().is_empty()
-            || totals.is_skewed_among_remaining(row.broker.led.unwrap_or(0))
-    };
-    let subject = distribution.totals().filter(is_telling).map_or_else(
-        || row.broker.called(),
-        |totals| format!("{}, and", totals.describe_share(&row.broker)),
-    );
-    let state = if row.condition == Some(Condition::Blocked) {
-        "blocked"
-    } else {
-        "slower than its baseline"
-    };
-    let time = if row.condition_at == at {
-        String::new()
-    } else {
-        format!(" at {}", row.condition_at.clock_on(at))
-    };
-    format!("{subject} is {state}{time}.")
 }
 
 /// A broker without a sample may be the one that stalls, unless it leads nothing.

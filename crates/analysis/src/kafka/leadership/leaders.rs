@@ -2,8 +2,9 @@
 
 use super::Loader;
 use super::cards::{MAX_SEARCHED_BYTES, label_broker};
-use super::headline::{describe_counts, list_idle, qualify_remedy, shorten_names};
+use super::headline::{describe_coverage, list_idle, qualify_remedy};
 use super::history::{BrokerHistory, ClusterHistory};
+use super::model::chart_leaders;
 use super::ranked::RankedRow;
 use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
@@ -80,6 +81,7 @@ fn describe_present(
             CountChange { at, led: broker.led.filter(|_| broker.out.is_none()) },
         );
     }
+    write_summary(&mut leaders, &counts.distribution);
     leaders
 }
 
@@ -170,6 +172,7 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
             shown.spans = own.map(|own| list_stored_spans(history, own, at)).unwrap_or_default();
         }
     }
+    write_summary(&mut leaders, &analysis.snapshot.distribution);
     Some(leaders)
 }
 
@@ -188,7 +191,7 @@ pub(super) fn list_stored_spans(
     join_spans(&changes, end)
 }
 
-/// Everything but the past.
+/// Everything but the past and the sentences.
 fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Leaders {
     let (all, missing) = (&distribution.counts().brokers, distribution.list_missing());
     let mut leaders = Leaders::default();
@@ -212,17 +215,19 @@ fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Lea
     leaders.at = at;
     leaders.even_share = distribution.totals().map(Totals::even_share);
     leaders.balance = judge_balance(distribution);
+    leaders.circumstances = distribution.circumstances();
+    leaders
+}
 
-    let mut results = describe_counts(distribution, rows, at).into_iter();
-    let mut coverage = distribution.describe_coverage();
+fn write_summary(leaders: &mut Leaders, distribution: &Distribution) {
+    let chart = chart_leaders(leaders);
+    let headline = chart.headline();
     let mut advice = distribution.describe_replicas();
     advice.extend(qualify_remedy(distribution).map(str::to_owned));
-    // Without a total, the coverage ends with the reason.
-    let summary = results.next().or_else(|| coverage.pop()).unwrap_or_default();
-    leaders.summary = shorten_names(distribution, summary);
-    let lines = [results.collect(), coverage, advice].into_iter().filter(|line| !line.is_empty());
-    leaders.caveats = lines.map(|line| shorten_names(distribution, line.join(" "))).collect();
-    leaders
+    let lines =
+        [headline.rest, describe_coverage(distribution, &chart).join(" "), advice.join(" ")];
+    leaders.summary = headline.lead;
+    leaders.caveats = lines.into_iter().filter(|line| !line.is_empty()).collect();
 }
 
 fn judge_balance(distribution: &Distribution) -> Balance {

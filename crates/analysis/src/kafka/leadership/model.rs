@@ -20,6 +20,7 @@ pub fn chart_leaders(leaders: &Leaders) -> LeadershipChart {
     chart.window = window.filter(|window| window.secs() > 1);
     chart.at = leaders.at;
     chart.is_live = leaders.is_live;
+    chart.circumstances.clone_from(&leaders.circumstances);
     chart
 }
 
@@ -28,7 +29,10 @@ fn chart_read_broker(read: &BrokerLeaders) -> LeadershipBroker {
     broker.name.clone_from(&read.name);
     broker.spans = convert_spans(&read.spans);
     broker.blocked.clone_from(&read.blocked);
-    broker.led = read.led.filter(|_| read.state != BrokerState::NotReporting);
+    let is_silent = read.state == BrokerState::NotReporting;
+    broker.led = read.led.filter(|led| *led > 0 || !is_silent);
+    broker.has_missed_scrape = is_silent && broker.led.is_some();
+    broker.is_slow = read.state == BrokerState::Elevated;
     broker.is_blocked = read.state == BrokerState::Blocked;
     broker.state = match read.state {
         BrokerState::DirectoryOffline => Some(DIRECTORY_OFFLINE),
@@ -50,6 +54,7 @@ impl ClusterAnalysis {
         let mut chart = LeadershipChart::default();
         chart.brokers = selected.iter().map(|broker| self.chart_stored_broker(broker)).collect();
         chart.at = self.snapshot.at;
+        chart.circumstances = self.snapshot.distribution.circumstances();
         chart.markers.clone_from(&self.markers);
         if let Some(history) = self.history.as_ref().filter(|_| self.has_lanes) {
             self.add_lanes(&mut chart, history);
@@ -88,8 +93,7 @@ impl ClusterAnalysis {
     /// Everything but the spans.
     fn chart_stored_broker(&self, stored: &Broker) -> LeadershipBroker {
         let distribution = &self.snapshot.distribution;
-        let is_missing = stored.out == Some(Unavailability::DidNotReport)
-            || distribution.list_missing().contains(&stored);
+        let is_missing = distribution.list_missing().contains(&stored);
         let mut rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
         let condition = rows.find(|row| row.broker.id == stored.id).and_then(|row| row.condition);
         let neutral = |label| Some(Status { tone: Tone::Neutral, label });
@@ -97,6 +101,8 @@ impl ClusterAnalysis {
         broker.name = label_broker(stored, &distribution.counts().brokers);
         broker.blocked = self.list_blocked(stored);
         broker.led = stored.led.filter(|_| !is_missing);
+        broker.has_missed_scrape = stored.out == Some(Unavailability::DidNotReport) && !is_missing;
+        broker.is_slow = condition == Some(Condition::Elevated);
         broker.is_blocked = condition == Some(Condition::Blocked)
             || broker.blocked.iter().any(|one| (one.start..one.end).contains(&self.snapshot.at));
         broker.state = match stored.out {
