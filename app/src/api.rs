@@ -9,6 +9,8 @@ pub mod admin;
 pub(crate) mod alert_tokens;
 pub(crate) mod alerts;
 pub(crate) mod analyses;
+#[cfg(feature = "ssr")]
+mod answer;
 pub(crate) mod arrival;
 pub(crate) mod calculations;
 pub(crate) mod changes;

@@ -82,3 +82,25 @@ test("the coordinator is not offered to move an agent whose token covers only an
   const offers = messages.filter(({ vacancy }) => vacancy).map(({ vacancy }) => vacancy.applicant?.offer);
   assert.deepEqual(offers, [undefined, "Give Code to Helper"]);
 });
+
+test("a request for a stream waits for the coordinator, whoever owns the stream, until it is granted or declined", async () => {
+  const { slug } = await openTeam("Requested");
+  const listRequests = async (desk = server.ada) => {
+    const { messages } = await (await desk.get(`/rpc/navigation?slug=${slug}`)).json();
+    return messages.filter(({ kind }) => kind === "StreamRequest");
+  };
+  const listOffers = async () => (await listRequests()).map(({ vacancy }) => vacancy.applicant.offer);
+  for (const stream of ["logs", "logs", "code", "metrics"]) await server.ben.send("request-stream", { slug, stream });
+  assert.deepEqual(await listOffers(), ["Give Logs to Ben", "Give Code to Ben"]);
+  assert.deepEqual(await listRequests(server.ben), []);
+  await assert.rejects(server.ben.send("request-stream", { slug, stream: "other" }), /stream/);
+  await assert.rejects(server.ada.send("request-stream", { slug, stream: "logs" }), /only an investigator/);
+
+  const owner = (await listRequests())[0].vacancy.applicant.id;
+  await assert.rejects(server.ben.send("decline-stream-request", { slug, stream: "logs", owner }), /only the coordinator/);
+  await server.ada.send("decline-stream-request", { slug, stream: "logs", owner });
+  assert.match(await (await server.ben.get(`/i/${slug}/s/logs`)).text(), /Ada declined your request.*Ask for this stream/s);
+  await assign(slug, "code", owner);
+  await assign(slug, "code", "");
+  assert.deepEqual(await listOffers(), []);
+});

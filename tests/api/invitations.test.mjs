@@ -181,16 +181,18 @@ for (const endpoint of ["end-solo-with-streams", "remove-member-with-streams"]) 
   });
 }
 
-test("ending solo mode spreads the streams, and removing a member passes theirs on", async () => {
+test("ending solo mode or removing a member proposes only an owner who asked for the stream", async () => {
   const slug = await openWithStreams({ solo: "on" });
   await server.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ada") });
   const [secret] = await invite(slug, []);
   const ivy = await joinAsGuest(secret, "Ivy");
-  await joinAsGuest(secret, "Jo");
+  const jo = await joinAsGuest(secret, "Jo");
+  await ivy.send("request-stream", { slug, stream: "second" });
   await acceptProposal(slug, "end-solo", "end-solo-with-streams");
-  assert.deepEqual(await listOwners(slug), ["Ivy", "Jo"]);
+  assert.deepEqual(await listOwners(slug), [null, "Ivy"]);
+  await jo.send("request-stream", { slug, stream: "second" });
   const member = await findId(slug, "Ivy");
   await acceptProposal(slug, `remove-member&member=${member}`, "remove-member-with-streams", { member });
-  assert.deepEqual(await listOwners(slug), ["Jo", "Jo"]);
+  assert.deepEqual(await listOwners(slug), [null, "Jo"]);
   await assert.rejects(ivy.get("/rpc/incidents"), /401/);
 });

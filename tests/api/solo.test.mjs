@@ -141,7 +141,7 @@ test("both sides learn how to free a stream that the coordinator took while alon
   const slug = await openAlone();
   await server.ada.run(slug, query);
   const guest = await joinAsGuest(slug, "investigator");
-  assert.match(await (await guest.get(`/i/${slug}/s/metrics`)).text(), /Ada coordinates and holds this stream\. Ask them to release it/);
+  assert.match(await (await guest.get(`/i/${slug}/s/metrics`)).text(), /Ada runs this stream.*Ask for this stream/s);
   assert.match(await (await server.ada.get(`/i/${slug}/people?dialog=inbox`)).text(), /Switch to a team to pass them on/);
 });
 

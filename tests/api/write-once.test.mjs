@@ -46,6 +46,7 @@ async function investigate(name, { isLinked = true } = {}) {
     open,
     submit,
     loadState,
+    loadText: async (path) => decode((await (await get(path)).text()).replaceAll(/<script.*?<\/script>|<[^>]*>/gs, "")),
     loadStatus: async () => (await loadState()).stand.at(-1),
     loadSection: async (heading) => (await call("/exports/post-mortem?format=markdown")).match(new RegExp(`## ${heading}\n\n(.*?)\n#`, "s"))?.[1] ?? "",
     writeStatus: (status) => submit("?dialog=update-status", "update-summary", { status }),
@@ -151,4 +152,67 @@ test("resolving takes the sentence of a hypothesis without support, and does not
   await resolve({ "ending[causes][]": "own:H-1" });
   assert.ok((await loadSection("Root cause")).startsWith(CAUSE));
   assert.ok(!Object.values((await loadState()).hypotheses)[0].cause);
+});
+
+const RIVAL = "The printer queue is full";
+const MARK_RIVAL = ["?dialog=root-cause&item=H-2", "mark-root-cause"];
+
+/** H-1 is the root cause and titles the report, and F-3 supports H-2. */
+async function doubtCause(name) {
+  const incident = await investigate(name);
+  await incident.submit("?dialog=root-cause&item=H-1", "mark-root-cause", { title: "Importer stalled" });
+  await incident.send("note-hunch", { text: RIVAL });
+  const meaning = { "meaning[kind]": "supports", "meaning[hypothesis]": "H-2" };
+  await incident.send("record-finding-with-meaning", { stream: "metrics", text: "The queue is at its limit.", evidence: "E-1", ...meaning });
+  return incident;
+}
+
+test("the dialog for a second cause starts from that hypothesis and its support", async () => {
+  const { open, loadText } = await doubtCause("Second");
+  const { conclusion, title, earlier } = await open(...MARK_RIVAL);
+  assert.deepEqual([conclusion, title, earlier], [`${RIVAL} (F-3).`, RIVAL, undefined]);
+  assert.match(await loadText(MARK_RIVAL[0]), /H-2 has not passed a test.*Marked so far: .*Only the trigger/s);
+});
+
+for (const [earlier, remark, title] of [["trigger", /1 other hypothesis was kept as a trigger/, RIVAL], ["superseded", /1 other hypothesis was superseded/, RIVAL], ["kept", new RegExp(CAUSE), "Importer stalled"]]) {
+  test(`marking a second cause settles the first in the same write: ${earlier}`, async () => {
+    const { submit, open, loadSection } = await doubtCause(`Earlier ${earlier}`);
+    await submit(...MARK_RIVAL, { earlier });
+    const section = await loadSection("Root cause");
+    assert.match(section, new RegExp(`${RIVAL}.*\\[\\d`));
+    assert.match(section, remark);
+    assert.equal(section.includes(CAUSE), earlier === "kept");
+    assert.equal((await open(...MARK_RIVAL)).title, title);
+  });
+}
+
+test("another root cause outdates the status and the next step, and one click replaces both", async () => {
+  const { submit, loadText, loadStatus } = await doubtCause("Overtaken");
+  await submit("?dialog=update-status", "update-summary", { status: "It was the importer.", next_step: "Find its owner." });
+  assert.doesNotMatch(await loadText(""), /Out of date/);
+  await submit(...MARK_RIVAL, { earlier: "trigger" });
+  assert.equal((await loadText("")).match(/Out of date: H-2 was marked as the root cause/g).length, 2);
+  await submit("", "accept-drafts");
+  assert.match((await loadStatus()).text, new RegExp(`^Root cause: ${RIVAL}`));
+  assert.doesNotMatch(await loadText(""), /Out of date|Find its owner/);
+});
+
+test("a later verdict outdates the status that quoted an earlier one", async () => {
+  const { send, submit, mark, loadText } = await investigate("Judged");
+  await mark();
+  await send("record-action", { text: FIX });
+  await submit("", "accept-drafts");
+  assert.match(await loadText(""), /Done: .*Effect not measured/);
+  assert.doesNotMatch(await loadText(""), /Out of date/);
+  await send("annotate-item", { item: "A-1", attribute: "outcome", value: "no_effect" });
+  assert.match(await loadText(""), /Out of date: The verdict on A-1 is now “No effect”/);
+});
+
+test("a finding answers a question without any typing", async () => {
+  const { send, submit, loadState } = await investigate("Answered");
+  const [id] = (await send("ask-question", { stream: "metrics", text: "Does the offset move?" })).ids;
+  await assert.rejects(submit(`?dialog=answer&item=${id}`, "answer-question", { evidence: "H-1" }), /neither evidence nor a current finding/);
+  await submit(`?dialog=answer&item=${id}`, "answer-question", { evidence: "F-1" });
+  const [{ text, evidence }] = Object.values((await loadState()).questions).at(-1).answers;
+  assert.deepEqual([text, evidence], ["The last stable offset stands still. (F-1)", ["E-1"]]);
 });

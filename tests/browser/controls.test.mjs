@@ -50,7 +50,7 @@ function clickAndObserve(button) {
 
 test("the demo's coordinator gets from a stream to a new chart in its default time range", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${incident}/s/metrics`);
-  await page.getByRole("button", { name: "Query as" }).click();
+  await page.getByRole("button", { name: /^Sign in as .* to query$/ }).click();
   await page.locator(".cm-content").waitFor();
   await page.locator(".cm-content").fill("kafka_server_replicamanager_leadercount");
   const run = page.getByRole("button", { name: "Run", exact: true });

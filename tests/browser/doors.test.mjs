@@ -288,6 +288,8 @@ const writes = [
   ["list-join-links", {}, COORDINATOR],
   ["open-stream", { name: "more", source: "" }, OWNER_OR_COORDINATOR],
   ["own-stream", { stream: "prometheus", owner: () => ownerId }, OWNER_OR_COORDINATOR],
+  ["request-stream", { stream: "prometheus" }, CONTRIBUTORS.with(3, 422).with(6, 422)],
+  ["decline-stream-request", { stream: "prometheus", owner: "nobody-here" }, COORDINATOR.with(6, 409)],
   ["revoke-join-link", { link: newestLink }, COORDINATOR],
   ["set-role", { member: () => ownerId, role: "investigator" }, COORDINATOR],
   ["remove-member", { member: async () => (await addAgent()).actor }, COORDINATOR],

@@ -36,6 +36,19 @@ test("giving an agent the stream that it asked for takes one click on any page",
   assert.deepEqual(complaints, []);
 });
 
+test("a person asks for a stream that has an owner with one click, and gets it with another", async () => {
+  const { slug, ben: script } = await openTeam("Wanted");
+  await script.call("/actions", { text: "Restart the importer" });
+  const ada = await server.open(browser, server.ada, `/i/${slug}/people`);
+  const ben = await server.open(browser, server.ben, `/i/${slug}/s/logs`);
+  await ben.page.getByRole("button", { name: "Ask for this stream" }).click();
+  await ben.page.getByText("You asked Ada for this stream.").waitFor();
+  await ada.page.getByRole("region", { name: "For you" }).getByRole("button", { name: "Give Logs to Ben" }).click();
+  await ben.page.getByRole("button", { name: "Run", exact: true }).waitFor();
+  await ada.page.getByText("Ben asks for Logs").waitFor({ state: "detached" });
+  assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+});
+
 test("the choice of an owner has only members who can take the stream", async () => {
   const { slug } = await openTeam("Chosen");
   createToken(server.data, "Reviewer", { incident: slug, stream: "code" });

@@ -5,6 +5,8 @@
 #[doc(hidden)]
 pub use crate::compat::endpoints::{ReadBoard, RuleOut, read_board, rule_out};
 
+#[cfg(feature = "ssr")]
+use super::answer::Answer;
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
@@ -100,29 +102,7 @@ pub async fn look_for(
     #[server(default)] evidence: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    let state = super::load_snapshot(&slug, None).await?.state;
-    const MAX_QUOTED_CHARS: usize = 300;
-    let evidence = super::request::pick_or_cite(evidence, &text);
-    let (cited, mut evidence, mut text) = (parse_any_ids(&evidence)?, Vec::new(), text);
-    for id in cited {
-        match id {
-            AnyId::EvidenceId(id) => evidence.push(id),
-            AnyId::FindingId(finding) if state.has(id) && !state.is_retracted(id) => {
-                evidence.extend(ledger::rules::underlying_evidence(&state, finding, None));
-                if let Some(found) = state.findings.get(&finding).filter(|_| text.trim().is_empty())
-                {
-                    text = ledger::text::abridge(&found.text, MAX_QUOTED_CHARS);
-                }
-                if !ledger::text::citations(&text).contains(&(id, None)) {
-                    text = format!("{} ({id})", text.trim_end());
-                }
-            }
-            _ => {
-                let why = format!("{id} is neither evidence nor a current finding");
-                return Err(invalid(&format!("answer {question}"), &why));
-            }
-        }
-    }
+    let Answer { evidence, text } = Answer::read(&slug, question, evidence, text).await?;
     execute(slug, command_id, Command::LookFor { question, observed, evidence, text }).await
 }
 

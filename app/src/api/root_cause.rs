@@ -36,6 +36,16 @@ pub struct CauseTimes {
     pub committed: Option<Micros>,
 }
 
+/// What becomes of the present root causes when another one is marked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EarlierCauses {
+    Trigger,
+    Superseded,
+    Kept,
+}
+
 #[server(prefix = "/rpc", endpoint = "cause-times", input = GetUrl, output = Text)]
 pub async fn load_cause_times(slug: Slug, id: HypothesisId) -> Result<CauseTimes, ApiError> {
     let state = super::load_snapshot(&slug, None).await?.state;
@@ -75,13 +85,14 @@ pub async fn mark_root_cause(
     #[server(default)] cause_at: String,
     #[server(default)] rival: String,
     #[server(default)] text: String,
+    #[server(default)] earlier: Option<EarlierCauses>,
 ) -> Result<CommandResult, ApiError> {
     use super::request::{execute, non_blank, parse_id};
 
     let rival: Option<HypothesisId> = parse_id(&rival)?;
     let state = super::load_snapshot(&slug, None).await?.state;
     let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
-    let mut commands = Vec::new();
+    let mut commands = unmark_others(&state, hypothesis, earlier);
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
         commands.push(Command::set_attribute(
             Some(hypothesis.into()),
@@ -89,7 +100,7 @@ pub async fn mark_root_cause(
             conclusion,
         ));
         // A title changes the draft of the status, which the conclusion must still recognize.
-        commands.extend(title_report(&state, hypothesis, &title));
+        commands.extend(title_report(&state, hypothesis, &title, earlier));
     }
     commands.extend(match rival {
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
@@ -132,15 +143,46 @@ pub async fn state_cause(
     execute(slug, command_id, batch).await
 }
 
-/// A report shares the title of its only root cause. With several, the title names none of them.
+/// The new root cause is the reason, so nobody has to type one.
 #[cfg(feature = "ssr")]
-fn title_report(state: &State, cause: HypothesisId, title: &str) -> Vec<Command> {
+fn unmark_others(
+    state: &State,
+    cause: HypothesisId,
+    earlier: Option<EarlierCauses>,
+) -> Vec<Command> {
+    let others = root_causes(state).into_iter().map(|other| other.id).filter(|id| *id != cause);
+    let unmark = |hypothesis: HypothesisId| match earlier? {
+        EarlierCauses::Trigger => {
+            let why = format!("It only set off the root cause ({cause}).");
+            Some(Command::DemoteHypothesis { hypothesis, why })
+        }
+        EarlierCauses::Superseded => {
+            let item = Some(hypothesis.into());
+            Some(Command::set_attribute(item, Attribute::SupersededBy, cause.to_string()))
+        }
+        EarlierCauses::Kept => None,
+    };
+    others.filter_map(unmark).collect()
+}
+
+/// A report shares the title of its only root cause. With several, the title names none of them, and a
+/// cause that joins the `earlier` ones leaves it alone.
+#[cfg(feature = "ssr")]
+fn title_report(
+    state: &State,
+    cause: HypothesisId,
+    title: &str,
+    earlier: Option<EarlierCauses>,
+) -> Vec<Command> {
     let name_report = |title: &str| Command::set_attribute(None, Attribute::ReportTitle, title);
     let name_cause = |id: HypothesisId, title: &str| {
         Command::set_attribute(Some(id.into()), Attribute::Title, title)
     };
     let mut causes = root_causes(state);
-    if causes.iter().all(|marked| marked.id == cause) {
+    if earlier == Some(EarlierCauses::Kept) {
+        return vec![name_cause(cause, title)];
+    }
+    if earlier.is_some() || causes.iter().all(|marked| marked.id == cause) {
         return vec![name_cause(cause, title), name_report("")];
     }
     causes.retain(|marked| state.title(marked.id) == Some(title.trim()));

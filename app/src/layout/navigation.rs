@@ -6,6 +6,7 @@ use crate::ui::icon::Icon;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::access::absence::{find_stand_in_time, is_open_to_takeover};
+use ledger::access::stream_requests::{StreamRequest, list_stream_requests};
 use ledger::id::{QuestionId, Slug, StreamKey};
 use ledger::model::actor::{Name, Names};
 use ledger::model::state::{EvidenceKind, State, Stream};
@@ -53,6 +54,8 @@ pub struct Navigation {
     questions: Vec<QuestionStatus>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) drill: Option<DrillStatus>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) stream_requests: Vec<StreamRequest>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,6 +91,7 @@ impl Navigation {
             claims: ClaimContext::new(state, names),
             questions: list_statuses(state, names),
             drill: DrillStatus::find(state),
+            stream_requests: list_stream_requests(state).map(|(request, _)| request).collect(),
             ..Self::default()
         }
     }

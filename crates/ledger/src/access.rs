@@ -6,4 +6,5 @@ pub mod agents;
 pub mod authorization;
 pub mod invitations;
 pub mod solo;
+pub mod stream_requests;
 pub mod team;

@@ -48,6 +48,7 @@ mod set_aside;
 mod source;
 mod source_mode;
 mod steps;
+mod stream_request;
 mod timeline_entry;
 pub mod transfers;
 mod trap;

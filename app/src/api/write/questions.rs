@@ -7,9 +7,9 @@ use ledger::model::event::QuestionEnd;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{
-    execute, incident_times, non_blank, parse_evidence_ids, parse_optional_window, pick_or_cite,
-};
+use crate::api::answer::Answer;
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, incident_times, non_blank, parse_optional_window};
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
 
@@ -71,7 +71,7 @@ pub async fn reassign_question(
     execute(slug, command_id, Command::ReassignQuestion { question, stream }).await
 }
 
-/// Answers a question with evidence.
+/// Answers a question with evidence or a finding.
 #[server(prefix = "/rpc", endpoint = "answer-question")]
 pub async fn answer_question(
     slug: Slug,
@@ -80,7 +80,7 @@ pub async fn answer_question(
     #[server(default)] evidence: String,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    let evidence = parse_evidence_ids(&pick_or_cite(evidence, &text))?;
+    let Answer { evidence, text } = Answer::read(&slug, question, evidence, text).await?;
     execute(slug, command_id, Command::AnswerQuestion { question, evidence, text }).await
 }
 

@@ -14,6 +14,8 @@ use api::records::RunForm;
 use ledger::id::ActorId;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, NewStream};
+#[cfg(feature = "ssr")]
+use ledger::model::event::Attribute;
 
 /// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]
@@ -41,6 +43,30 @@ pub async fn own_stream(
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::OwnStream { stream, owner: non_blank(owner).map(ActorId) })
         .await
+}
+
+/// Asks the coordinator for a stream.
+#[server(prefix = "/rpc", endpoint = "request-stream")]
+pub async fn request_stream(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::set_attribute(None, Attribute::StreamRequest, stream.0))
+        .await
+}
+
+/// Declines the request of a member to become the `owner` of a stream.
+#[server(prefix = "/rpc", endpoint = "decline-stream-request")]
+pub async fn decline_stream_request(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    owner: String,
+) -> Result<CommandResult, ApiError> {
+    let request = ledger::access::stream_requests::name_request(&stream, &ActorId(owner));
+    let command = Command::set_attribute(None, Attribute::DeclinedStreamRequest, request);
+    execute(slug, command_id, command).await
 }
 
 /// Queues a query for the stream's source.

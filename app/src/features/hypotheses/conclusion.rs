@@ -4,7 +4,7 @@ use super::dialogs::prerequisite;
 use super::{state_cause, trigger};
 use crate::api::root_cause::{CauseTimes, MarkRootCause, load_cause_times};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{TextAreaField, TextField, hidden, offer_rename};
+use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, offer_rename, options};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -79,15 +79,18 @@ fn render_form(
     let cause_time = render_cause_time(request, id);
     let action = Submission::to::<MarkRootCause>();
     let rename = offer_rename(request.page);
+    let earlier = ask_about_earlier_causes(state, id);
     // A report shares the title of its only root cause, so this field edits both.
     let title_label = if root_causes(state).iter().all(|cause| cause.id == id) {
         "Title of the report and this hypothesis"
+    } else if earlier.is_some() {
+        "Title of this hypothesis, and of the report if it has no other root cause"
     } else {
         "Title of the report"
     };
     view! {
         <DialogForm action name=format!("cause-{id}") submit>
-            {hidden("hypothesis", id)} {cautions}
+            {hidden("hypothesis", id)} {cautions} {earlier}
             <TextAreaField
                 name="conclusion"
                 label="What caused it?"
@@ -102,6 +105,23 @@ fn render_form(
         </DialogForm>
     }
     .into_any()
+}
+
+/// Asks what becomes of the present root causes when `id` is marked. No answer is preselected.
+fn ask_about_earlier_causes(state: &State, id: HypothesisId) -> Option<AnyView> {
+    let causes = root_causes(state);
+    if causes.is_empty() || is_marked(state, id) {
+        return None;
+    }
+    let name = |cause: &&Hypothesis| format!("{} ({})", quote_title(state, cause.id), cause.id);
+    let names: Vec<String> = causes.iter().map(name).collect();
+    let label = format!("Marked so far: {}. What is that now?", names.join(" and "));
+    let options = options(&[
+        ("trigger", "Only the trigger"),
+        ("superseded", &format!("Not the cause, so {id} replaces it")),
+        ("kept", &format!("A root cause together with {id}")),
+    ]);
+    Some(view! { <RadioGroup name="earlier" label options/> }.into_any())
 }
 
 /// The list of known changes, for a hypothesis that has no trigger.
@@ -136,11 +156,17 @@ fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<An
 pub(crate) fn list_cautions(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
     let id = hypothesis.id;
     let others = root_causes(state).into_iter().filter(|cause| cause.id != id);
-    let mut sentences: Vec<String> = others
+    others
         .map(|cause| format!("{} is a root cause too.", quote_title(state, cause.id)))
-        .collect();
+        .chain(list_doubts(state, hypothesis))
+        .collect()
+}
+
+fn list_doubts(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
+    let id = hypothesis.id;
+    let mut sentences = Vec::new();
     if passed_tests(state, hypothesis) == 0 {
-        sentences.push("It has not passed a test that could have proved it wrong.".to_owned());
+        sentences.push(format!("{id} has not passed a test that could have proved it wrong."));
     }
     if let Some(finding) = find_dispute(state, id.into()).and_then(|open| open.disputed_finding()) {
         let title = quote_title(state, finding);
@@ -153,7 +179,7 @@ pub(crate) fn list_cautions(state: &State, hypothesis: &Hypothesis) -> Vec<Strin
 }
 
 fn render_cautions(state: &State, hypothesis: &Hypothesis) -> Option<AnyView> {
-    let text = list_cautions(state, hypothesis).join(" ");
+    let text = list_doubts(state, hypothesis).join(" ");
     let offer = (!has_tested_rival(state, hypothesis.id))
         .then(|| dialog_button("Add another hypothesis", "link", "new-hypothesis", &[]));
     (!text.is_empty()).then(|| notice(Tone::Info, view! { {text} " " {offer} }))

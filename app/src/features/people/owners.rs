@@ -6,7 +6,7 @@ use crate::format::count;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{render_options, with_label};
 use crate::ui::list::CollectView;
-use ledger::access::solo::is_idle_opener;
+use ledger::access::stream_requests::list_applicants;
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
@@ -38,23 +38,18 @@ pub(super) fn list_investigators(
     members.into_iter().map(|(id, _)| id.clone()).collect()
 }
 
-/// Proposes `preferred` for every stream, or else each time the investigator who has the fewest.
+/// Proposes whoever asked for the stream, or else `preferred`. It guesses nobody else, because a member
+/// may be absent, and anyone who is present can take a stream without an owner.
 pub(super) fn propose_owners(
     request: &DialogRequest<'_>,
     streams: &[&Stream],
     preferred: Option<&ActorId>,
     investigators: &[ActorId],
 ) -> Vec<OwnerChoice> {
-    let state = request.state;
-    let mut owners: Vec<&ActorId> =
-        state.streams.iter().filter_map(|stream| stream.owner.as_ref()).collect();
     let mut choices = Vec::new();
     for stream in streams {
-        let present = investigators.iter().filter(|id| !is_idle_opener(state, id));
-        let least_busy =
-            present.min_by_key(|id| owners.iter().filter(|owner| *owner == id).count());
-        let proposed = preferred.or(least_busy);
-        owners.extend(proposed);
+        let applicants = list_applicants(request.state, &stream.key);
+        let proposed = applicants.iter().find(|id| investigators.contains(id)).or(preferred);
         let candidates = preferred.into_iter().chain(investigators);
         choices.push(OwnerChoice {
             stream: stream.key.clone(),
@@ -83,7 +78,7 @@ fn describe_questions(request: &DialogRequest<'_>, stream: &Stream) -> String {
     }
 }
 
-/// If the proposed owner is barred, the first remaining one is selected.
+/// If the proposed owner is barred, nobody is selected.
 pub(super) fn render_owner_fields(choices: &[OwnerChoice], barred: &BarredOwners) -> AnyView {
     let render = |choice: &OwnerChoice| {
         let OwnerChoice { stream, label, hint, candidates, proposed } = choice;
@@ -94,7 +89,8 @@ pub(super) fn render_owner_fields(choices: &[OwnerChoice], barred: &BarredOwners
             .filter(|(member, _)| barred.permits(stream, member))
             .map(|(member, name)| (value(Some(member)), name.clone()))
             .chain([(value(None), "Nobody, until someone takes it".to_owned())]);
-        let options = render_options(options.collect(), &value(proposed.as_ref()));
+        let proposed = proposed.as_ref().filter(|member| barred.permits(stream, member));
+        let options = render_options(options.collect(), &value(proposed));
         let select = view! { <select class="input" name="owners[]">{options}</select> };
         with_label(label.clone(), hint.clone(), select.into_any())
     };

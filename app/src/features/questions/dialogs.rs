@@ -100,16 +100,16 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
         .map(str::to_owned)
         .or(latest.map(|record| record.id.to_string()))
         .unwrap_or_default();
-    let (label, kinds) =
-        if is_test { ("Evidence (required unless inconclusive)", "EF") } else { ("Evidence", "E") };
+    let label =
+        if is_test { "Evidence (required unless inconclusive)" } else { "Finding or evidence" };
     let form = view! {
         <DialogForm action name=format!("answer-{id}") submit="Answer">
             {subject}
             {status}
             {verdict}
-            <TextAreaField name="text" label="Answer" rows=2/>
+            <ItemPicker name="evidence" label kinds="EF" value/>
+            <TextAreaField name="text" label="Answer" hint="Leave it empty to use the words of a chosen finding." rows=2/>
             {number_hints()}
-            <ItemPicker name="evidence" label kinds value/>
         </DialogForm>
     };
     let title =

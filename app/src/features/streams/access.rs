@@ -1,9 +1,12 @@
 //! Who may query a stream, and what everyone else sees instead of the editor.
 
 use crate::api::account::BecomePerson;
+use crate::api::write::RequestStream;
+use crate::layout::navigation::use_navigation;
 use crate::ui::dialog::dialog_button;
-use crate::ui::field::hidden;
+use crate::ui::field::{hidden, options};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::query_fields::Fields;
 use crate::ui::query_string::find_param;
@@ -65,16 +68,11 @@ pub(super) fn render_access(page: PageContext, access: &QueryAccess, card: &Stre
         _ if role == Some(Role::Responder) => {
             ("Responders do not run queries. ", render_offers(page, card))
         }
-        _ => ("", render_offers(page, card)),
+        QueryAccess::Coordinates => ("", render_offers(page, card)),
+        _ => ("", (render_request(page, card), render_ask(card)).into_any()),
     };
     let ownership = match &card.owner {
         Some(owner) if owner.is_me => None,
-        Some(owner) if reason.is_empty() && owner.id == page.header.read().coordinator.id => {
-            Some(format!(
-                "{} coordinates and holds this stream. Ask them to release it to you.",
-                owner.name
-            ))
-        }
         Some(owner) => QueryAccess::OwnedBy(owner.name.clone()).sentence(),
         None => QueryAccess::Free.sentence(),
     };
@@ -90,7 +88,34 @@ pub(super) fn render_access(page: PageContext, access: &QueryAccess, card: &Stre
     .into_any()
 }
 
-/// What a contributor who cannot query the stream can do instead.
+/// The button with which an investigator asks for the stream, and what became of their request.
+fn render_request(page: PageContext, card: &StreamCard) -> AnyView {
+    let (navigation, stream, me) = (use_navigation(), card.key.clone(), page.me());
+    let fields = options(&[("stream", &stream.0)]);
+    let is_declined = Memo::new(move |_| {
+        let navigation = navigation.read();
+        let mut requests = navigation.stream_requests.iter();
+        requests
+            .find(|asked| asked.stream == stream && asked.member == me)
+            .map(|asked| asked.is_declined)
+    });
+    let progress = move || {
+        let coordinator = page.header.read().coordinator.name.clone();
+        Some(match is_declined.get()? {
+            true => format!("{coordinator} declined your request."),
+            false => format!("You asked {coordinator} for this stream."),
+        })
+    };
+    let button = move || {
+        (is_declined.get() != Some(false)).then(|| {
+            let label = "Ask for this stream".to_owned();
+            render_command(label, "button primary", RequestStream::url(), &fields)
+        })
+    };
+    view! { <span class="meta" role="status">{progress}</span> {button} }.into_any()
+}
+
+/// What a member whose role cannot own the stream can do instead.
 fn render_offers(page: PageContext, card: &StreamCard) -> AnyView {
     let params = [("stream", card.key.0.as_str())];
     let staffing = (card.owner.is_none() && page.coordinates()).then(|| {
@@ -129,7 +154,7 @@ fn render_demo_switch(page: PageContext, card: &StreamCard) -> Option<AnyView> {
             <form method="post" action=BecomePerson::url()>
                 {hidden("person", &owner.id.0)}
                 {hidden("next", page.path(&format!("s/{}", card.key)))}
-                <button class="button primary">{format!("Query as {}", owner.name)}</button>
+                <button class="button primary">{format!("Sign in as {} to query", owner.name)}</button>
             </form>
         }
         .into_any()

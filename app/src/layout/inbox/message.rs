@@ -1,6 +1,6 @@
 //! One message with its controls.
 
-use crate::api::write::OwnStream;
+use crate::api::write::{DeclineStreamRequest, OwnStream};
 use crate::features::actions::controls::render_action_controls;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
@@ -53,13 +53,20 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
     let open = |text, dialog| render_link(text, dialog_url(dialog, &[("item", &id)]));
     let mut controls = Vec::new();
     if let Some(Vacancy { stream, applicant, .. }) = &message.vacancy {
+        let is_request = message.kind == Kind::StreamRequest;
         if let Some(applicant) = applicant {
             let fields = options(&[("stream", &stream.0), ("owner", &applicant.id.0)]);
             let label = applicant.offer.clone();
             controls.push(render_command(label, "button primary", OwnStream::url(), &fields));
+            if is_request {
+                let url = DeclineStreamRequest::url();
+                controls.push(render_command("Decline".to_owned(), "button", url, &fields));
+            }
         }
-        let url = dialog_url("assign-stream", &[("stream", &stream.0)]);
-        controls.push(render_link("Choose an owner", url));
+        if !is_request {
+            let url = dialog_url("assign-stream", &[("stream", &stream.0)]);
+            controls.push(render_link("Choose an owner", url));
+        }
     }
     if let Some(stream) = &message.stream {
         controls.push(render_link("Run a query", page.path(&format!("s/{stream}?q={id}"))));

@@ -283,7 +283,9 @@ fn rule_for_attributes(item: Option<AnyId>, values: &[(Attribute, String)]) -> R
         (Some(AnyId::ActionId(id)), [(Attribute::Assignee, person)]) => {
             return Rule::Assign(id, person.trim());
         }
-        _ if sets(&[Attribute::Assignee]) => return Rule::Coordinate,
+        _ if sets(&[Attribute::Assignee, Attribute::DeclinedStreamRequest]) => {
+            return Rule::Coordinate;
+        }
         _ => {}
     }
     let needs_coordinator = sets(&[CallLink, KafkaViews, NextStep, Attribute::DismissedStreams]);

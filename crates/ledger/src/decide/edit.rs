@@ -3,7 +3,7 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
     Context, Decision, assignee, conclusion, duplicates, finding_links, incident, merge, onset,
-    question, reopening, report, resolution, revision, set_aside, steps,
+    question, reopening, report, resolution, revision, set_aside, steps, stream_request,
 };
 use crate::access::authorization::{Act, may};
 use crate::id::AnyId;
@@ -87,6 +87,12 @@ pub(super) fn set_attributes(
             }
             (Attribute::SetAside, Some(AnyId::MomentId(id))) => {
                 Vec::from_iter(set_aside::choose(context, id, value)?)
+            }
+            (Attribute::StreamRequest, None) => {
+                Vec::from_iter(stream_request::request(context, value)?)
+            }
+            (Attribute::DeclinedStreamRequest, None) => {
+                vec![stream_request::decline(context, value)?]
             }
             (Attribute::Fixes, None) => resolution::name_fixes(context, value)?,
             (Attribute::ImpactPeriods, None) => resolution::choose_periods(context, value)?,

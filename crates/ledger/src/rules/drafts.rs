@@ -14,7 +14,7 @@ use crate::rules::stale::{
 };
 use crate::rules::steps::StepRole;
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
-use crate::rules::{explanations, is_candidate, list_disputes_of, root_causes};
+use crate::rules::{backing_findings, explanations, is_candidate, list_disputes_of, root_causes};
 use crate::text::{citations, headline, lead, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -24,6 +24,8 @@ use std::cmp::Reverse;
 const MAX_ELIMINATED: usize = 2;
 /// About two lines of the report's heading.
 const MAX_TITLE_CHARS: usize = 90;
+/// More citations than these would crowd the one sentence of a conclusion.
+const MAX_CITED_SUPPORT: usize = 3;
 const ROOT_CAUSE: &str = "Root cause";
 const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
@@ -130,6 +132,24 @@ pub(crate) fn find_quoted_verdict(state: &State, text: &str) -> Option<String> {
     (ending.strip_suffix('.')? == describe_verdict(state, action)).then(|| ending.to_owned())
 }
 
+/// The verdict on `action` that `text` has from a draft, without its caveats.
+pub(crate) fn find_quoted_verdict_name<'a>(
+    state: &'a State,
+    text: &str,
+    action: &Action,
+) -> Option<&'a str> {
+    let (_, ending) = text.rsplit_once(&format!("Done: {} ", quote_action(action)))?;
+    let (_, verdict) = (state.attributes.iter()).find(|(name, quoted)| {
+        *name == Attribute::QuotedVerdict && ending.starts_with(&quoted.text)
+    })?;
+    verdict.text.trim_end_matches('.').split(" (").next()
+}
+
+/// The next step after an action that has no verdict yet.
+pub(crate) fn ask_whether_helped(action: &Action) -> String {
+    format!("Check whether “{}” helped ({}).", quote(&action.text), action.id)
+}
+
 fn remove_quoted_verdict<'a>(state: &State, text: &'a str) -> &'a str {
     let verdicts = state.attributes.iter().filter(|(name, _)| *name == Attribute::QuotedVerdict);
     let mut starts =
@@ -171,15 +191,36 @@ pub struct ConclusionDraft {
 /// that, a suggested draft comes first, and the steps speak for a hypothesis that nobody has worded.
 pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDraft {
     let id = hypothesis.id;
-    let title = find_report_title(state).or(state.title(id)).map(str::to_owned);
+    // The report's present title describes another root cause, if there is one.
+    let causes = root_causes(state);
+    let shares_title = causes.is_empty() || causes.iter().any(|cause| cause.id == id);
+    let title = find_report_title(state).filter(|_| shares_title).or(state.title(id));
+    let title = title.map(str::to_owned);
     if state.find_conclusion(id).is_some() {
         return ConclusionDraft { text: hypothesis.text.clone(), title: title.unwrap_or_default() };
     }
     let text = find_suggested_conclusion(state, hypothesis)
         .or_else(|| quote_causal_steps(state, hypothesis))
-        .unwrap_or_else(|| hypothesis.text.clone());
+        .unwrap_or_else(|| cite_support(state, hypothesis));
     let claim = quote(&Statement::of(state, hypothesis).cause);
     ConclusionDraft { text, title: title.unwrap_or_else(|| draft_title(&claim)) }
+}
+
+/// The sentence of the hypothesis, citing the first supporting findings that the report would not show
+/// as steps.
+fn cite_support(state: &State, hypothesis: &Hypothesis) -> String {
+    let steps = state.steps(hypothesis.id);
+    let uncited: Vec<String> = backing_findings(state, hypothesis.id)
+        .into_iter()
+        .filter(|finding| steps.iter().all(|step| step.finding != Some(finding.id)))
+        .filter(|finding| hypothesis.cites.iter().all(|cite| cite.id != finding.id.into()))
+        .take(MAX_CITED_SUPPORT)
+        .map(|finding| finding.id.to_string())
+        .collect();
+    if uncited.is_empty() {
+        return hypothesis.text.clone();
+    }
+    format!("{} ({}).", hypothesis.text.trim_end().trim_end_matches('.'), uncited.join(", "))
 }
 
 /// `None` if the draft cites something retracted, or if the hypothesis was reworded after it.
@@ -357,14 +398,16 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
                 format!("Check whether “{}” is enough ({}).", quote(&action.text), action.id)
             }
             ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
-            ActionStatus::NotMeasured | ActionStatus::Inconclusive => {
-                format!("Check whether “{}” helped ({}).", quote(&action.text), action.id)
-            }
+            ActionStatus::NotMeasured | ActionStatus::Inconclusive => ask_whether_helped(action),
             _ => "Propose another action.".to_owned(),
         };
         if is_about_action {
             // Only an outcome makes a text that was written after the action obsolete.
             return Draft { text, seq: find_outcome_seq(state, action, done) };
+        }
+        // After a recovery, a new root cause needs no further action.
+        if verdict.status == ActionStatus::Improved && done.recorded.seq > written.stamp.seq {
+            return Draft::filler(text);
         }
     }
     if let Some(best) = explanations(state).first() {

@@ -468,6 +468,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             let coordinator = context.person(&value.as_str().into()).name;
             row(None, format!("stood in for {coordinator}"), "")
         }
+        Event::AttributeSet { attribute, value, .. } if attribute.is_about_stream_request() => {
+            let (stream, member) = value.split_once(':')?;
+            let name = context.person(&member.into()).name;
+            row(None, format!("{}: {name}", attribute.label()), stream)
+        }
         Event::AttributeSet { attribute: Attribute::Level, value, .. } => {
             let level = ChartLevel::parse(value)?;
             item_row(level.entry, "level set", &format_code(&level.describe()))

@@ -60,6 +60,8 @@ pub struct StandingCount {
     pub superseded: usize,
     /// How many of those that are ruled out were retracted.
     pub retracted: usize,
+    /// How many of those that are ruled out were kept as a trigger.
+    pub triggers: usize,
 }
 
 impl StandingCount {
@@ -75,7 +77,8 @@ impl StandingCount {
             match Exit::of(state, hypothesis) {
                 Some(Exit::Superseded) => count.superseded += 1,
                 Some(Exit::Retracted) => count.retracted += 1,
-                Some(Exit::Trigger) | None => {}
+                Some(Exit::Trigger) => count.triggers += 1,
+                None => {}
             }
         }
         count
@@ -88,9 +91,10 @@ impl StandingCount {
     /// Completes "They were …" for the rows that are ruled out. A report has no table to say that nobody
     /// disproved some of them.
     pub(crate) fn name_exits(self) -> String {
-        let disproved = self.ruled_out - self.superseded - self.retracted;
+        let disproved = self.ruled_out - self.superseded - self.retracted - self.triggers;
         let exits = [
             (disproved, "ruled out"),
+            (self.triggers, "kept as a trigger"),
             (self.superseded, "superseded"),
             (self.retracted, "retracted"),
         ];

@@ -48,7 +48,7 @@ pub struct Message {
     pub stream: Option<StreamKey>,
     /// The test whose result the viewer may dispute.
     pub test: Option<QuestionId>,
-    /// For the coordinator, if the question's stream has no owner.
+    /// For the coordinator, if a member asks for a stream, or if the question's stream has no owner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vacancy: Option<Vacancy>,
 }
@@ -94,17 +94,20 @@ pub enum Kind {
     ReportReview,
     /// Suggestions for the post-mortem await a decision.
     ReportSuggestions,
+    /// A member asks the coordinator for a stream.
+    StreamRequest,
 }
 
 impl Kind {
     /// A task counts until it is done, and news until it is read.
     pub fn is_task(self) -> bool {
-        self <= Self::OthersJoined || matches!(self, Self::ReportReview | Self::ReportSuggestions)
+        self <= Self::OthersJoined
+            || matches!(self, Self::ReportReview | Self::ReportSuggestions | Self::StreamRequest)
     }
 
     /// Whether the investigation waits for this task.
     pub fn is_urgent(self) -> bool {
-        self <= Self::Question
+        self <= Self::Question || self == Self::StreamRequest
     }
 }
 

@@ -278,7 +278,7 @@ fn a_superseded_duplicate_keeps_its_pass_and_a_merge_then_gives_it_to_the_root_c
 }
 
 #[test]
-fn the_report_counts_a_trigger_as_ruled_out_and_a_hunch_as_open() {
+fn the_report_counts_a_trigger_as_kept_and_a_hunch_as_open() {
     let mut fixture = proposed();
     answer(&mut fixture, Q1, Observed::No);
     answer(&mut fixture, Q3, Observed::Yes);
@@ -287,7 +287,7 @@ fn the_report_counts_a_trigger_as_ruled_out_and_a_hunch_as_open() {
     fixture.execute(&person("carla"), Command::NoteHunch { text: "DNS is slow.".into() });
     let report = print_report(&fixture);
     for part in [
-        "2 other hypotheses were ruled out; 1 hypothesis is still open.",
+        "2 other hypotheses were ruled out or kept as a trigger; 1 hypothesis is still open.",
         "**Kept as a trigger:** It only set it off.",
         "**Untested:** DNS is slow.",
     ] {

@@ -191,6 +191,11 @@ pub enum Attribute {
     WrittenFor,
     /// The positions of the steps that a merge copied from this hypothesis, as a JSON array.
     CopiedSteps,
+    /// That its author [asks for a stream](crate::access::stream_requests). A command sets it to the
+    /// stream's key.
+    StreamRequest,
+    /// The value of a [`Self::StreamRequest`] that the coordinator declined.
+    DeclinedStreamRequest,
 }
 
 impl Attribute {
@@ -255,6 +260,8 @@ impl Attribute {
             Self::Withdrawn => "withdrawal",
             Self::SoloStart => "start of solo mode",
             Self::StandIn => "stand-in",
+            Self::StreamRequest => "request for a stream",
+            Self::DeclinedStreamRequest => "declined request for a stream",
             Self::LoanEnds => "end of lent access",
             Self::Drill => "record of a drill",
             Self::CoordinatorActive => "activity of the coordinator",
@@ -307,6 +314,8 @@ impl Attribute {
             | Self::FirstPassLeads
             | Self::SoloStart
             | Self::StandIn
+            | Self::StreamRequest
+            | Self::DeclinedStreamRequest
             | Self::CoordinatorActive
             | Self::LoanEnds
             | Self::Drill
@@ -419,7 +428,12 @@ impl Attribute {
             || matches!(self, Self::Simulated | Self::Drill)
             || matches!(self, Self::Absorbs | Self::WrittenFor | Self::CopiedSteps)
             || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
+            || self.is_about_stream_request()
             || self.is_keyed()
+    }
+
+    pub(crate) fn is_about_stream_request(self) -> bool {
+        matches!(self, Self::StreamRequest | Self::DeclinedStreamRequest)
     }
 
     /// Whether it has one value [for each key](crate::model::authoring).

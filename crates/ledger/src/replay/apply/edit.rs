@@ -50,6 +50,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 Attribute::AgentOwner | Attribute::StandIn => {
                     name != attribute || old.stamp.by != stamp.by
                 }
+                _ if attribute.is_about_stream_request() => {
+                    !name.is_about_stream_request() || old.text != *value
+                }
                 _ if attribute.links_finding() => !name.links_finding() || old.text != *value,
                 _ => name != attribute,
             });

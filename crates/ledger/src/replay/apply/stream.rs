@@ -1,6 +1,7 @@
 //! Applies events about streams and their sources.
 
 use super::{Touched, not_found};
+use crate::access::stream_requests::name_request;
 use crate::model::event::Event;
 use crate::model::state::{Stamp, State, Stream};
 use std::sync::Arc;
@@ -29,6 +30,11 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 .find(|existing| existing.key == *stream)
                 .ok_or_else(|| not_found(stream))?;
             Arc::make_mut(found).owner.clone_from(owner);
+            if let Some(granted) = owner.as_ref().map(|owner| name_request(stream, owner)) {
+                state
+                    .attributes
+                    .retain(|(name, old)| !name.is_about_stream_request() || old.text != granted);
+            }
             Ok(Touched::STREAMS)
         }
         _ => Ok(Touched::NOTHING),

@@ -105,6 +105,8 @@ fn is_unprinted(event: &Event, profile: Profile) -> bool {
             | Attribute::Invitations
             | Attribute::SoloStart
             | Attribute::StandIn
+            | Attribute::StreamRequest
+            | Attribute::DeclinedStreamRequest
             | Attribute::LoanEnds
             | Attribute::Drill
             | Attribute::CoordinatorActive => true,

@@ -1,12 +1,14 @@
-//! Finds the events that overtake a status or a next step although it does not cite them.
+//! Finds the events that overtake a status or a next step although nothing that it cites has fallen.
 //!
 //! They matter only to those who act on an ongoing incident, so a report ignores them.
 
 use super::{Purpose, StaleSummary, check_summary};
 use crate::id::AnyId;
-use crate::model::event::Attribute;
-use crate::model::state::{AuthoredText, State};
-use crate::rules::list_impact_periods;
+use crate::model::event::{Attribute, Cite};
+use crate::model::state::{AuthoredText, Hypothesis, State};
+use crate::rules::action_status::{ActionStatus, judge_action};
+use crate::rules::drafts::{ask_whether_helped, find_quoted_verdict_name};
+use crate::rules::{list_impact_periods, root_causes};
 use evidence::time::Micros;
 
 /// What follows a text sooner is usually the work that it announced. By default, two updates are
@@ -16,13 +18,55 @@ const GRACE_SECS: i64 = 3_600;
 /// Like [`check_summary`], and also warns of a status or next step that the incident has left behind.
 pub fn check_live_summary(state: &State) -> StaleSummary {
     let mut stale = check_summary(state);
-    stale.status =
-        stale.status.or_else(|| describe_later_events(state, state.stand.last()?, Purpose::Report));
-    stale.next_step = stale.next_step.or_else(|| {
-        let next_step = state.authored_attribute(None, Attribute::NextStep)?;
-        describe_later_events(state, next_step, Purpose::Plan)
-    });
+    let describe = |written: &AuthoredText, purpose| {
+        let mut sentences = list_new_causes(state, written, purpose);
+        sentences.extend(list_new_verdicts(state, written));
+        sentences.extend(describe_later_events(state, written, purpose));
+        (!sentences.is_empty()).then(|| sentences.join(" "))
+    };
+    stale.status = stale.status.or_else(|| describe(state.stand.last()?, Purpose::Report));
+    stale.next_step = stale
+        .next_step
+        .or_else(|| describe(state.authored_attribute(None, Attribute::NextStep)?, Purpose::Plan));
     stale
+}
+
+/// A root cause overtakes a text from the time of an earlier one, and a plan about another hypothesis.
+fn list_new_causes(state: &State, written: &AuthoredText, purpose: Purpose) -> Vec<String> {
+    let mut marks = state.list_hypotheses().filter_map(|hypothesis| hypothesis.cause.as_ref());
+    let had_cause = marks.any(|(mark, _)| mark.seq < written.stamp.seq);
+    let describe = |cause: &Hypothesis| {
+        let (mark, _) = cause.cause.as_ref().filter(|(mark, _)| mark.seq > written.stamp.seq)?;
+        let names_rival = written.cites.iter().any(
+            |cite| matches!(cite.id, AnyId::HypothesisId(id) if state.find_survivor(id) != cause.id),
+        );
+        (had_cause || (purpose == Purpose::Plan && names_rival)).then(|| {
+            format!("{} was marked as the root cause on {} UTC.", cause.id, mark.at.short())
+        })
+    };
+    root_causes(state).into_iter().filter_map(describe).collect()
+}
+
+/// A verdict overtakes a draft that quoted another one, or that asked for it. A measurement that only
+/// confirms the verdict does not.
+fn list_new_verdicts(state: &State, written: &AuthoredText) -> Vec<String> {
+    let describe = |cite: &Cite| {
+        let AnyId::ActionId(id) = cite.id else { return None };
+        let action = state.actions.get(&id)?;
+        let verdict = judge_action(state, action);
+        let is_overtaken = match find_quoted_verdict_name(state, &written.text, action) {
+            Some(quoted) => quoted != verdict.name(),
+            None => {
+                written.text == ask_whether_helped(action)
+                    && !matches!(
+                        verdict.status,
+                        ActionStatus::NotMeasured | ActionStatus::Inconclusive
+                    )
+            }
+        };
+        is_overtaken.then(|| format!("The verdict on {id} is now “{}”.", verdict.name()))
+    };
+    written.cites.iter().filter_map(describe).collect()
 }
 
 /// When an alert last fired again, or the impact began again, if that was after `written`.

@@ -30,7 +30,9 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     tasks.extend(list_predictions(inbox));
     tasks.extend(find_arrival(inbox));
     tasks.extend(report::list(inbox));
-    tasks.sort_by_key(|task| (task.kind, task.seq));
+    tasks.extend(vacancy::list_requests(inbox));
+    // A request for a stream comes first, because its author cannot work until the one click it takes.
+    tasks.sort_by_key(|task| (task.kind != Kind::StreamRequest, task.kind, task.seq));
     tasks
 }
 

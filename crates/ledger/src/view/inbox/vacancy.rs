@@ -1,16 +1,17 @@
-//! A question to a stream without an owner asks the coordinator to give that stream one.
+//! A request for a stream, or a question to one without an owner, asks the coordinator to assign it.
 //!
 //! For example, Ben's agent owns Logs and asks Code a question. Carla, who coordinates, is offered
 //! `Give Code to Ben's agent`. The agent then gives up Logs, and finds its question in its new stream.
 
-use super::{Inbox, Message};
+use super::{Inbox, Kind, Message};
 use crate::access::agents::{SeatRole, find_seat, find_stream_to_give_up, is_barred_from_streams};
+use crate::access::stream_requests::list_stream_requests;
 use crate::id::{ActorId, StreamKey};
 use crate::model::event::Role;
 use crate::model::state::Stream;
 use serde::{Deserialize, Serialize};
 
-/// A stream that has a question, but nobody to answer it.
+/// A stream that somebody asks for, or that has a question but nobody to answer it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Vacancy {
@@ -27,7 +28,28 @@ pub struct Applicant {
     pub offer: String,
 }
 
-/// Lets the coordinator give `stream` an owner from the `task` for a question of `asker`.
+/// The coordinator's task for each request that waits, and whose author could still query.
+pub(super) fn list_requests(inbox: &Inbox<'_>) -> Vec<Message> {
+    list_stream_requests(inbox.state)
+        .filter(|(request, _)| {
+            inbox.coordinates() && !request.is_declined && could_query(inbox, &request.member)
+        })
+        .filter_map(|(request, stamp)| {
+            let stream = inbox.state.stream(&request.stream)?;
+            let heading = format!("{} asks for {}", inbox.name(&request.member), stream.name);
+            let mut task = inbox.address(Kind::StreamRequest, None, stamp, heading);
+            task.text = match &stream.owner {
+                Some(owner) if owner == inbox.me => "You have it now.".to_owned(),
+                Some(owner) => format!("{} has it now.", inbox.name(owner)),
+                None => "Nobody has it now.".to_owned(),
+            };
+            offer(inbox, &mut task, stream, &request.member);
+            Some(task)
+        })
+        .collect()
+}
+
+/// Lets the coordinator give `stream` an owner from the `task` for a question or request of `asker`.
 pub(super) fn offer(inbox: &Inbox<'_>, task: &mut Message, stream: &Stream, asker: &ActorId) {
     let mut applicant = None;
     if stream.source.is_some() && could_query(inbox, asker) {
