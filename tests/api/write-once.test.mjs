@@ -191,7 +191,7 @@ test("another root cause outdates the status and the next step, and one click re
   await submit("?dialog=update-status", "update-summary", { status: "It was the importer.", next_step: "Find its owner." });
   assert.doesNotMatch(await loadText(""), /Out of date/);
   await submit(...MARK_RIVAL, { earlier: "trigger" });
-  assert.equal((await loadText("")).match(/Out of date: H-2 was marked as the root cause/g).length, 2);
+  assert.equal((await loadText("")).match(/Out of date: “The printer queue is full” was marked as the root cause/g).length, 2);
   await submit("", "accept-drafts");
   assert.match((await loadStatus()).text, new RegExp(`^Root cause: ${RIVAL}`));
   assert.doesNotMatch(await loadText(""), /Out of date|Find its owner/);
@@ -205,7 +205,7 @@ test("a later verdict outdates the status that quoted an earlier one", async () 
   assert.match(await loadText(""), /Done: .*Effect not measured/);
   assert.doesNotMatch(await loadText(""), /Out of date/);
   await send("annotate-item", { item: "A-1", attribute: "outcome", value: "no_effect" });
-  assert.match(await loadText(""), /Out of date: The verdict on A-1 is now “No effect”/);
+  assert.match(await loadText(""), /Out of date: The verdict on “Roll the importer back” is now “No effect”/);
 });
 
 test("a finding answers a question without any typing", async () => {
