@@ -4,11 +4,13 @@
 //! logs all overrides of a topic or of itself whenever one of them changes.
 
 pub(super) mod changes;
+mod commands;
 
 use super::secrets::may_show;
 use crate::input::text::{after, before};
 use evidence::display::{format_count, format_duration};
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// These phrases find the lines that have none of the usual words of a setting.
 pub(in crate::log_explorer) const PHRASES: [&str; 4] = [
@@ -21,9 +23,31 @@ const ALL_BROKERS: &str = "All brokers";
 
 /// What one line says. It has no `Debug`, since a value may be secret.
 pub(crate) struct Notice {
-    /// Such as `Topic mail` or `Quota for user kim`.
-    pub subject: String,
+    pub subject: Subject,
     pub fact: Fact,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Subject {
+    Broker(String),
+    Topic(String),
+    /// The replica assignment of this many partitions.
+    Assignment(usize),
+    /// Such as `Quota for user kim`.
+    Other(String),
+}
+
+impl fmt::Display for Subject {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Broker(id) => write!(formatter, "Broker {id}"),
+            Self::Topic(name) => write!(formatter, "Topic {name}"),
+            Self::Assignment(count) => {
+                write!(formatter, "The replica assignment of {}", format_count(*count, "partition"))
+            }
+            Self::Other(words) => formatter.write_str(words),
+        }
+    }
 }
 
 pub(crate) enum Fact {
@@ -74,12 +98,12 @@ fn format_exact_duration(millis: i64) -> Option<String> {
     (millis % precision_millis == 0).then(|| format_duration(micros))
 }
 
-fn name_resource(kind: &str, name: &str) -> Option<String> {
+fn name_resource(kind: &str, name: &str) -> Option<Subject> {
     Some(match kind.to_lowercase().trim_end_matches('s') {
-        "broker" if matches!(name, "" | "<default>") => ALL_BROKERS.to_owned(),
-        "broker" | "node" => format!("Broker {name}"),
-        "topic" => format!("Topic {name}"),
-        "group" => format!("Group {name}"),
+        "broker" if matches!(name, "" | "<default>") => Subject::Other(ALL_BROKERS.to_owned()),
+        "broker" | "node" => Subject::Broker(name.to_owned()),
+        "topic" => Subject::Topic(name.to_owned()),
+        "group" => Subject::Other(format!("Group {name}")),
         _ => return None,
     })
 }
@@ -108,7 +132,7 @@ fn read_quota_record(line: &str) -> Option<Notice> {
         None => part.replacen('=', " ", 1),
     };
     let parts = Vec::from_iter(entity.split(", ").map(name_part));
-    Some(Notice { subject: format!("Quota for {}", parts.join(" and ")), fact })
+    Some(Notice { subject: Subject::Other(format!("Quota for {}", parts.join(" and "))), fact })
 }
 
 fn read_applied_quota(line: &str) -> Option<Notice> {
@@ -122,7 +146,7 @@ fn read_applied_quota(line: &str) -> Option<Notice> {
         _ => return None,
     };
     let fact = Fact::AppliedQuota { name: name.to_owned(), value: normalize_number(value)? };
-    Some(Notice { subject: format!("Quota for {}", entity.trim()), fact })
+    Some(Notice { subject: Subject::Other(format!("Quota for {}", entity.trim())), fact })
 }
 
 /// Java writes a quota as `8192.0` or `1.0E7`.
@@ -133,7 +157,7 @@ fn normalize_number(text: &str) -> Option<String> {
 fn read_overrides(line: &str) -> Option<Notice> {
     let (resource, list) = after(line, "Updating ")?.split_once(" configuration :")?;
     let subject = if resource == "cluster" {
-        ALL_BROKERS.to_owned()
+        Subject::Other(ALL_BROKERS.to_owned())
     } else {
         let (kind, name) = resource.strip_suffix(" with new")?.split_once(' ')?;
         name_resource(kind, name)?
@@ -174,7 +198,7 @@ fn read_acl_record(line: &str) -> Option<Notice> {
     let find = |key| after(acl, key).map(|rest| before(rest, ", ").trim_end_matches([')', ']']));
     let kind = find("resourceType=")?.to_lowercase();
     let wildcard = if find("patternType=")? == "PREFIXED" { "*" } else { "" };
-    let subject = format!("An ACL of {kind} {}{wildcard}", find("resourceName=")?);
+    let subject = Subject::Other(format!("An ACL of {kind} {}{wildcard}", find("resourceName=")?));
     let rule =
         [find("permissionType=")?, find("operation=")?, "for", find("principal=")?].join(" ");
     Some(Notice { subject, fact: Fact::Act(format!("was {verb}: {rule}")) })
@@ -193,6 +217,9 @@ fn read_reassignment(line: &str) -> Option<Notice> {
     let counts =
         after(line, "Successfully altered ")?.strip_suffix(" partition reassignment(s).")?;
     let count = before(counts, " ").parse::<usize>().ok().filter(|count| *count > 0)?;
-    let subject = format!("The replica assignment of {}", format_count(count, "partition"));
+    let subject = Subject::Assignment(count);
     Some(Notice { subject, fact: Fact::Act("was altered".to_owned()) })
 }
+
+#[cfg(test)]
+mod tests;

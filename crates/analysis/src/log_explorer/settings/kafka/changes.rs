@@ -2,25 +2,24 @@
 //!
 //! Each host's notices are compared with what that host logged before, so a setting is named only if
 //! it differs. What a starting host logs serves only for that comparison. The hosts that log one
-//! change then share one event.
+//! change then share it, and `commands` joins the changes that one command made.
 //!
 //! For example, a broker lists two overrides of the topic `mail`, and later lists them with another
 //! retention. The change is `Topic mail: retention.ms 4 min → 7 d`. Without the first list or a
 //! controller's record, it is `Topic mail reconfigured`.
 
-use super::{Fact, Notice, format_value};
+use super::commands::join_commands;
+use super::{Fact, Notice, Subject, format_value};
 use crate::log_explorer::settings::Origin;
-use api::changes::{Event, EventKind};
-use evidence::display::shorten;
+use api::changes::Event;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Even a busy broker applies a record within this time of its controller.
-const SPREAD_SECS: i64 = 60;
+pub(super) const SPREAD_SECS: i64 = 60;
 /// One host logs the settings of one request within this time.
 const REQUEST_SECS: i64 = 1;
-/// More would not fit on one line.
-const MAX_NAMED_SETTINGS: usize = 2;
-const MAX_TITLE_CHARS: usize = 200;
+/// A controller logs this for the value, or the removal, of a setting that it does not know to be public.
+const HIDDEN: &str = "[hidden]";
 
 pub(crate) struct LoggedNotice {
     pub notice: Notice,
@@ -30,15 +29,15 @@ pub(crate) struct LoggedNotice {
 }
 
 #[derive(Clone, Copy)]
-struct Difference<'a> {
+pub(super) struct Difference<'a> {
     /// `None` if it is unknown, or was not set.
-    old: Option<&'a str>,
+    pub old: Option<&'a str>,
     /// `None` if the setting was removed.
-    new: Option<&'a str>,
+    pub new: Option<&'a str>,
 }
 
 /// The settings that changed, by name. It is empty if the lines do not say which did.
-type Differences<'a> = BTreeMap<&'a str, Difference<'a>>;
+pub(super) type Differences<'a> = BTreeMap<&'a str, Difference<'a>>;
 
 /// What one host has logged about one subject.
 #[derive(Default)]
@@ -58,6 +57,7 @@ impl<'a> History<'a> {
                     Some(value) => self.values.insert(name, value),
                     None => self.values.remove(name.as_str()),
                 };
+                let old = old.filter(|old| *old != HIDDEN);
                 (new.is_none() || old != new)
                     .then(|| [(name.as_str(), Difference { old, new })].into())
             }
@@ -92,20 +92,25 @@ impl<'a> History<'a> {
 }
 
 /// One request of an administrator, as any number of hosts logged it.
-struct Change<'a> {
-    /// The first line that says what changed, or else the first line.
-    cited: &'a LoggedNotice,
-    differences: Differences<'a>,
-    origins: Vec<&'a Origin>,
+pub(super) struct Change<'a> {
+    /// The line that says most about what changed.
+    pub cited: &'a LoggedNotice,
+    pub differences: Differences<'a>,
+    pub lines: Vec<&'a LoggedNotice>,
 }
 
 impl<'a> Change<'a> {
     fn includes(&self, line: &LoggedNotice, differences: &Differences<'_>) -> bool {
         let delay_secs = line.origin.at.secs() - self.cited.origin.at.secs();
+        let is_new_host = self.lines.iter().all(|own| own.origin.host != line.origin.host);
         let compare = |(name, other): (&&str, &Difference<'_>)| {
-            self.differences.get(*name).map(|own| own.new == other.new)
+            let own = self.differences.get(*name)?;
+            Some(if other.is_hidden() {
+                is_new_host || delay_secs <= REQUEST_SECS
+            } else {
+                own.is_hidden() || own.new == other.new
+            })
         };
-        let is_new_host = self.origins.iter().all(|origin| origin.host != line.origin.host);
         let may_add = delay_secs <= REQUEST_SECS || self.differences.is_empty() && is_new_host;
         let agrees = differences.iter().map(compare).all(|is_same| is_same.unwrap_or(may_add));
         let (own, other) = (&self.cited.notice, &line.notice);
@@ -127,7 +132,7 @@ impl<'a> Change<'a> {
     /// Whether the line's host has already logged this change of the line's subject.
     fn precedes_on_host(&self, line: &LoggedNotice) -> bool {
         self.cited.notice.subject == line.notice.subject
-            && self.origins.iter().any(|origin| origin.host == line.origin.host)
+            && self.lines.iter().any(|own| own.origin.host == line.origin.host)
     }
 
     fn add(&mut self, line: &'a LoggedNotice, differences: Differences<'a>) {
@@ -140,53 +145,37 @@ impl<'a> Change<'a> {
             let own = self.differences.entry(name).or_insert(difference);
             own.old = own.old.or(difference.old);
         }
-        self.origins.push(&line.origin);
+        self.lines.push(line);
     }
 
-    fn write_title(&self) -> String {
-        let Notice { subject, fact } = &self.cited.notice;
-        if let Fact::Act(words) = fact {
-            return format!("{subject} {words}");
-        }
-        if self.differences.is_empty() {
-            return format!("{subject} reconfigured");
-        }
-        let named = self.differences.iter().take(MAX_NAMED_SETTINGS);
-        let mut clauses = Vec::from_iter(named.map(|(name, difference)| difference.describe(name)));
-        if self.differences.len() > MAX_NAMED_SETTINGS {
-            clauses.push(format!("and {} more", self.differences.len() - MAX_NAMED_SETTINGS));
-        }
-        format!("{subject}: {}", clauses.join(", "))
-    }
-
-    fn to_event(&self, name_hosts: impl Fn(BTreeSet<&str>) -> String) -> Event {
-        let hosts = BTreeSet::from_iter(self.origins.iter().map(|origin| origin.host.as_str()));
-        // Brokers outnumber their controllers and log after them, and a setting acts on the brokers.
-        let services = self.origins.iter().map(|origin| &origin.service);
-        let service = services
-            .clone()
-            .max_by_key(|own| services.clone().filter(|other| other == own).count());
-        let Origin { line, at, .. } = self.cited.origin;
-        Event {
-            kind: EventKind::Setting,
-            at,
-            subject: service.cloned().unwrap_or_default(),
-            title: shorten(&self.write_title(), MAX_TITLE_CHARS),
-            detail: name_hosts(hosts),
-            evidence: Some(line.evidence),
-            row: usize::try_from(line.index).ok(),
-            ..Event::default()
+    /// Takes the values that a controller hid from a broker's list of overrides, and cites that list.
+    fn reveal_values(&mut self) {
+        let listed = self.lines.iter().rev().find_map(|line| match &line.notice.fact {
+            Fact::Overrides(overrides) => Some((*line, overrides)),
+            _ => None,
+        });
+        let Some((line, overrides)) = listed else { return };
+        for (name, difference) in &mut self.differences {
+            if difference.is_hidden() {
+                difference.new = overrides.get(*name).map(String::as_str);
+                self.cited = line;
+            }
         }
     }
 }
 
 impl Difference<'_> {
-    fn describe(self, name: &str) -> String {
+    pub fn is_hidden(self) -> bool {
+        self.new == Some(HIDDEN)
+    }
+
+    /// The words that follow the setting's name, such as `set to 2`.
+    pub fn describe(self, name: &str) -> String {
         match [self.old, self.new].map(|value| format_value(name, value?)) {
-            [Some(old), Some(new)] => format!("{name} {old} → {new}"),
-            [None, Some(new)] => format!("{name} set to {new}"),
-            _ if self.new.is_none() => format!("{name} removed"),
-            _ => format!("{name} changed"),
+            [Some(old), Some(new)] => format!("{old} → {new}"),
+            [None, Some(new)] => format!("set to {new}"),
+            _ if self.new.is_none() => "removed".to_owned(),
+            _ => "changed".to_owned(),
         }
     }
 }
@@ -196,11 +185,11 @@ pub(crate) fn list_noticed_changes(
     lines: &[LoggedNotice],
     name_hosts: impl Fn(BTreeSet<&str>) -> String,
 ) -> Vec<Event> {
-    let mut histories: BTreeMap<[&str; 3], History<'_>> = BTreeMap::new();
+    let mut histories: BTreeMap<(&str, &str, &Subject), History<'_>> = BTreeMap::new();
     let mut changes: Vec<Change<'_>> = Vec::new();
     for line in lines {
         let LoggedNotice { notice, origin, is_replayed } = line;
-        let key = [&origin.service, &origin.host, &notice.subject].map(String::as_str);
+        let key = (origin.service.as_str(), origin.host.as_str(), &notice.subject);
         let differences = histories.entry(key).or_default().apply(&notice.fact);
         let Some(differences) = differences.filter(|_| !is_replayed) else { continue };
         // A value that is set, reverted and set again makes three changes.
@@ -208,8 +197,9 @@ pub(crate) fn list_noticed_changes(
         let mut recent = changes.iter_mut().skip(latest.unwrap_or(0));
         match recent.rfind(|change| change.includes(line, &differences)) {
             Some(change) => change.add(line, differences),
-            None => changes.push(Change { cited: line, differences, origins: vec![origin] }),
+            None => changes.push(Change { cited: line, differences, lines: vec![line] }),
         }
     }
-    changes.iter().map(|change| change.to_event(&name_hosts)).collect()
+    changes.iter_mut().for_each(Change::reveal_values);
+    join_commands(changes).iter().map(|command| command.to_event(&name_hosts)).collect()
 }
