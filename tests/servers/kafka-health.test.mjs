@@ -19,7 +19,19 @@ const between = (from, to) => (secs) => Number(secs >= from && secs <= to);
 const series = (broker, name, value, labels = {}) => ({ broker, name, value, labels });
 const partition = (number) => ({ topic: "orders", partition: number });
 
-/** `lines` has the figure of each expected line, by its title. */
+const OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
+const BELOW_MIN_ISR = "kafka_server_replicamanager_underminisrpartitioncount";
+const POOL = "kafka_server_kafkarequesthandlerpool_";
+
+/** Of 240 partitions, `usual` are under-replicated before the onset, and `later` after it. */
+const underReplicate = (usual, later) =>
+  Array.from({ length: 240 }, (_, number) => series(1, "kafka_topic_partition_under_replicated_partition", level(Number(number < usual), Number(number < later)), partition(number)));
+
+// The handlers' idle share falls from 90% to 2%.
+const idleNanos = (secs) => 1e9 * (0.9 * (864000 + Math.min(secs, 0)) + 0.02 * Math.max(secs, 0));
+const busyHandlers = (...own) => ({ series: own, lines: { "The request handlers of mq-1 had little idle time": 0.02 }, text: "2%, normally at least 30%" });
+
+/** `lines` has the last figure of each expected line, by its title. `text` is how a line quotes it, if that is not just the figure. */
 const CASES = {
   "a full disk": {
     series: [
@@ -48,7 +60,36 @@ const CASES = {
     lines: { "Batches for orders were rejected as too large": 500 },
   },
   "a dead controller": { series: [series(3, CONTROLLER, level(1, null))], lines: { "mq-3 stopped reporting as the active controller": 0 } },
-  "an old fault beside a new one": { series: [series(1, DIRECTORIES, () => 2), series(3, DIRECTORIES, level(0, 1))], lines: { "mq-3 took a log directory offline": 1 } },
+  "an old fault beside a new one": { series: [series(1, DIRECTORIES, () => 2), series(3, DIRECTORIES, level(0, 1))], lines: { "mq-3 took a log directory offline": 3 }, text: "3, normally 2" },
+  "a broker's old fault that grows": {
+    series: [series(1, BELOW_MIN_ISR, level(1, 300)), series(2, BELOW_MIN_ISR, level(0, 4))],
+    lines: { "Partitions fell below min ISR": 304 },
+    text: "304, normally 1",
+  },
+  "a cluster's old fault that grows": { series: [series(1, OFFLINE, level(1, 300))], lines: { "Partitions went offline": 300 }, text: "300, normally 1" },
+  "a fault that has shrunk": { series: [series(1, OFFLINE, (secs) => (secs > 180 ? 2 : 300 * (secs >= 0)))], lines: { "Partitions went offline": 2 }, text: "300 at its peak, then 2, normally 0" },
+  "a fault that shrank and ended": {
+    series: [series(1, OFFLINE, (secs) => 300 * between(0, 120)(secs) + 2 * between(150, 180)(secs))],
+    lines: { "Partitions went offline": 0 },
+    text: "300 at its peak, normally 0, last seen at 01:03",
+  },
+  "too many partitions to name": { series: underReplicate(0, 210), lines: { "Under-replicated partitions rose": 210 }, text: "210, normally 0" },
+  "too many partitions to name in the baseline too": { series: underReplicate(205, 240), lines: { "Under-replicated partitions rose": 240 }, text: "240, normally 205" },
+  "too many partitions to name that do not change": { series: underReplicate(210, 210), lines: {} },
+  "a count that varies as it did before": { series: [series(1, BELOW_MIN_ISR, (secs) => (secs < 0 ? 1 + 4 * (secs % 60 === 0) : 6))], lines: {} },
+  "the idle time under Strimzi's rules": busyHandlers(series(1, `${POOL}requesthandleravgidlepercent_count_total`, idleNanos), series(1, `${POOL}requesthandleravgidle_percent`, () => 0.9)),
+  "the idle time of Strimzi's reporter": busyHandlers(series(1, `${POOL}requesthandleravgidlepercent_total`, idleNanos)),
+  "an average idle time with the same name": busyHandlers(series(1, `${POOL}requesthandleravgidlepercent_total`, level(0.9, 0.02))),
+  "the idle time under Bitnami's rules": busyHandlers(series(1, `${POOL}total_requesthandleravgidlepercent_count`, idleNanos)),
+  "the idle time on MSK": busyHandlers(series(1, "kafka_server_KafkaRequestHandlerPool_Count", idleNanos, { name: "RequestHandlerAvgIdlePercent" })),
+  "an idle broker that restarts": {
+    series: [series(1, `${POOL}requesthandleravgidlepercent_count_total`, (secs) => (secs < 0 ? idleNanos(secs) : secs < 90 ? null : 0.9e9 * (secs - 85)))],
+    lines: {},
+  },
+  "a quota under the JMX exporter's example rules": {
+    series: [series(1, "kafka_server_quota_throttle_time", level(0, 390), { resource: "Produce", clientId: "checkout" })],
+    lines: { "mq-1 throttled the writes of checkout": 390 },
+  },
   "a failover, an earlier restart, one odd sample and habitual throttling": {
     series: [
       series(1, CONTROLLER, level(1, null)),
@@ -97,10 +138,10 @@ after(async () => {
 
 async function evaluate(query) {
   const response = await fetch(`${prometheus.url}/api/v1/query?${new URLSearchParams({ query, time: WINDOWS.to })}`);
-  return (await response.json()).data.result.map(({ value }) => Math.round(value[1]));
+  return (await response.json()).data.result.map(({ value }) => Number(Number(value[1]).toFixed(2)));
 }
 
-for (const [cluster, { lines, filter = "" }] of Object.entries(CASES)) {
+for (const [cluster, { lines, text: quote, filter = "" }] of Object.entries(CASES)) {
   test(`the health lines of ${cluster}`, async () => {
     const { page, rest } = await scanStreams(server, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"${filter}` });
     const { moved, failing } = page.services.order;
@@ -108,7 +149,8 @@ for (const [cluster, { lines, filter = "" }] of Object.entries(CASES)) {
     assert.deepEqual(quoted.map(({ title }) => title), Object.keys(lines));
     for (const { title, at, sentences: [{ text, target }] } of quoted) {
       assert.ok([ONSET, ONSET + 30].includes(at / 1e6), `${title} began at ${at}`);
-      assert.equal(Number.parseFloat(text.split(": ")[1]), lines[title]);
+      if (quote) assert.ok(text.includes(`: ${quote}`), text);
+      else assert.equal(Number.parseFloat(text.split(": ")[1]), lines[title]);
       assert.deepEqual(await evaluate(target.query.text), [lines[title]]);
       assert.ok((await rest.call("/analyses/changes")).summary.includes(title));
     }

@@ -97,7 +97,9 @@ pub use queue_map::{
     StageChange, State, Tag, queue_map,
 };
 #[cfg(feature = "readers")]
-pub use queue_map::{EpisodeSearch, RequestQueryKind, RequestSelection, StressPeriod};
+pub use queue_map::{
+    EpisodeSearch, HandlerIdleMetric, RequestQueryKind, RequestSelection, StressPeriod,
+};
 #[cfg(feature = "readers")]
 pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]

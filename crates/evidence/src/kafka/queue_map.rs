@@ -12,6 +12,8 @@ mod coverage;
 #[cfg(feature = "readers")]
 mod episodes;
 mod export;
+#[cfg(feature = "readers")]
+mod handler_idle;
 mod late_rise;
 mod load;
 mod metric;
@@ -34,6 +36,8 @@ pub use coverage::{BrokerSamples, SampleShortfall, ScrapeTimes};
 #[cfg(feature = "readers")]
 pub use episodes::{EpisodeSearch, StressPeriod};
 pub use export::EXPORTER_RULES;
+#[cfg(feature = "readers")]
+pub use handler_idle::HandlerIdleMetric;
 pub use neighbours::{Agreement, Neighbour};
 #[cfg(feature = "readers")]
 pub use query::{RequestQueryKind, RequestSelection};

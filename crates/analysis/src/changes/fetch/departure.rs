@@ -36,8 +36,8 @@ pub(crate) struct Departure {
     pub members: Vec<String>,
     /// The partitions, topics or directories that its series name.
     pub objects: Vec<String>,
-    /// Its labels are those of the cluster, `before_text` is the normal value, and `after` is the
-    /// value at `seen`.
+    /// Its labels are those of the cluster, `before_text` is the usual value, and `after` is the
+    /// worst one.
     pub shift: MetricShift,
     /// When the last member or object became abnormal, if that was well after the first.
     pub spread: Option<Micros>,
@@ -45,12 +45,16 @@ pub(crate) struct Departure {
     pub seen: Micros,
     /// Whether it was still abnormal at the end of the scan. If not, it has recovered or lost its data.
     pub continues: bool,
+    /// Such as `at its peak, then 2`, if the last value differs from the worst.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub peak_note: Option<String>,
 }
 
 impl Departure {
     /// Such as `Offline replicas: 1, normally 0`.
     pub fn quote(&self) -> String {
         let MetricShift { title, before_text, after_text, .. } = &self.shift;
-        format!("{title}: {after_text}, normally {before_text}")
+        let note = self.peak_note.as_ref().map(|note| format!(" {note}")).unwrap_or_default();
+        format!("{title}: {after_text}{note}, normally {before_text}")
     }
 }

@@ -28,7 +28,7 @@ pub(in crate::changes) use entry::{Limit, Meaning, Unit};
 pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;
-pub(in crate::changes) use normal::{Expectation, Figure, Normal};
+pub(in crate::changes) use normal::{Expectation, Figure, Form, MetricNames, Normal};
 pub use title::{describe_metric, find_catalog_title, find_metric_title};
 
 use crate::changes::fetch::labels::Labels;

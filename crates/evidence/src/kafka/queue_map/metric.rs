@@ -10,7 +10,7 @@ use crate::telemetry::spellings::spell_bean;
 /// Prefix for a network thread that has a number but no listener label.
 pub(super) const NUMBERED: &str = "processor ";
 /// An idle value above this is a count of nanoseconds, not a ratio or a percentage.
-const MAX_IDLE_GAUGE: f64 = 1_000.0;
+pub(super) const MAX_IDLE_GAUGE: f64 = 1_000.0;
 
 /// What a series measures. `permille` is a percentile in thousandths, and `unit_ms` converts values to milliseconds.
 #[derive(Clone, Debug, PartialEq)]
@@ -58,12 +58,10 @@ impl Metric {
             Some((_, suffix)) => {
                 series.label("request").and(classify_request_metric(suffix, series))?
             }
-            _ if has("requesthandler") && has("idle") && !has("controllerrequesthandler") => {
-                Self::HandlerIdle {
-                    kind: classify_idle(&name, series),
-                    broker_pool_only: has("brokerrequesthandler"),
-                }
-            }
+            _ if is_handler_idle(&name) => Self::HandlerIdle {
+                kind: classify_idle(&name, series),
+                broker_pool_only: is_of_broker_pool(&name),
+            },
             _ if has("processor") && has("idle") => {
                 let thread = || {
                     find_label(series, "networkprocessor")
@@ -114,6 +112,10 @@ fn find_label<'a>(series: &'a Series, wanted: &str) -> Option<&'a str> {
 fn normalize_name(series: &Series) -> String {
     let name = series.label("__name__").unwrap_or_default().to_ascii_lowercase();
     let Some(bean) = series.label("name").map(str::to_ascii_lowercase) else { return name };
+    fold_bean(name, &bean)
+}
+
+pub(super) fn fold_bean(name: String, bean: &str) -> String {
     match name.rsplit_once('_') {
         None if name.is_empty() => format!("requestmetrics_{bean}"),
         Some((prefix, "value")) => format!("{prefix}_{bean}"),
@@ -171,11 +173,25 @@ fn parse_permille(quantile: &str) -> Option<u16> {
     (1.0..1000.0).contains(&thousandths).then_some(thousandths as u16)
 }
 
+pub(super) fn is_handler_idle(name: &str) -> bool {
+    name.contains("requesthandler")
+        && name.contains("idle")
+        && !name.contains("controllerrequesthandler")
+}
+
+pub(super) fn is_of_broker_pool(name: &str) -> bool {
+    name.contains("brokerrequesthandler")
+}
+
 /// The suffix `_total` is the nanosecond counter in Strimzi's reporter but the one-minute rate in Confluent's rules, so magnitude decides.
 fn classify_idle(name: &str, series: &Series) -> IdleKind {
     if series.points.iter().any(|point| point.value.value() > MAX_IDLE_GAUGE) {
         return IdleKind::Nanoseconds;
     }
+    classify_idle_gauge(name)
+}
+
+pub(super) fn classify_idle_gauge(name: &str) -> IdleKind {
     let averages = [
         ("oneminuterate", 1),
         ("fiveminuterate", 5),

@@ -1,42 +1,35 @@
 //! Writes the queries that test a health signal against its normal value.
 
-use super::course::Spell;
+use super::course::Course;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{
     join_matchers, match_any, match_labels, remove_implied, select, tag, write_label,
 };
 use crate::changes::fetch::samples::Grid;
 use crate::changes::fetch::series::Series;
-use crate::changes::interpret::catalog::{Expectation, Figure, Normal};
+use crate::changes::interpret::catalog::{Expectation, Figure, Form, MetricNames, Normal};
 use crate::changes::interpret::listing::{Listing, SizedMetric};
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
-/// This bounds the response when thousands of partitions fail. The members' own totals still count them.
-pub(super) const MAX_SERIES: usize = 200;
+/// This bounds the response when thousands of partitions fail. The source then computes the total.
+const MAX_SERIES: usize = 200;
 
 /// A health signal in the form that the source has.
 pub(super) struct Check<'a> {
     pub normal: &'a Normal,
-    pub metric: &'a str,
-    matchers: String,
+    pub form: Form<'a>,
     /// The name of its series in a response. Several signals can share one metric.
     tag: String,
 }
 
 impl<'a> Check<'a> {
     pub fn list(listing: &'a Listing, metrics: &[SizedMetric<'a>]) -> Vec<Self> {
-        let names: BTreeMap<String, &str> = metrics
-            .iter()
-            .map(|(name, _)| (name.to_lowercase().replace('.', "_"), *name))
-            .collect();
+        let names = MetricNames::new(metrics.iter().map(|(name, _)| *name));
         let find = |(position, normal): (usize, &'a Normal)| {
             if let Expectation::Counterpart(other) = &normal.expect {
-                names.get(other)?;
+                names.find(other)?;
             }
-            normal.list_forms().into_iter().find_map(|form| {
-                let metric = *names.get(&form.metric.to_lowercase())?;
-                Some(Self { normal, metric, matchers: form.matchers, tag: position.to_string() })
-            })
+            Some(Self { normal, form: normal.find_form(&names)?, tag: position.to_string() })
         };
         listing.catalog.normals.iter().enumerate().filter_map(find).collect()
     }
@@ -46,9 +39,14 @@ impl<'a> Check<'a> {
         series.iter().filter(|one| one.name == self.tag)
     }
 
+    /// Whether the response may lack some of its series.
+    pub fn is_cut_off(&self, series: &[Series]) -> bool {
+        self.pick(series).count() >= MAX_SERIES
+    }
+
     /// Whether the other metric's name starts with the same word.
     pub fn is_of_same_software(&self, metric: &str) -> bool {
-        metric.split(['_', '.']).next() == self.metric.split(['_', '.']).next()
+        metric.split(['_', '.']).next() == self.form.metric.split(['_', '.']).next()
     }
 
     /// Selects the abnormal samples, or for [`Expectation::OneMember`] those of the role's holder.
@@ -57,43 +55,72 @@ impl<'a> Check<'a> {
         tag(&format!("topk({MAX_SERIES}, max without (quantile) ({test}))"), &self.tag)
     }
 
-    /// The query that returns a departure's figure.
+    /// Selects the figure of each cluster while it is abnormal. `examples` show which labels the series have.
+    pub fn write_totals(&self, filter: &str, examples: &[&Course], grid: Grid) -> String {
+        let clusters = examples.iter().flat_map(|course| course.cluster.keys());
+        let clusters: BTreeSet<&str> = clusters.map(String::as_str).collect();
+        let subject = self.list_subject_labels(examples);
+        tag(&self.combine(&self.write_test(filter, grid), &clusters, &subject), &self.tag)
+    }
+
+    /// The query that returns the figure of the `counted` courses, or with `is_of_all` that of all
+    /// series that have such labels.
     pub fn write_figure(
         &self,
         filter: &str,
         cluster: &Labels,
-        spells: &[Spell<'_>],
+        counted: &[&Course],
+        is_of_all: bool,
         grid: Grid,
     ) -> String {
         let mut filter = join_matchers(&remove_implied(filter, cluster), &match_labels(cluster));
         if self.normal.expect == Expectation::OneMember {
             return format!("sum({}) or vector(0)", self.write_values(&filter, grid));
         }
-        let mut labels = Vec::from_iter(self.normal.object.iter().map(String::as_str));
-        if self.normal.figure != Figure::Count || labels.is_empty() {
-            labels.extend(spells.first().map(|spell| spell.course.member_label.as_str()));
-        }
-        labels.retain(|label| spells.iter().any(|spell| spell.course.labels.contains_key(*label)));
-        for label in &labels {
-            let values = spells.iter().map(|spell| spell.course.labels.get(*label));
+        let subject = self.list_subject_labels(counted);
+        for label in subject.iter().filter(|_| !is_of_all) {
+            let values = counted.iter().map(|course| course.labels.get(*label));
             let values = values.map(|value| value.map_or("", String::as_str)).collect();
             filter = join_matchers(&filter, &match_any(label, &values, ""));
         }
-        let subject = Vec::from_iter(labels.into_iter().map(write_label)).join(", ");
-        let values = self.write_values(&filter, grid);
+        let series = if self.normal.figure == Figure::Count {
+            self.write_test(&filter, grid)
+        } else {
+            self.write_values(&filter, grid)
+        };
+        self.combine(&series, &BTreeSet::new(), &subject)
+    }
+
+    /// The labels that tell apart what the figure adds up or compares.
+    fn list_subject_labels<'s>(&'s self, courses: &[&'s Course]) -> Vec<&'s str> {
+        let mut labels: Vec<&str> = self.normal.object.iter().map(String::as_str).collect();
+        if self.normal.figure != Figure::Count || labels.is_empty() {
+            labels.extend(courses.first().map(|course| course.member_label.as_str()));
+        }
+        labels.retain(|label| courses.iter().any(|course| course.labels.contains_key(*label)));
+        labels
+    }
+
+    /// Reduces `series` to one figure for each set of the labels `kept`.
+    fn combine(&self, series: &str, kept: &BTreeSet<&str>, subject: &[&str]) -> String {
+        let mut labels: Vec<String> = kept.iter().map(|label| write_label(label)).collect();
+        let by =
+            if kept.is_empty() { String::new() } else { format!(" by ({}) ", labels.join(", ")) };
+        labels.extend(subject.iter().map(|label| write_label(label)));
+        let each = labels.join(", ");
         match self.normal.figure {
-            Figure::Sum => format!("sum(max by ({subject}) ({values}))"),
-            Figure::Highest | Figure::Percentile => format!("max({values})"),
-            Figure::Lowest => format!("min({values})"),
-            Figure::Count => {
-                format!("count(max by ({subject}) ({}))", self.write_test(&filter, grid))
-            }
+            Figure::Sum => format!("sum{by}(max by ({each}) ({series}))"),
+            Figure::Count => format!("count{by}(max by ({each}) ({series}))"),
+            Figure::Highest | Figure::Percentile => format!("max{by}({series})"),
+            Figure::Lowest => format!("min{by}({series})"),
         }
     }
 
     fn write_values(&self, filter: &str, grid: Grid) -> String {
-        let selector = select(self.metric, &join_matchers(filter, &self.matchers));
-        if self.normal.expect == Expectation::NoIncrease {
+        let selector = select(self.form.metric, &join_matchers(filter, &self.form.matchers));
+        if let Some(idle) = &self.form.handler_idle {
+            idle.write_share(&selector, &grid.sample(&selector), grid.figure_secs())
+        } else if self.normal.expect == Expectation::NoIncrease {
             format!("rate({selector}[{}s])", grid.figure_secs())
         } else {
             grid.sample(&selector)

@@ -3,8 +3,7 @@
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::samples::Grid;
 use crate::changes::fetch::series::Points;
-use crate::changes::interpret::catalog::Figure;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// One missed scrape does not end a spell.
 const MAX_GAP_STEPS: i64 = 2;
@@ -15,7 +14,7 @@ const MIN_ENDED_SECS: i64 = 45;
 /// An onset is estimated up to this much too late.
 const RECENT_SECS: i64 = 300;
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subject {
     pub member: String,
     /// Empty if the signal is about the member as a whole.
@@ -29,7 +28,9 @@ pub(super) struct Course {
     /// The labels of one of its series.
     pub labels: Labels,
     pub member_label: String,
-    values: BTreeMap<i64, f64>,
+    /// The labels that tell its cluster from others.
+    pub cluster: Labels,
+    pub values: BTreeMap<i64, f64>,
 }
 
 /// The last unbroken time for which a subject was abnormal, in seconds.
@@ -63,9 +64,29 @@ impl Course {
             || 2 * lengths.iter().sum::<i64>() > grid.baseline.end - grid.baseline.start
     }
 
-    /// `None` if it has no spell that counts. A single sample does not, unless the steps are long.
-    pub fn find_spell<'a>(&'a self, subject: &'a Subject, grid: Grid) -> Option<Spell<'a>> {
-        let times = Vec::from_iter(self.values.range(..=grid.recent.end).map(|(at, _)| *at));
+    /// The value up to which a routine course is as usual: its highest in the baseline, plus as much
+    /// as it varied there. So a count that stood still is news as soon as it rises, while a rate or a
+    /// delay, which drifts, must double.
+    pub fn find_usual_limit(&self, is_count: bool, grid: Grid) -> f64 {
+        let baseline = self.values.range(grid.baseline.start..=grid.baseline.end);
+        let values: Vec<f64> = baseline.map(|(_, value)| *value).collect();
+        let highest = values.iter().copied().fold(0.0, f64::max);
+        let never_recovered = values.len() + 1 >= grid.baseline.times().count();
+        let lowest = values.iter().copied().fold(highest, f64::min);
+        2.0 * highest - if is_count && never_recovered { lowest } else { 0.0 }
+    }
+
+    /// `None` if it has no spell above the `limit` that counts. A single sample does not, unless the
+    /// steps are long.
+    pub fn find_spell<'a>(
+        &'a self,
+        subject: &'a Subject,
+        limit: Option<f64>,
+        grid: Grid,
+    ) -> Option<Spell<'a>> {
+        let samples = self.values.range(..=grid.recent.end);
+        let unusual = samples.filter(|(_, value)| limit.is_none_or(|limit| **value > limit));
+        let times: Vec<i64> = unusual.map(|(at, _)| *at).collect();
         split(&times, grid).rev().find_map(|times| {
             let (first, seen) = (*times.first()?, *times.last()?);
             let began = (first != grid.recent.start).then_some(first);
@@ -106,22 +127,4 @@ impl Spell<'_> {
 
 fn split(times: &[i64], grid: Grid) -> impl DoubleEndedIterator<Item = &[i64]> {
     times.chunk_by(move |one, next| next - one <= MAX_GAP_STEPS * grid.recent.step)
-}
-
-/// The figure of all spells at one time.
-pub(super) fn combine(figure: Figure, spells: &[Spell<'_>], at: i64) -> Option<f64> {
-    let values = spells.iter().filter_map(|spell| spell.course.values.get(&at).copied());
-    match figure {
-        Figure::Sum => Some(values.sum()),
-        Figure::Highest | Figure::Percentile => values.reduce(f64::max),
-        Figure::Lowest => values.reduce(f64::min),
-        Figure::Count => {
-            let current = spells.iter().filter(|spell| spell.course.values.contains_key(&at));
-            // Several members may report the same object.
-            let names = current.map(|Spell { subject, .. }| {
-                if subject.object.is_empty() { &subject.member } else { &subject.object }
-            });
-            Some(BTreeSet::from_iter(names).len() as f64)
-        }
-    }
 }

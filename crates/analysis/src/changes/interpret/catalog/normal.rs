@@ -5,14 +5,21 @@ use crate::changes::fetch::departure::Concern;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::join_matchers;
 use evidence::display::format_value;
+use evidence::kafka::HandlerIdleMetric;
 use evidence::telemetry::spellings::list_spellings;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(in crate::changes) struct Normal {
     /// Metrics or JMX beans, each with optional matchers in braces. Their case does not matter.
+    #[serde(default)]
     names: Vec<Limit>,
+    /// Whether it is the idle share of Kafka's request handlers. That signal needs no `names`, because
+    /// the request path knows its forms.
+    #[serde(default)]
+    is_handler_idle: bool,
     pub concern: Concern,
     #[serde(default)]
     pub expect: Expectation,
@@ -62,28 +69,61 @@ pub(in crate::changes) enum Figure {
     Percentile,
 }
 
-/// One form in which a source may have a health signal.
-pub(in crate::changes) struct Form {
-    pub metric: String,
+/// The form in which a source has a health signal.
+pub(in crate::changes) struct Form<'a> {
+    pub metric: &'a str,
     pub matchers: String,
+    pub handler_idle: Option<HandlerIdleMetric>,
+}
+
+/// The metrics of a source, by their names in lower case and without dots.
+pub(in crate::changes) struct MetricNames<'a>(BTreeMap<String, &'a str>);
+
+impl<'a> MetricNames<'a> {
+    pub fn new(names: impl Iterator<Item = &'a str>) -> Self {
+        Self(names.map(|name| (Self::normalize(name), name)).collect())
+    }
+
+    pub fn find(&self, name: &str) -> Option<&'a str> {
+        self.0.get(&Self::normalize(name)).copied()
+    }
+
+    fn normalize(name: &str) -> String {
+        name.to_lowercase().replace('.', "_")
+    }
 }
 
 impl Normal {
-    /// In order of preference.
-    pub fn list_forms(&self) -> Vec<Form> {
-        let mut forms = Vec::new();
-        for Limit { metric, when } in &self.names {
+    /// The best form that the source has.
+    pub fn find_form<'a>(&self, available: &MetricNames<'a>) -> Option<Form<'a>> {
+        if self.is_handler_idle {
+            let idle = HandlerIdleMetric::choose(available.0.values().copied())?;
+            let metric = available.find(idle.name())?;
+            return Some(Form { metric, matchers: idle.write_matcher(), handler_idle: Some(idle) });
+        }
+        self.names.iter().find_map(|Limit { metric, when }| {
             let matchers = String::from(when.clone());
+            let find = |name: &str, matchers: String| {
+                Some(Form { metric: available.find(name)?, matchers, handler_idle: None })
+            };
             let spellings = list_spellings(metric);
             if spellings.is_empty() {
-                forms.push(Form { metric: metric.clone(), matchers: matchers.clone() });
+                return find(metric, matchers);
             }
-            forms.extend(spellings.into_iter().map(|spelling| Form {
-                matchers: join_matchers(&spelling.matcher, &matchers),
-                metric: spelling.metric,
-            }));
-        }
-        forms
+            spellings.iter().find_map(|spelling| {
+                find(&spelling.metric, join_matchers(&spelling.matcher, &matchers))
+            })
+        })
+    }
+
+    /// Whether every member that reports the signal gives the figure of the whole cluster.
+    pub fn is_cluster_wide(&self) -> bool {
+        self.figure == Figure::Highest && self.object.is_empty()
+    }
+
+    /// Whether the figure is a total of the cluster, rather than the value of one series.
+    pub fn is_total(&self) -> bool {
+        matches!(self.figure, Figure::Sum | Figure::Count) || self.is_cluster_wide()
     }
 
     /// Empty if the series has none of the labels. JMX puts a path in quotation marks.

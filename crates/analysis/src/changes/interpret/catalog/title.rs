@@ -82,10 +82,9 @@ pub fn find_metric_title(name: &str, custom: &CustomEntries) -> Option<String> {
 /// The title of a health signal whose figure is the metric's own value.
 fn find_health_title(catalog: &Catalog, name: &str) -> Option<String> {
     let mut normals = catalog.normals.iter().filter(|normal| normal.figure != Figure::Count);
-    let normal = normals.find(|normal| {
-        let mut forms = normal.list_forms().into_iter();
-        forms.any(|form| form.matchers.is_empty() && form.metric.eq_ignore_ascii_case(name))
-    })?;
+    let names = super::MetricNames::new(std::iter::once(name));
+    let normal = normals
+        .find(|normal| normal.find_form(&names).is_some_and(|form| form.matchers.is_empty()))?;
     Some(normal.title.clone())
 }
 
