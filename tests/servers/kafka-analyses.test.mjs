@@ -162,7 +162,7 @@ test("the analyses on written samples", async (t) => {
 
   await t.test("lag that has drained is shown at its peak", async (t) => {
     const { run, call } = await investigate(t, server);
-    assert.match((await run("consumer_groups", minutes(15, 60))).summary, /Most lag: billing \(3\)\..* Peak lag: billing \(900\) at 1 Mar 2024 10:38/);
+    assert.match((await run("consumer_groups", minutes(15, 60))).summary, /Most lag: billing \(3\)\..* Peak total lag: billing \(900\) at 1 Mar 2024 10:38/);
     await call("run_query", { query: "kafka_consumergroup_lag", ...minutes(15, 60) });
     assert.match((await call("analyze_consumer_groups")).summary, /^1 Mar 2024 10:38:00 UTC.*Most lag: billing \(900\)/);
   });

@@ -86,12 +86,12 @@ test("a Kafka incident follows the present without any setup", async (context) =
 
   await context.test("stopped offsets are reported only while they last", async () => {
     const during = await readAt("07:19:00", "consumer_groups");
-    assert.match(describe(during), /fraud-scorer \(3,893\).* Offsets have stopped while messages wait: fraud-scorer/);
+    assert.match(describe(during), /fraud-scorer \(3,893\).* where fraud-scorer lags, .* have stood still/);
     const after = describe(await readAt("07:26:00", "consumer_groups"));
-    assert.match(after, /fraud-scorer \(44\).* Peak lag .*\(7,078\)/);
-    assert.doesNotMatch(after, /stopped/);
+    assert.match(after, /fraud-scorer \(44\).* Peak total lag .*\(7,078\)/);
+    assert.doesNotMatch(after, /stood still|lags/);
     assert.match((await loadWorst("consumer_groups")).headline, /7,078/);
-    assert.match(readDraft(await store(ada, "consumer_groups", during)).text, /07:19:00 UTC.*\(3,893\).* Offsets have stopped/);
+    assert.match(readDraft(await store(ada, "consumer_groups", during)).text, /07:19:00 UTC.*\(3,893\).* have stood still/);
   });
 
   await context.test("an unrelated redaction leaves the stored brokers live", async () => {

@@ -139,15 +139,15 @@ test("a lost broker is named, and offsets that go unreported have not stopped", 
 for (const [job, { offset }] of Object.entries(EXPORTERS)) {
   test(`the lag from ${job} belongs to its group, in the scan and on Consumer groups`, async () => {
     const { slug, lead } = await scan(job, /^billing stands out\..*$/);
-    assert.match(lead.signals.find(({ kind }) => kind === "lag").text, /^Lag \(orders\) rose to 6,000 messages, from 0( messages)?$/);
+    assert.match(lead.signals.find(({ kind }) => kind === "lag").text, /^Total lag \(orders\) rose to 6,000 messages, from 0( messages)?$/);
 
     await server.ada.send("query-consumer-groups", { slug, stream: METRICS, from: WINDOWS.healthy_from, to: WINDOWS.to, only: `cluster="${job}"` });
     const summary = await until("the groups", async () => {
       const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
       const text = view.snapshot?.summary;
-      return (!offset || text?.includes("Offsets have stopped")) && text;
+      return (!offset || text?.includes("where billing lags")) && text;
     });
     assert.match(summary, /Most lag: billing \(6,000\)/);
-    if (offset) assert.match(summary, /messages wait: billing on 2 partitions since [^;]+$/);
+    if (offset) assert.match(summary, /On 2 partitions of orders, where billing lags, writes stayed near 10\/s, and commits, normally 10\/s, have stood still since [^.]+\.$/);
   });
 }

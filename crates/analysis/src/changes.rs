@@ -61,6 +61,7 @@ pub(crate) use find::logs::find_service;
 pub(crate) use scope::{Marker, Reporter, Surveyor};
 pub(crate) use view::health::HealthLead;
 pub(crate) use word::log_sentence::describe as describe_pattern;
+pub(crate) use word::wording::format_figure;
 
 use crate::framework::registry::{Analysis, Context, Source, with_details};
 use crate::framework::scan_scope::resolve_scope;

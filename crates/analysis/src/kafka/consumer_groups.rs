@@ -2,20 +2,25 @@
 
 pub(super) mod answer;
 mod exporter;
+mod flow;
+mod lag_title;
 mod live;
+mod offsets;
 mod present;
 mod proof;
 mod queries;
-mod stalls;
 
+pub use lag_title::title_lag;
 pub use live::LiveQueries;
 pub use queries::run_queries;
 
 use crate::files::readers::groups::{Group, LagTotals};
 use crate::files::report::Report;
-use crate::framework::registry::{Analysis, BlobContent, Context, Source, with_details};
+use crate::framework::registry::{
+    Analysis, BlobContent, Context, EvidenceStore, Source, with_details,
+};
 use crate::framework::selection::{
-    captured_at, find_impact, format_label, parse_evidence_id, query_of,
+    captured_at, find_impact, format_label, parse_evidence_id, query_of, series_of, step_of,
 };
 use crate::kafka::clusters::find_other_clusters;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
@@ -26,10 +31,12 @@ use api::records::{Choice, RunStarted};
 use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
+use flow::{Comparison, Flow};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Pin;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::proof::{Claim, Proof};
+use ledger::rules::onset;
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
 
@@ -122,8 +129,8 @@ pub async fn analyze(
                 page.params.group.clone_from(&group.name);
                 let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
                 let peak = describe_peak(context, history, &reading).await;
-                let stalls = describe_stalls(context, &reading).await;
-                for sentence in stalls.into_iter().chain(peak) {
+                let offsets = describe_offsets(context, &reading).await;
+                for sentence in offsets.into_iter().chain(peak) {
                     snapshot.summary.push(' ');
                     snapshot.summary.push_str(&sentence);
                 }
@@ -180,22 +187,39 @@ async fn describe_peak(
     let shown = reading.groups.first().and_then(|group| reading.totals.find(group)).unwrap_or(0);
     (lag > shown as f64).then(|| {
         let (lag, at) = (format_value(lag, ""), at.day_time());
-        format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
+        format!("Peak total lag: {group} ({lag}) at {at} UTC, from {id}.")
     })
 }
 
-/// The offsets that had stopped at the time of the reading, from the newest evidence of that time.
-async fn describe_stalls(context: &dyn Context, reading: &Reading) -> Option<String> {
-    let state = context.evidence().state();
-    let at = reading.at;
+/// What the offsets did up to the time of the reading, from the newest evidence of that time.
+async fn describe_offsets(context: &dyn Context, reading: &Reading) -> Vec<String> {
+    let (store, at) = (context.evidence(), reading.at);
+    let state = store.state();
     let others = find_other_clusters(state, reading.id);
     let is_usable = |id: EvidenceId| is_active(state, id) && !others.contains(&id);
-    let id = (state.primary_evidence_except_checks())
-        .rfind(|record| stalls::covers(record, at) && is_usable(record.id))?
-        .id;
-    let read = move |blob: BlobContent<'_>| stalls::find(blob, at);
-    let found = context.evidence().parse(id, read).await.ok()?;
-    stalls::describe(&found, id)
+    let newest = (state.primary_evidence_except_checks())
+        .rfind(|record| offsets::covers(record, at) && is_usable(record.id))
+        .map(|record| record.id);
+    let Some(id) = newest else { return Vec::new() };
+    let flows = read_flows(store, id, &reading.groups, at, onset(state)).await;
+    flow::describe_flows(&flows, Some(id))
+}
+
+/// Empty if the evidence of the offsets cannot be read.
+async fn read_flows(
+    store: &dyn EvidenceStore,
+    id: EvidenceId,
+    groups: &[Group],
+    at: Micros,
+    onset: Option<Micros>,
+) -> Vec<Flow> {
+    let groups = groups.to_vec();
+    let read = move |blob: BlobContent<'_>| {
+        let (query, series) = series_of(blob)?;
+        let comparison = Comparison { at, onset, step_secs: step_of(&query)?.into() };
+        Some(flow::list_flows(&series, &groups, comparison))
+    };
+    store.parse(id, read).await.unwrap_or_default()
 }
 
 /// Sorts the groups by lag, the most first.

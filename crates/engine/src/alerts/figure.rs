@@ -14,6 +14,7 @@ use crate::parsing::StoredEvidence;
 use crate::queries::effects::series_of;
 use analysis::changes::find_metric_title;
 use analysis::framework::registry::EvidenceStore;
+use analysis::kafka::consumer_groups::title_lag;
 use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::display::format_value;
@@ -112,7 +113,8 @@ impl Engine {
         let described = state.find_description(id).map(|description| description.title);
         let described = described.filter(|title| !title.is_empty());
         summary.title = title_line_with(&query.ask, labels, |metric| {
-            find_metric_title(metric, &custom).or_else(|| described.clone())
+            let lag = title_lag(query.ask.text(), labels).map(str::to_owned);
+            lag.or_else(|| find_metric_title(metric, &custom)).or_else(|| described.clone())
         });
         summary.evidence = Some(id);
         Ok(summary)

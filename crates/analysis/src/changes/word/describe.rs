@@ -249,12 +249,16 @@ impl Describer<'_> {
             .sum()
     }
 
-    /// The labels that its series share, without those of instances.
+    /// The labels that its series share, without those of instances, and without the topic that its key has.
     fn find_labels(&self, Track { key, members, entry, .. }: &Track<'_>) -> Labels {
-        match members.first().filter(|member| member.raw.is_picked) {
-            Some(picked) => picked.identity.keep_lasting(entry, picked.labels, &self.listing.roles),
-            None => key.scope.clone(),
+        let Some(picked) = members.first().filter(|member| member.raw.is_picked) else {
+            return key.scope.clone();
+        };
+        let mut labels = picked.identity.keep_lasting(entry, picked.labels, &self.listing.roles);
+        if let Some(topic) = entry.find_topic(picked.labels).filter(|_| key.messages.is_some()) {
+            labels.remove(topic.name);
         }
+        labels
     }
 
     /// Those of its labels that tell the track from others of its metric, the most telling first.

@@ -74,6 +74,9 @@ pub(super) fn write_title(track: &Track<'_>) -> String {
         quote_metric(track)
     } else if key.measure == Measure::Share {
         format!("Failures of {}", decapitalize(&fill_in(&entry.title, track)))
+    } else if key.measure == Measure::Total && !entry.title.starts_with("Total") {
+        // The metric may be that of one partition, but the track adds them up.
+        format!("Total {}", decapitalize(&fill_in(&entry.title, track)))
     } else {
         fill_in(&entry.title, track)
     };

@@ -1,9 +1,9 @@
 //! The group that a first look names: the one whose lag has alerted, or else one that stopped around
 //! the onset.
 
-use super::NAME;
-use super::stalls::{self, Stall};
-use crate::framework::registry::BlobContent;
+use super::flow::{Flow, find_lag_limit, find_median};
+use super::{NAME, exporter, read_flows};
+use crate::files::readers::groups::Group;
 use crate::framework::selection::series_of;
 use crate::kafka::answers::{Fault, Line, Look, cite};
 use evidence::display::format_value;
@@ -11,67 +11,82 @@ use evidence::reading::Series;
 use evidence::time::Micros;
 use url::form_urlencoded;
 
-/// Lag swings by less than this factor between two commits.
-const MIN_GROWTH: f64 = 3.0;
+/// A lag that has not reached its peak for this long has stopped growing, whatever the scrape interval.
+const PAST_PEAK_SECS: i64 = 120;
 
 struct Rise<'a> {
     group: &'a str,
     /// The median before the window.
     usual: f64,
     peak: f64,
+    peak_at: Micros,
     began: Option<Micros>,
 }
 
 pub(in crate::kafka) async fn find_line(look: Look<'_>) -> Option<Line> {
-    let evidence = look.find_query(NAME, "history")?;
-    let (_, series) = look.store.parse(evidence, series_of).await.ok()?;
-    let stalls = list_stalls(look).await.unwrap_or_default();
-    let find_stall = |group: &str| stalls.iter().find(|stall| stall.group == group);
+    let (history, snapshot) = (look.find_query(NAME, "history")?, look.find_query(NAME, "")?);
+    let (_, series) = look.store.parse(history, series_of).await.ok()?;
+    let mut rises: Vec<Rise<'_>> =
+        series.iter().filter_map(|lag| measure_rise(lag, look.window.start)).collect();
+    if rises.is_empty() {
+        return None;
+    }
+    let reading = look.store.parse(snapshot, |blob| exporter::read(blob, None)).await;
+    let groups = reading.map(|reading| reading.groups).unwrap_or_default();
+    let flows = list_flows_at(look, &groups, look.window.end).await;
+    let find_stop = |group: &str| flows.iter().find(|flow| flow.group == group)?.stop;
     let around_onset = look.earliest_onset()..=look.latest_onset();
-    let is_wanted = |rise: &Rise<'_>| {
+    rises.retain(|rise| {
         if look.alert.is_about_lag {
             look.alert.group.as_ref().is_none_or(|group| group == rise.group)
         } else {
-            find_stall(rise.group).is_some_and(|stall| around_onset.contains(&stall.since))
+            find_stop(rise.group).is_some_and(|stop| around_onset.contains(&stop.began))
         }
-    };
-    let rises = series.iter().filter_map(|lag| measure_rise(lag, look.window.start));
-    let Rise { group, usual, peak, began } =
-        rises.filter(is_wanted).max_by(|one, other| one.peak.total_cmp(&other.peak))?;
-    let (event, began) = match find_stall(group) {
-        Some(stall) => {
-            (format!("stopped committing on {}", stall.name_partitions()), Some(stall.since))
-        }
-        None => ("fell behind".to_owned(), began),
-    };
-    let [usual, peak] = [usual, peak].map(|lag| format_value(lag, ""));
+    });
+    let Rise { group, usual, peak, peak_at, began } =
+        rises.into_iter().max_by(|one, other| one.peak.total_cmp(&other.peak))?;
+    let stop = find_stop(group);
+    // What the offsets did after the peak does not account for the lag.
+    let is_past = stop.is_none() && peak_at.plus_secs(PAST_PEAK_SECS) < look.window.end;
+    let flows = if stop.is_some() { flows } else { list_flows_at(look, &groups, peak_at).await };
+    let flow = flows.into_iter().find(|flow| flow.group == group);
+
     let name: String = form_urlencoded::byte_serialize(group.as_bytes()).collect();
-    let fact = format!("Its total lag rose to {peak} messages, from {usual}");
-    let page = format!("consumer-groups?of={}&group={name}", look.find_query(NAME, "")?);
+    let page = format!("consumer-groups?of={snapshot}&group={name}");
+    let mut sentences = Vec::new();
+    if let Some((flow, offsets)) = flow.as_ref().zip(look.find_query(NAME, "offsets")) {
+        let mut text = flow.describe();
+        if is_past {
+            text += &format!(", as of the lag's peak at {} UTC", look.window.format_time(peak_at));
+        }
+        sentences.push(cite(text, offsets, &page));
+    }
+    let [usual, peak] = [usual, peak].map(|lag| format_value(lag, ""));
+    let total = format!("The group's total lag rose to {peak} messages, from {usual}");
+    sentences.push(cite(total, history, &page));
+    let title = flow.and_then(|flow| flow.write_title());
     Some(Line {
         fault: if look.alert.is_about_lag { Fault::LaggingGroup } else { Fault::StoppedGroup },
         subject: group.to_owned(),
-        title: format!("Consumer group {group} {event}"),
-        sentences: vec![cite(fact, evidence, &page)],
-        began,
+        title: title.unwrap_or_else(|| format!("Consumer group {group} has more lag than usual")),
+        sentences,
+        began: stop.map(|stop| stop.began).or(began),
         page,
     })
 }
 
-async fn list_stalls(look: Look<'_>) -> Option<Vec<Stall>> {
-    let end = look.window.end;
-    let read = move |blob: BlobContent<'_>| stalls::find(blob, end);
-    look.store.parse(look.find_query(NAME, "offsets")?, read).await.ok()
+/// Empty if the exporter has no offsets.
+async fn list_flows_at(look: Look<'_>, groups: &[Group], at: Micros) -> Vec<Flow> {
+    let Some(offsets) = look.find_query(NAME, "offsets") else { return Vec::new() };
+    read_flows(look.store, offsets, groups, at, Some(look.window.start)).await
 }
 
 /// `None` unless the lag has clearly grown since `start`.
 fn measure_rise(lag: &Series, start: Micros) -> Option<Rise<'_>> {
     let points = || lag.points.iter().filter(|point| point.value.value().is_finite());
     let earlier = points().filter(|point| point.at < start);
-    let mut before: Vec<f64> = earlier.map(|point| point.value.value()).collect();
-    before.sort_by(f64::total_cmp);
-    let usual = *before.get(before.len() / 2)?;
-    let limit = MIN_GROWTH * usual.max(1.0);
+    let usual = find_median(earlier.map(|point| point.value.value()))?;
+    let limit = find_lag_limit(usual);
     let raised = points().filter(|point| point.at >= start && point.value.value() > limit);
     let peak = raised.max_by(|one, other| one.value.value().total_cmp(&other.value.value()))?;
     let up_to_peak = points().rev().skip_while(|point| point.at > peak.at);
@@ -80,6 +95,7 @@ fn measure_rise(lag: &Series, start: Micros) -> Option<Rise<'_>> {
         group: lag.label("consumergroup")?,
         usual,
         peak: peak.value.value(),
+        peak_at: peak.at,
         began: first.map(|point| point.at),
     })
 }

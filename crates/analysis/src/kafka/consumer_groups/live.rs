@@ -1,12 +1,12 @@
 //! Reads the consumer groups of the present, and draws them for their page.
 
 use super::exporter::{Exported, find_peak_in, read_series};
+use super::flow::{Comparison, describe_flows, list_flows};
 use super::present::{
     MAX_BARS, describe_lag, describe_worst_partition, group_table, list_bars, list_problems,
     partition_table,
 };
 use super::queries::{Queries, write_queries};
-use super::stalls;
 use crate::files::readers::groups::LagTotals;
 use crate::framework::selection::step_of;
 use api::kafka_readings::{DrawnChart, PageReading};
@@ -55,14 +55,16 @@ impl LiveQueries {
         let furthest_behind = groups.first()?;
         let (offsets, lags): (Vec<_>, Vec<_>) =
             history.into_iter().partition(|one| one.label("partition").is_some());
-        let stalls = stalls::find_in(&offsets, step_of(query)?.into(), at).unwrap_or_default();
+        let comparison = Comparison { at, onset: Some(onset), step_secs: step_of(query)?.into() };
+        let flows = list_flows(&offsets, &groups, comparison);
 
         let mut reading = PageReading::default();
         reading.at = at;
         reading.headline = describe_lag(&groups, LagTotals::NONE);
-        reading.has_warning = !stalls.is_empty() || furthest_behind.total_lag().is_none();
+        reading.has_warning =
+            flows.iter().any(|flow| flow.stop.is_some()) || furthest_behind.total_lag().is_none();
         reading.caveats.extend(describe_worst_partition(furthest_behind));
-        reading.caveats.extend(stalls::describe_uncited(&stalls).map(|text| text + "."));
+        reading.caveats.extend(describe_flows(&flows, None));
         if let Some((group, peak_at, lag)) = find_peak_in(&lags, Window::new(onset, at)) {
             let is_past = lag > furthest_behind.total_lag().unwrap_or(0) as f64;
             // The worst moment may lie before a history that does not reach back to the onset.
@@ -72,7 +74,9 @@ impl LiveQueries {
                 [onset.max(query.window.start), peak_at].map(|time| time.clock_on(at));
             let lag = format_value(lag, "");
             reading.caveats.extend(
-                is_past.then(|| format!("Peak lag since {since}: {group} ({lag}) at {time} UTC.")),
+                is_past.then(|| {
+                    format!("Peak total lag since {since}: {group} ({lag}) at {time} UTC.")
+                }),
             );
         }
         reading.caveats.extend(list_problems(&groups, shows_commits, member_caveat));

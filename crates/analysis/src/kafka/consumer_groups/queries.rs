@@ -1,6 +1,6 @@
 //! Queries an exporter's consumer group metrics.
 
-use super::stalls;
+use super::offsets::{self, Vectors};
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
 use crate::kafka::clusters::check_one_cluster;
@@ -67,7 +67,10 @@ pub(super) fn write_queries(names: &[String], matchers: &str) -> Option<Queries>
     if let Some(offset) = exporter.offset.map(select) {
         // `or` ignores metric names, so the offsets need a label of their own.
         snapshot.push(format!(r#"label_replace({offset}, "kind", "offset", "", "")"#));
-        offsets = Some(stalls::write_query(&add_standard_labels(offset, exporter), &lag));
+        let committed = add_standard_labels(offset, exporter);
+        let last_lag = add_standard_labels(format!("{} @ end()", select(exporter.lag)), exporter);
+        let vectors = Vectors { committed: &committed, lag: &lag, last_lag: &last_lag };
+        offsets = Some(offsets::write_query(&vectors));
     }
     let lag_metric = format!("{prefix}{}", exporter.lag);
     Some(Queries { exporter, lag_metric, history, offsets, snapshot: snapshot.join(" or ") })
