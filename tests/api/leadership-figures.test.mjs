@@ -1,9 +1,14 @@
 // The chart of leadership in a report and among the steps of a hypothesis. Expected values follow from the counts that the source gives.
 
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
+import { seal } from "../support/bundles.mjs";
+import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -67,7 +72,7 @@ test("a range limits the headline and the counts", async () => {
   assert.doesNotMatch(toText(await show(`![](E-1?from=${at(25)}&to=${at(35)})`)), /\b60\b/);
   await show(`![](E-1?from=${at(12)}&to=${at(18)})`);
   assert.match(await read("post-mortem.md"), /at 10 Sep 13:1[2-7]\. ash: 60; elm: 24; fir: 20; oak: 16; Even share 30\./);
-  assert.match(await show(`![](E-1?from=${at(50)}&to=${at(55)})`), /its range has no data/);
+  assert.match(await show(`![](E-1?from=${at(50)}&to=${at(55)})`), /its range lies outside the data/);
 });
 
 test("a hidden broker is named nowhere, and still counts towards the even share", async () => {
@@ -88,11 +93,15 @@ test("only the team sees the words of a timeline entry", async () => {
 });
 
 test("a finding that cites a signal has its bars, and another does not", async () => {
+  async function reportOn(...evidence) {
+    const { prove, read } = await start();
+    await prove("The busiest broker is the slowest.", ...evidence);
+    return read("post-mortem.md");
+  }
+  const counts = /ash: 60; elm: 24; fir: 20; oak: 16/;
   const signal = /ash: 17; elm: 13; fir: 11; oak: 7/;
-  assert.match(await (await start()).prove("The busiest broker is the slowest.", "E-1", "E-2"), signal);
-  const plain = await (await start()).prove("One broker led half of the partitions.", "E-1");
-  assert.match(plain, /Leadership per broker/);
-  assert.doesNotMatch(plain, signal);
+  const reports = [await reportOn("E-1", "E-2"), await reportOn("E-1")];
+  assert.deepEqual(reports.map((report) => [counts.test(report), signal.test(report)]), [[true, true], [true, false]]);
 });
 
 test("a published version keeps its chart as it was drawn", async () => {
@@ -101,4 +110,26 @@ test("a published version keeps its chart as it was drawn", async () => {
   await send("publish", { profile: "internal" });
   assert.equal(await readFigure("version=1"), drafted);
   assert.doesNotMatch(await read("post-mortem.tar?version=1"), /<image/);
+});
+
+test("a version that was never stored is rebuilt with the lanes of its release", async () => {
+  const { prove, send, read } = await start();
+  await prove("One broker led half of the partitions.", "E-1");
+  await send("publish", { profile: "internal" });
+  const bundle = JSON.parse(await read("post-mortem.json"));
+  bundle.slug = bundle.ledger = randomUUID();
+  // Releases up to 0.4.0 did not write these attributes.
+  const records = bundle.records.filter(({ body }) => !["stored_version", "report_edition"].includes(JSON.parse(body).attribute));
+  bundle.records = records.map((record, position) => ({ ...record, ledger: bundle.ledger, seq: position + 1 }));
+  const published = bundle.records.at(-1);
+  published.body = JSON.stringify({ ...JSON.parse(published.body), upto: published.seq - 1 });
+  bundle.head.seq = published.seq;
+  bundle.bodies = bundle.bodies.filter((blob) => records.some(({ body }) => body.includes(blob.body)));
+  seal(bundle);
+  const file = join(server.data, "bundle.json");
+  await writeFile(file, JSON.stringify(bundle));
+  succeed(["import", file, "--data", server.data]);
+  const rebuilt = await (await server.ada.get(`/i/${bundle.slug}/post-mortem.html?version=1`)).text();
+  assert.match(rebuilt, /Partitions led over time[^]*class="figure-drawing"[^]*Ratio to even share/);
+  assert.doesNotMatch(rebuilt, /class="leadership-chart/);
 });

@@ -108,7 +108,10 @@ test("adjacent charts put one time at one place, unless text stands between them
   await run("kafka_server_replicamanager_leadercount", 10, 30);
   const charts = ["E-1", "E-3", "E-4"].map((id) => `![](${id}?mark=${at(20)},Rise)`);
   const adjacent = await show(charts.join("\n\n"));
-  assert.deepEqual(adjacent.map(listRules), [[40], [40], [40]]);
+  assert.deepEqual(adjacent.slice(0, 2).map(listRules), [[40], [40]]);
+  // The view box of leadership holds its lanes alone, and a mark's line is in pixels.
+  const [, left, width, mark] = adjacent[2].match(/viewBox="(\d+) 0 (\d+) [^]*?<path d="M([\d.]+) [\d.]+V[\d.]+" stroke=/).map(Number);
+  assert.equal(Math.round((100 * (mark - left)) / width), 40);
   assert.equal(new Set(adjacent.map((figure) => figure.match(/--axis:\d+/)[0])).size, 1);
   assert.deepEqual((await show(`${charts[0]}\n\nBut:\n\n${charts[1]}`)).map(listRules), [[50], [25]]);
 });

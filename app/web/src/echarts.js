@@ -153,7 +153,7 @@ function withArea(series) {
 }
 
 /** The texture of "nothing was there to read", by the name `hatch`. */
-const hatch = {
+export const hatch = {
   svgElement: { tag: "path", key: "hatch", attrs: { d: "M0 6L6 0", stroke: "var(--neutral-fill)", "stroke-width": 0.5 } },
   svgWidth: 6,
   svgHeight: 6,

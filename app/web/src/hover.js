@@ -185,12 +185,8 @@ function listNearMarkers(chart, x) {
 function readLane(lane, axis, at) {
   if (!lane) return { at, rows: [] };
   const percent = ((at - axis.start) / (axis.end - axis.start)) * 100;
-  /** @param {string} attribute */
-  function find(attribute) {
-    const steps = (lane?.getAttribute(attribute) ?? "").split(";").map((step) => step.split("|"));
-    return steps.find(([from, to]) => Number(from) <= percent && percent < Number(to))?.[2];
-  }
-  const value = [find("data-counts") ?? "No data", find("data-states")].filter(Boolean).join(", ");
+  const steps = (lane.getAttribute("data-counts") ?? "").split(";").map((step) => step.split("|"));
+  const value = steps.find(([from, to]) => Number(from) <= percent && percent < Number(to))?.[2] ?? "No data";
   return { at, rows: [{ name: lane.previousElementSibling?.textContent ?? "", value }] };
 }
 

@@ -1,7 +1,7 @@
 //! Static charts as HTML for a page. They need no script, and their horizontal positions are
 //! percentages, so text keeps its size at any width.
 
-mod axis;
+pub(crate) mod axis;
 mod bars;
 mod binary;
 mod compat;
@@ -19,6 +19,7 @@ mod time;
 mod values;
 
 pub use bars::{Bar, BarChart, Status, Tone};
+pub(crate) use figure::wrap_aligned_plot;
 pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, LeadershipFigure, name_unit};
 pub use level_lanes::{LevelLane, draw_level_lanes};
 pub use over_time::{Overlay, draw_histogram};

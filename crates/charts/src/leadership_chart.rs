@@ -1,13 +1,33 @@
 //! The one chart of partition leadership. Lanes show when, bars show how much, and only the
 //! exception has colour.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `share`, `levels` | The even share, and each broker's distance from it |
+//! | `episodes`, `headline` | What the chart says in words |
+//! | `segments`, `rows`, `scene` | What a layout shows, and which brokers it folds |
+//! | `frame`, `paint`, `option` | The series of one width, which the engine has ECharts draw |
+//! | `text`, `labels`, `table`, `plan` | The text around that drawing, and the finished markup |
 
 mod episodes;
+mod frame;
 mod headline;
+mod labels;
 mod levels;
+mod option;
+mod paint;
+mod plan;
+mod rows;
+mod scene;
+mod segments;
 mod share;
 mod table;
+#[cfg(test)]
+mod tests;
+mod text;
 
 pub use headline::LeadershipHeadline;
+pub use plan::{LeadershipPlan, SizedOption};
 
 use crate::Marker;
 use crate::inline::Status;

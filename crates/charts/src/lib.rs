@@ -34,7 +34,7 @@ mod shading;
 pub use effect::{EffectChart, Side};
 pub use leadership_chart::{
     DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LeadershipLayout,
-    LedSpan,
+    LeadershipPlan, LedSpan, SizedOption,
 };
 pub use markers::{Annotation, Marker};
 pub use model::Chart;

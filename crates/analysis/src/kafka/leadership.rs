@@ -4,6 +4,7 @@ mod analysis;
 pub(super) mod answer;
 mod cards;
 mod chart;
+mod compat;
 mod disagreement;
 mod display;
 mod dumps;
@@ -12,7 +13,6 @@ mod groups;
 mod headline;
 mod history;
 mod kinds;
-mod lanes;
 mod leaders;
 pub(crate) mod live;
 mod marks;
@@ -33,13 +33,14 @@ mod views;
 mod worst_time;
 
 pub use self::chart::build_document_chart;
+#[doc(hidden)]
+pub use self::compat::draw_document_lanes;
 pub use self::display::build_screen;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
 use self::kinds::{
     counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
 };
-pub use self::lanes::draw_document_lanes;
 pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
 pub use self::live::draw_page_reading;
 pub use self::model::chart_leaders;

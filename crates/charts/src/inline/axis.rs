@@ -32,7 +32,7 @@ const LABEL_GAP: f64 = 10.0;
 const LINKING_WORDS: [&str; 12] =
     ["a", "the", "and", "is", "at", "by", "for", "in", "of", "on", "to", "with"];
 /// The height that a second line of labels adds, in pixels.
-pub(super) const LABEL_LINE_HEIGHT: f64 = 14.0;
+pub(crate) const LABEL_LINE_HEIGHT: f64 = 14.0;
 
 impl TimeMarker {
     pub(super) fn describe(&self, axis: TimeAxis) -> String {
@@ -56,7 +56,7 @@ impl TimeMarker {
 }
 
 /// The label of one marker or of a cluster. Positions are in pixels.
-pub(super) struct MarkerLabel {
+pub(crate) struct MarkerLabel {
     /// Where the marker that names it is.
     pub x: f64,
     /// The space that it may use.
@@ -69,7 +69,7 @@ pub(super) struct MarkerLabel {
 
 /// In Unix milliseconds.
 #[derive(Clone, Copy)]
-pub(super) struct TimeAxis {
+pub(crate) struct TimeAxis {
     pub start: i64,
     pub end: i64,
 }
@@ -198,7 +198,7 @@ impl TimeAxis {
 }
 
 /// A single marker has the whole width, so one line is enough.
-pub(super) fn count_label_lines(markers: &[TimeMarker]) -> u8 {
+pub(crate) fn count_label_lines(markers: &[TimeMarker]) -> u8 {
     if markers.len() > 1 { 2 } else { 1 }
 }
 
@@ -235,7 +235,7 @@ pub(super) fn for_each_width(draw: impl Fn(u16) -> String) -> String {
 }
 
 /// Estimates the width of a text in pixels. Characters from East Asian scripts count double.
-pub(super) fn measure(text: &str) -> f64 {
+pub(crate) fn measure(text: &str) -> f64 {
     text.chars().map(measure_char).sum()
 }
 
@@ -244,7 +244,7 @@ fn measure_char(character: char) -> f64 {
 }
 
 /// Cuts a text to a width in pixels, and marks the cut.
-pub(super) fn shorten(text: &str, width: f64) -> String {
+pub(crate) fn shorten(text: &str, width: f64) -> String {
     if measure(text) <= width {
         return text.to_owned();
     }

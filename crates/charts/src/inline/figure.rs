@@ -24,6 +24,7 @@ mod selection;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use drawing::wrap_aligned_plot;
 pub use effect::{EffectFigure, EffectRow};
 pub use leadership::LeadershipFigure;
 pub use metrics::name_unit;

@@ -1,17 +1,87 @@
 //! The values of every broker, including those that the drawing folds.
 
+use super::levels::{Level, Stretch};
+use super::paint::Paint;
+use super::rows::list_states;
+use super::scene::format_time;
+use super::segments::list_levels;
 use super::{LeadershipBroker, LeadershipChart};
 use evidence::display::format_grouped;
+use evidence::time::Window;
 use ledger::text::escape_html;
 
+/// A broker that flaps would fill the page with its periods.
+const MAX_PERIODS: usize = 3;
+
 impl LeadershipChart {
+    /// The table alone, for a caller that cannot have the chart drawn.
     pub fn draw_table(&self) -> String {
-        let draw_row = |broker: &LeadershipBroker| {
-            let name = escape_html(&broker.name);
-            let led = broker.led.map_or_else(|| "Not reporting".to_owned(), format_grouped);
-            format!("<tr><th scope=\"row\">{name}</th><td data-broker=\"{name}\">{led}</td></tr>")
-        };
-        let rows: String = self.brokers.iter().map(draw_row).collect();
-        format!("<table><tbody>{rows}</tbody></table>")
+        draw_table(self, &self.list_stretches())
     }
+}
+
+/// `stretches` are those of each broker.
+pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) -> String {
+    let draw_row = |(broker, stretches): (&LeadershipBroker, &Vec<Stretch>)| {
+        let name = escape_html(&broker.name);
+        let led = broker.led.map_or_else(|| Paint::Absent.explain(), format_grouped);
+        let mut remarks: Vec<String> = list_states(broker).map(|one| format!("{one}.")).collect();
+        if let Some(window) = chart.window {
+            remarks.extend(describe_history(broker, stretches, window));
+        }
+        format!(
+            "<tr><th scope=\"row\">{name}</th><td class=\"number\" data-broker=\"{name}\">{led}</td>\
+             <td>{}</td></tr>",
+            remarks.join(" ")
+        )
+    };
+    let rows: String = chart.brokers.iter().zip(stretches).map(draw_row).collect();
+    format!(
+        "<table class=\"table\"><thead><tr><th scope=\"col\">Broker</th>\
+         <th class=\"number\" scope=\"col\">Partitions led at {}</th><th scope=\"col\">Remarks</th>\
+         </tr></thead><tbody>{rows}</tbody></table>",
+        format_time(chart.window, chart.at)
+    )
+}
+
+/// One sentence for each kind of exception.
+fn describe_history(
+    broker: &LeadershipBroker,
+    stretches: &[Stretch],
+    window: Window,
+) -> Vec<String> {
+    let levels = list_levels(stretches);
+    let describe_level = |level: Level| {
+        let periods = levels.iter().filter(|stretch| stretch.level == level);
+        describe_periods(Paint::of_level(level), periods.map(|stretch| stretch.window), window)
+    };
+    let blocked = broker.blocked.iter().copied().filter(|period| period.overlaps(window));
+    let sentences = [Level::Over, Level::Absent, Level::Under].map(describe_level);
+    sentences
+        .into_iter()
+        .chain([describe_periods(Paint::Blocked, blocked, window)])
+        .flatten()
+        .collect()
+}
+
+fn describe_periods(
+    paint: Paint,
+    mut periods: impl Iterator<Item = Window>,
+    window: Window,
+) -> Option<String> {
+    let describe = |period: Window| {
+        let start = format_time(Some(window), period.start.max(window.start));
+        if period.end >= window.end {
+            format!("from {start} on")
+        } else {
+            format!("from {start} to {}", format_time(Some(window), period.end))
+        }
+    };
+    let mut parts: Vec<String> = periods.by_ref().take(MAX_PERIODS).map(describe).collect();
+    match periods.count() {
+        0 => {}
+        1 => parts.push("and once more".to_owned()),
+        more => parts.push(format!("and {more} more times")),
+    }
+    (!parts.is_empty()).then(|| format!("{} {}.", paint.explain(), parts.join(", ")))
 }

@@ -3,6 +3,7 @@
 //!
 //! One lazily started thread renders charts in order. Recent results are cached.
 
+use charts::SizedOption;
 use ledger::text::escape_html;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
@@ -58,12 +59,14 @@ struct Shared {
 }
 
 struct Job {
+    /// The function of `app/web/src/drawing.js` that draws it.
+    function: &'static str,
     option: String,
     size: Size,
     done: oneshot::Sender<Result<Arc<str>, RenderError>>,
 }
 
-/// A digest of the option and the size.
+/// A digest of the function, the size and the option.
 type Key = [u8; 32];
 
 struct SvgCache {
@@ -85,22 +88,43 @@ impl ChartRenderer {
     /// Renders an ECharts option, given as JSON, to an SVG element. Colours and fonts remain CSS
     /// variables.
     pub async fn draw(&self, option: String, size: Size) -> Result<Arc<str>, RenderError> {
+        self.draw_with("draw", option, size).await
+    }
+
+    /// Like [`Self::draw`], but adds no defaults, labels or footer.
+    pub(super) async fn draw_laid_out(&self, option: SizedOption) -> Result<Arc<str>, RenderError> {
+        let size = Size { width: option.width, height: option.height };
+        self.draw_with("drawLaidOut", option.json, size).await
+    }
+
+    /// Concurrent requests for the same drawing wait for one job.
+    async fn draw_with(
+        &self,
+        function: &'static str,
+        option: String,
+        size: Size,
+    ) -> Result<Arc<str>, RenderError> {
         let key: Key = Sha256::new()
+            .chain_update(function)
             .chain_update(size.width.to_be_bytes())
+            .chain_update(size.height.to_be_bytes())
             .chain_update(&option)
             .finalize()
             .into();
         let drawings = self.cache().drawings.clone();
-        if let Some(svg) = drawings.get(&key).await {
-            return Ok(svg);
-        }
+        let drawing = drawings.try_get_with(key, self.run(function, option, size));
+        Box::pin(drawing).await.map_err(Arc::unwrap_or_clone)
+    }
+
+    async fn run(
+        &self,
+        function: &'static str,
+        option: String,
+        size: Size,
+    ) -> Result<Arc<str>, RenderError> {
         let (done, drawn) = oneshot::channel();
-        self.send(Job { option, size, done })?;
-        let drawing = drawn
-            .await
-            .map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))??;
-        drawings.insert(key, drawing.clone()).await;
-        Ok(drawing)
+        self.send(Job { function, option, size, done })?;
+        drawn.await.map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))?
     }
 
     /// Must be called after a redaction, because cached charts may contain the redacted text.
@@ -171,7 +195,7 @@ fn draw(interpreter: &mut Option<Interpreter>, job: &Job) -> Result<Arc<str>, Re
     let svg = interpreter.context.with(|ctx| {
         let draw: Function<'_> = ctx
             .globals()
-            .get("draw")
+            .get(job.function)
             .catch(&ctx)
             .map_err(|error| RenderError::Failed(error.to_string()))?;
         let drawn: Result<String, _> =
@@ -399,6 +423,14 @@ mod tests {
         drawings.clear_cache();
         let third = drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap();
         assert_eq!((Arc::ptr_eq(&first, &second), Arc::ptr_eq(&first, &third)), (true, false));
+    }
+
+    #[tokio::test]
+    async fn concurrent_viewers_share_one_drawing() {
+        let renderer = ChartRenderer::default();
+        let draw = || renderer.draw(OPTION.to_owned(), Size::WIDE);
+        let (first, second) = tokio::join!(draw(), draw());
+        assert!(Arc::ptr_eq(&first.unwrap(), &second.unwrap()));
     }
 
     #[tokio::test]

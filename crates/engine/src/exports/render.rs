@@ -31,6 +31,7 @@ const STYLE: &str = concat!(
     include_str!("../../../../style/features/proof.css"),
     include_str!("../../../../style/features/report.css"),
     include_str!("../../../../style/features/figures.css"),
+    include_str!("../../../../style/features/leadership-chart.css"),
 );
 const IMAGE_TYPES: [&str; 4] = ["png", "jpeg", "webp", "gif"];
 /// Images beyond this total are exported as their description.

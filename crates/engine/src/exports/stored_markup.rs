@@ -15,12 +15,11 @@ use std::sync::LazyLock;
 
 /// None of these elements and attributes can run code, link or animate. Stored versions need them all,
 /// so keep a name even if no chart uses it any more.
-const ELEMENTS: &str =
-    "circle|div|g|line|p|path|pattern|rect|small|span|strong|svg|text|title|tspan";
-const ATTRIBUTES: &str = "aria-hidden|class|cx|cy|d|data-axis|dx|dy|fill|font-family|font-size|\
-    font-weight|height|id|overflow|paint-order|patternUnits|pointer-events|preserveAspectRatio|r|\
-    role|rx|stroke|stroke-dasharray|stroke-linecap|stroke-linejoin|stroke-width|text-anchor|\
-    text-decoration|transform|vector-effect|viewBox|width|x|x1|x2|y|y1|y2";
+const ELEMENTS: &str = "circle|clipPath|defs|div|g|line|p|path|pattern|polygon|rect|small|span|strong|svg|text|title|tspan";
+const ATTRIBUTES: &str = "aria-hidden|class|clip-path|cx|cy|d|data-axis|dx|dy|fill|font-family|\
+    font-size|font-weight|height|id|overflow|paint-order|patternUnits|pointer-events|points|\
+    preserveAspectRatio|r|role|rx|stroke|stroke-dasharray|stroke-linecap|stroke-linejoin|\
+    stroke-width|text-anchor|text-decoration|transform|vector-effect|viewBox|width|x|x1|x2|y|y1|y2";
 /// A value has no escapes, and only these functions, so it cannot refer to another file.
 const VALUE: &str = r"(?:[-0-9A-Za-z #%.,/)]|(?:translate|var)\(|url\(#)*";
 const NAMESPACE: &str = r#"xmlns="http://www.w3.org/2000/svg""#;
@@ -30,7 +29,7 @@ const IMAGE_BOX: &str = r#"width="720" height="360" viewBox="0 0 720 360""#;
 /// Every `<` must start a known tag, written exactly as Inquest writes it. That leaves no comment,
 /// declaration or unusual quoting, which the parsers of HTML and XML could read differently.
 #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
-static KNOWN_MARKUP: LazyLock<Regex> = LazyLock::new(|| {
+pub(super) static KNOWN_MARKUP: LazyLock<Regex> = LazyLock::new(|| {
     let namespace = regex::escape(NAMESPACE);
     let attribute = format!(
         r#"(?:{ATTRIBUTES})="{VALUE}"|aria-label="[^"<>]*"|style="--axis:[0-9]+px"|{namespace}"#

@@ -76,11 +76,7 @@ impl Drawing {
         let labels: String = layouts
             .map(|(width, labels)| format!("<g class=\"from-{width}\">{labels}</g>"))
             .collect();
-        format!(
-            "<div class=\"figure-plot\" style=\"--axis:{:.0}px\">{}</div>",
-            self.margin,
-            draw_svg(&self.group(&labels), self.height, description)
-        )
+        wrap_plot(&draw_svg(&self.group(&labels), self.height, description), self.margin)
     }
 
     pub fn to_file(&self) -> String {
@@ -100,6 +96,15 @@ impl Drawing {
     fn group(&self, labels: &str) -> String {
         format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{}{labels}</g>", self.shapes)
     }
+}
+
+/// Gives a plot that is drawn elsewhere the margins of the charts that share its time axis.
+pub(crate) fn wrap_aligned_plot(plot: &str) -> String {
+    wrap_plot(plot, SHARED_MARGIN)
+}
+
+fn wrap_plot(plot: &str, margin: f64) -> String {
+    format!("<div class=\"figure-plot\" style=\"--axis:{margin:.0}px\">{plot}</div>")
 }
 
 /// Makes one file of several, each beneath the last. A file without a view box is left out.

@@ -27,7 +27,6 @@ const LINE_HEIGHT: f64 = 17.0;
 
 pub struct LeadershipFigure {
     chart: LeadershipChart,
-    /// `None` if it would name a broker that is left out.
     headline: Option<LeadershipHeadline>,
     /// The names of numbered marks, which stand beneath the chart.
     notes: Drawing,
@@ -48,10 +47,7 @@ impl LeadershipFigure {
         if let Some(window) = chart.window {
             crop(&mut chart, options.crop_window(window)?);
         }
-        let headline = Some(chart.headline()).filter(|headline| {
-            let text = format!("{} {}", headline.lead, headline.rest);
-            !chart.brokers.iter().any(|broker| broker.is_hidden && has_name(&text, &broker.name))
-        });
+        let headline = chart.find_shown_headline();
         let mut figure = Self {
             chart,
             headline,
@@ -137,6 +133,16 @@ impl LeadershipFigure {
             .filter(|sentence| !sentence.is_empty())
             .collect();
         sentences.join(" ")
+    }
+}
+
+impl LeadershipChart {
+    /// `None` if the headline would name a broker that is left out.
+    pub(crate) fn find_shown_headline(&self) -> Option<LeadershipHeadline> {
+        let headline = self.headline();
+        let text = format!("{} {}", headline.lead, headline.rest);
+        let mut hidden = self.brokers.iter().filter(|broker| broker.is_hidden);
+        hidden.all(|broker| !has_name(&text, &broker.name)).then_some(headline)
     }
 }
 

@@ -1,4 +1,4 @@
-//! The history as one lane per broker, for the page, the overview, files and documents.
+//! The lanes of earlier releases, for the functions that they released and the reports that are rebuilt.
 
 use super::Loader;
 use super::analysis::ClusterAnalysis;
@@ -8,18 +8,16 @@ use crate::framework::registry::EvidenceStore;
 use crate::framework::selection::step_of;
 use api::records::LeadershipParams;
 use charts::Marker;
-use charts::inline::{Figure, FigureOptions, Lane, LaneChart, Status};
+use charts::inline::{Lane, LaneChart, Status};
 use evidence::kafka::Broker;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 
 /// How many lanes show their counts before the rest is folded.
-const CARD_LANES: usize = 4;
-pub(super) const PAGE_LANES: usize = 12;
 const DOCUMENT_LANES: usize = 24;
 const PROOF_LANES: usize = 6;
 
-/// The SVG that documents use for leader counts over time. `None` for other evidence.
+/// The SVG that documents used for leader counts over time. `None` for other evidence.
 pub async fn draw_document_lanes(
     store: &dyn EvidenceStore,
     id: EvidenceId,
@@ -37,41 +35,22 @@ pub async fn draw_document_lanes(
     };
     let reading = loader.load_reading(id).await?;
     let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
-    analysis.draw_lanes(markers, None, |chart| chart.to_svg(DOCUMENT_LANES))
+    analysis.draw_lanes(markers, |chart| chart.to_svg(DOCUMENT_LANES))
 }
 
 impl ClusterAnalysis {
-    pub(super) fn draw_page_lanes(&self) -> Option<String> {
-        let (window, at) = (self.history.as_ref()?.window, self.snapshot.at);
-        let cursor = (window.start..=window.end).contains(&at).then_some(at);
-        self.draw_lanes(&self.markers, cursor, |chart| chart.to_html(PAGE_LANES))
-    }
-
-    pub(super) fn draw_card_lanes(&self) -> Option<String> {
-        self.draw_lanes(&self.markers, None, |chart| chart.to_compact(CARD_LANES))
-    }
-
     pub(super) fn draw_file_lanes(&self) -> Option<String> {
-        self.draw_lanes(&self.markers, None, |chart| chart.to_svg(usize::MAX))
+        self.draw_lanes(&self.markers, |chart| chart.to_svg(usize::MAX))
     }
 
     /// Markers are left out, because their words are not for every reader of a document.
     pub(super) fn draw_proof_lanes(&self) -> Option<String> {
-        self.draw_lanes(&[], None, |chart| chart.to_narrow_svg(PROOF_LANES))
-    }
-
-    /// The lanes as a report shows them.
-    pub(super) fn draw_figure_lanes(&self, options: &FigureOptions) -> Option<Figure> {
-        let brokers = self.history.as_ref()?.brokers.iter();
-        let shown = brokers.filter(|broker| !options.hides(&broker.label));
-        let description = Vec::from_iter(shown.map(|broker| broker.summary.as_str())).join(" ");
-        self.draw_lanes(&[], None, |chart| chart.to_figure(PROOF_LANES, &description, options))?
+        self.draw_lanes(&[], |chart| chart.to_narrow_svg(PROOF_LANES))
     }
 
     fn draw_lanes<T>(
         &self,
         markers: &[Marker],
-        cursor: Option<Micros>,
         draw: impl FnOnce(&LaneChart<'_>) -> T,
     ) -> Option<T> {
         let history = self.history.as_ref()?;
@@ -90,7 +69,7 @@ impl ClusterAnalysis {
             even_share: &history.balanced,
             lanes: lanes.collect(),
             markers,
-            cursor,
+            cursor: None,
         }))
     }
 

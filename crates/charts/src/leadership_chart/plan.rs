@@ -1,0 +1,216 @@
+//! Lays a chart out in each width of a layout, and makes markup of the drawings.
+
+use super::frame::{Frame, Size, list_aligned_sizes};
+use super::labels::draw_labels;
+use super::option::build_option;
+use super::paint::Paint;
+use super::scene::Scene;
+use super::table::draw_table;
+use super::text::Pen;
+use super::{DrawnLeadership, LeadershipChart, LeadershipLayout};
+use crate::inline::wrap_aligned_plot;
+use ledger::text::escape_html;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+const SHARE_DEFINITION: &str = "The even share is the mean of the brokers that report.";
+/// The height of a line of the key in a file, in pixels.
+const KEY_LINE_HEIGHT: f64 = 20.0;
+
+/// A chart whose options are still to be drawn.
+#[derive(Clone, Debug)]
+pub struct LeadershipPlan {
+    layout: LeadershipLayout,
+    is_aligned: bool,
+    description: String,
+    /// The widest comes last.
+    sheets: Vec<Sheet>,
+    paints: BTreeSet<Paint>,
+    table: String,
+}
+
+/// An ECharts option that is laid out for one size in pixels. It has no text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SizedOption {
+    pub json: String,
+    pub width: u16,
+    pub height: u16,
+}
+
+/// The chart in one width.
+#[derive(Clone, Debug)]
+struct Sheet {
+    class: &'static str,
+    frame: Frame,
+    option: SizedOption,
+    /// SVG shapes that go on top of the drawing.
+    labels: String,
+}
+
+impl LeadershipChart {
+    pub fn lay_out(&self, layout: LeadershipLayout) -> LeadershipPlan {
+        let stretches = self.list_stretches();
+        let scene = Scene::new(self, &stretches, layout);
+        let description = self.find_shown_headline().map_or_else(
+            || "Partitions led by each broker.".to_owned(),
+            |headline| format!("{} {}", headline.lead, headline.rest).trim_end().to_owned(),
+        );
+        let sizes = if scene.rows.is_empty() {
+            Vec::new()
+        } else if scene.is_aligned() {
+            list_aligned_sizes()
+        } else {
+            layout.list_sizes()
+        };
+        LeadershipPlan {
+            layout,
+            is_aligned: scene.is_aligned(),
+            description,
+            sheets: sizes.into_iter().map(|size| Sheet::new(&scene, size)).collect(),
+            paints: scene.list_paints(),
+            table: draw_table(self, &stretches),
+        }
+    }
+}
+
+impl Sheet {
+    fn new(scene: &Scene<'_>, size: Size) -> Self {
+        let frame = Frame::new(scene, size);
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "a layout has few rows, and is about a thousand pixels wide"
+        )]
+        let (width, height) = (frame.width as u16, frame.height as u16);
+        // Serializing fails only for a map whose keys are not strings.
+        let json = serde_json::to_string(&build_option(scene, &frame)).unwrap_or_default();
+        let mut labels = draw_labels(scene, &frame);
+        if let Some((lanes, axis)) = frame.lanes.zip(scene.axis)
+            && scene.layout == LeadershipLayout::Page
+        {
+            labels += &format!(
+                "<rect class=\"leadership-lanes\" data-range=\"{} {}\" x=\"{}\" y=\"{}\" width=\"{}\" \
+                 height=\"{}\" fill=\"transparent\"/>",
+                axis.start.millis(),
+                axis.end.millis(),
+                lanes.left,
+                lanes.top,
+                lanes.width(),
+                lanes.height()
+            );
+        }
+        Self { class: size.class, frame, option: SizedOption { json, width, height }, labels }
+    }
+}
+
+impl LeadershipPlan {
+    pub fn list_options(&self) -> Vec<SizedOption> {
+        self.sheets.iter().map(|sheet| sheet.option.clone()).collect()
+    }
+
+    /// `drawings` has the SVG element of each option, in their order.
+    pub fn assemble(&self, drawings: &[Arc<str>]) -> DrawnLeadership {
+        let mut drawn = DrawnLeadership::default();
+        let mut pictures = String::new();
+        for (sheet, drawing) in self.sheets.iter().zip(drawings) {
+            let Frame { width, height, lanes, .. } = sheet.frame;
+            let shapes = format!("{}{}", unwrap_svg(drawing), sheet.labels);
+            pictures += &self.wrap_picture(sheet, &shapes);
+            drawn.lanes_percent =
+                lanes.map(|lanes| 100.0 * lanes.left / width..100.0 * lanes.right / width);
+            if self.layout == LeadershipLayout::Figure {
+                drawn.svg = self.draw_file(shapes, width, height);
+            }
+        }
+        if self.is_aligned {
+            pictures = wrap_aligned_plot(&pictures);
+        }
+        let (key, table) = (self.draw_key(), &self.table);
+        let hidden_table = || format!("<div class=\"sr-only\">{table}</div>");
+        let (class, below) = match self.layout {
+            LeadershipLayout::Page => (
+                "in-page",
+                format!("{key}<details><summary>Table of values</summary>{table}</details>"),
+            ),
+            LeadershipLayout::Card => ("in-card", key + &hidden_table()),
+            LeadershipLayout::Wall => ("in-wall", hidden_table()),
+            // A document describes its figures itself.
+            LeadershipLayout::Figure => ("in-figure", key),
+        };
+        drawn.html = format!("<div class=\"leadership-chart {class}\">{pictures}{below}</div>");
+        drawn
+    }
+
+    /// Aligned lanes fill their box at any scale, and their names stand out into the figure's margin.
+    fn wrap_picture(&self, sheet: &Sheet, shapes: &str) -> String {
+        let Sheet { class, frame, .. } = sheet;
+        let Some(lanes) = frame.lanes.filter(|_| self.is_aligned) else {
+            let svg = self.wrap_svg(shapes, frame.width, frame.height);
+            return format!("<div class=\"leadership-drawing {class}\">{svg}</div>");
+        };
+        format!(
+            "<div class=\"{class}\"><svg width=\"100%\" viewBox=\"{} 0 {} {}\" role=\"img\" \
+             aria-label=\"{}\">{shapes}</svg></div>",
+            lanes.left,
+            lanes.width(),
+            frame.height,
+            escape_html(&self.description)
+        )
+    }
+
+    fn wrap_svg(&self, shapes: &str, width: f64, height: f64) -> String {
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+             viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\" role=\"img\" \
+             aria-label=\"{}\">{shapes}</svg>",
+            escape_html(&self.description)
+        )
+    }
+
+    /// The card has room only for the exceptions.
+    fn draw_key(&self) -> String {
+        let is_card = self.layout == LeadershipLayout::Card;
+        let draw_entry = |paint: &Paint| {
+            format!(
+                "<span><svg width=\"14\" height=\"10\" aria-hidden=\"true\">{}</svg>{}</span> ",
+                paint.draw_swatch(),
+                paint.explain()
+            )
+        };
+        let paints = self.paints.iter().filter(|paint| !is_card || **paint != Paint::Even);
+        let mut entries: String = paints.map(draw_entry).collect();
+        if !is_card {
+            entries += &format!("<span>{SHARE_DEFINITION}</span>");
+        }
+        if entries.is_empty() {
+            entries
+        } else {
+            format!("<p class=\"leadership-key\">{entries}</p>")
+        }
+    }
+
+    /// One SVG element with the key below the drawing.
+    fn draw_file(&self, mut shapes: String, width: f64, height: f64) -> String {
+        let pen = Pen::new(11.0, "var(--text-secondary)");
+        let (mut left, mut middle) = (0.0, height + KEY_LINE_HEIGHT / 2.0);
+        let entries = self.paints.iter().map(|paint| (paint.draw_swatch(), paint.explain()));
+        for (swatch, text) in entries.chain([(String::new(), SHARE_DEFINITION.to_owned())]) {
+            let indent = if swatch.is_empty() { 0.0 } else { 20.0 };
+            if left + indent + pen.measure(&text) > width {
+                (left, middle) = (0.0, middle + KEY_LINE_HEIGHT);
+            }
+            shapes +=
+                &format!("<g transform=\"translate({left:.0} {})\">{swatch}</g>", middle - 5.0);
+            shapes += &pen.write(&text, left + indent, middle);
+            left += indent + pen.measure(&text) + 12.0;
+        }
+        self.wrap_svg(&shapes, width, middle + KEY_LINE_HEIGHT / 2.0)
+    }
+}
+
+/// The content of an SVG element.
+fn unwrap_svg(drawing: &str) -> &str {
+    let content = drawing.split_once('>').and_then(|(_, rest)| rest.strip_suffix("</svg>"));
+    content.unwrap_or_default()
+}
