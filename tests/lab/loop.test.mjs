@@ -180,7 +180,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   assert.equal(expected.reduce((sum, led) => sum + led), 4742);
   assert.deepEqual(table.map(([, led]) => led), [...expected.map(String), "0", "0"]);
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("elevated"), "clean", "clean", "unknown", "unknown"]);
-  assert.match(text, /4742 partitions have a leader; balanced would be 474 on each of 10 brokers/);
+  assert.match(text, /4742 partitions have a leader; the 8 brokers that report lead 593 on average/);
   assert.match(text, /is the order of partitions led, 8 of 8 brokers/);
   // The lab's exporter covers only the replicated topics, so it contradicts the brokers' own counts.
   const brokers = await take("leaders", { to: "2026-09-10 15:50:00Z" });

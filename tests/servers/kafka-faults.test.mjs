@@ -63,7 +63,7 @@ test("four recorded faults", async (context) => {
   });
 
   await context.test("a repaired cluster is even, and its running broker is not starting", async () => {
-    assert.match((await disk.readAt(at("18:01:40"))).headline, /is even.* 9 of 27/);
+    assert.match((await disk.readAt(at("18:01:40"))).headline, /has been even since.* 9 of 27/);
     assert.doesNotMatch(await disk.loadWall(), /Starting/);
   });
 

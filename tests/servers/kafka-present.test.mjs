@@ -40,14 +40,14 @@ test("a Kafka incident follows the present without any setup", async (context) =
   await context.test("a dead broker is missing, and is no reason for an election", async () => {
     assert.equal(countQueries(), 0);
     const reading = await readAt("07:02:00");
-    assert.equal(reading.headline, "kafka-2 is missing, and the other brokers lead 42 partitions.");
+    assert.equal(reading.headline, "kafka-2 has been missing since 07:00. The other brokers lead 42 partitions, up from 28.");
     assert.doesNotMatch(describe(reading), /election|skew|even share/);
     assert.match(await loadCard(), /Live .* kafka-1 .*20 .*kafka-2 Not reporting .*0 kafka-3 .*22 .*Even share 14/);
   });
 
   await context.test("somebody without a stream shares the reading, and cannot store it", async () => {
     const { reading } = await loadPage("leadership", "Now", ben);
-    assert.match(reading.headline, /kafka-2 is missing/);
+    assert.match(reading.headline, /kafka-2 has been missing/);
     assert.equal((await store(ben, "leadership", reading)).status, 403);
     assert.equal(countQueries(), 2);
     assert.deepEqual((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence, {});
@@ -81,7 +81,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     assert.match(main, /Worst moment .*Live, read at 07:10:40 .*leads 14 of 42/);
     assert.doesNotMatch(main, /leads 22/);
     assert.match((await replay.api.call(`/incidents/${slug}/analyses/leadership`)).summary, /leads 22 of 42/);
-    assert.match((await loadWorst("leadership")).headline, /^kafka-2 is missing/);
+    assert.match((await loadWorst("leadership")).headline, /^kafka-2 has been missing/);
   });
 
   await context.test("stopped offsets are reported only while they last", async () => {

@@ -31,7 +31,9 @@ function assertRightOrWithheld(page, at) {
   if (page.hasTotal) {
     const expected = leadersAt(secs(page.ask.at.slice(11, 19)));
     assert.deepEqual(page.leaders, expected, message);
-    assert.deepEqual(page.ratios, expected.map((led) => Number((led / 51).toFixed(2))), message);
+    // In this recording, only a stopped broker leads nothing.
+    const share = 204 / expected.filter(Boolean).length;
+    assert.deepEqual(page.ratios, expected.map((led) => (led ? Number((led / share).toFixed(2)) : null)), message);
     assert.match(page.said, new RegExp(`broker-24\\S* leads ${expected[3]} of 204 partitions`));
   } else {
     assert.ok(!hasFullData(at), message);
@@ -77,10 +79,10 @@ test("leadership on the Kafka recording", async (context) => {
       return (await (await server.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards[0];
     };
     const [complete, partial] = [await cardAt("23:39:00"), await cardAt("23:48:00")];
-    assert.deepEqual([complete.figure, complete.detail], ["broker-24", "leads 2.33× an even share"]);
-    assert.deepEqual([partial.figure, partial.warning], ["Not enough data", "3 of 4 reporting"]);
-    assert.match(partial.html, /broker-21 No data/);
-    assert.doesNotMatch(partial.html, /Even share/);
+    assert.equal(complete.detail, "broker-24 leads 119 of 204 partitions, 2.33 times an even share.");
+    assert.deepEqual([partial.detail, partial.warning], ["broker-21 is not reporting.", "3 of 4 reporting"]);
+    assert.match(partial.html, /data-broker="broker-21">Not reporting/);
+    assert.doesNotMatch(partial.html, /Even share \d/);
     assert.equal(await cardAt("23:45:00"), undefined);
   });
 
@@ -144,6 +146,6 @@ test("leadership on the Kafka recording", async (context) => {
     assert.ok(body.length > 8 << 20);
     const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "text/plain" };
     await fetch(`${server.address}/i/${slug}/s/prometheus/upload?name=describe.txt&taken_at=2024-03-01T11:00:00Z`, { method: "PUT", headers, body });
-    assert.match((await show()).said, /^1 Mar 2024 11:00:00 UTC: Leadership is even: each broker leads 65000 of 130000/);
+    assert.match((await show()).said, /^1 Mar 2024 11:00:00 UTC: Leadership is even: each broker leads 65,000 of 130,000/);
   });
 });

@@ -131,5 +131,5 @@ test("a dead broker stays in the reading on VictoriaMetrics", async (context) =>
     await fetch(`${victoria.url}/internal/force_flush`);
     return (await (await fetch(`${victoria.url}/api/v1/export?match[]=${COUNT}&start=${START}`)).text()).includes("kafka-3");
   });
-  assert.match((await take({ to: iso(START + 3600) })).said, /2 of 3 brokers reported.* Did not report: kafka-3\. kafka-3 is missing, and the other brokers lead 30 partitions\.$/);
+  assert.match((await take({ to: iso(START + 3600) })).said, /2 of 3 brokers reported.* Did not report: kafka-3\. kafka-3 is missing\. The other brokers lead 30 partitions\.$/);
 });

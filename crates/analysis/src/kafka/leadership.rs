@@ -129,7 +129,9 @@ impl Analysis for LeadershipAnalysis {
                 result.drafts.push(Draft::new(&section.said, *evidence, None));
             }
         }
-        result.drafts.extend(stored_wording::list_drafts(context, &screen.dashboard.page).await);
+        for page in std::iter::once(&screen.dashboard.page).chain(&passed_over) {
+            result.drafts.extend(stored_wording::list_drafts(context, page).await);
+        }
         Ok(result)
     }
 

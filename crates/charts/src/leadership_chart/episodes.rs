@@ -125,9 +125,10 @@ impl<'a> History<'a> {
     pub fn find_peak(&self, broker: &LeadershipBroker, window: Window) -> Option<Peak> {
         let peaks = self.select(window).iter().filter_map(|period| {
             let led = broker.find_led(period.window.start)?;
-            Some(Peak { led, ratio: led as f64 / period.share? })
+            Some((Peak { led, ratio: led as f64 / period.share? }, period.window.secs()))
         });
-        peaks.max_by(|one, other| one.led.cmp(&other.led).then(one.ratio.total_cmp(&other.ratio)))
+        // The share changes when a broker leaves or returns, so the ratio is the one that held longest.
+        peaks.max_by_key(|(peak, secs)| (peak.led, *secs)).map(|(peak, _)| peak)
     }
 
     /// The rise of the others during a broker's absence. `None` unless they took its partitions

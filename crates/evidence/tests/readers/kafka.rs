@@ -147,8 +147,8 @@ fn another_text_has_no_partitions() {
 
 #[test]
 fn the_summary_has_total_even_share_extremes_and_unavailable_brokers() {
-    let expected = "Not in any ISR: broker 2. 295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers. \
-        Most: broker 1 (154). Fewest: broker 2 (0).";
+    let expected = "Not in any ISR: broker 2. 295 of 295 partitions have a leader; the 2 brokers that report lead 148 on average. \
+        Most: broker 1 (154). Fewest: broker 3 (141).";
     assert_eq!(read("topics-describe-1-broker2-down").sentence(), expected);
 }
 

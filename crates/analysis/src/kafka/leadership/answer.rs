@@ -1,6 +1,5 @@
 //! What has happened to the brokers and their leaders by the end of a first look.
 
-use super::cards::label_broker;
 use super::{Loader, NAME, stalls_in};
 use crate::kafka::answers::{Fault, Line, Look, cite, join_names};
 use crate::kafka::clusters::find_other_clusters;
@@ -102,7 +101,7 @@ impl SampledLeadership<'_> {
         let began = self.find_start(may_be_skewed);
         let are_all_up = self.brokers().iter().all(|broker| broker.out.is_none());
         (are_all_up && totals.is_skewed(led) && self.is_news(began)).then(|| {
-            let (total, even) = (totals.led(), totals.even_share());
+            let (total, even) = (totals.led(), totals.reporting_share());
             let fact = format!("Leads {led} of {total} partitions, where {even:.0} would be even");
             let subject = self.name([broker]);
             Line { began, ..self.write(Fault::Skew, subject, "leads more than its share", fact) }
@@ -162,7 +161,7 @@ impl SampledLeadership<'_> {
     }
 
     fn name<'a>(&self, brokers: impl IntoIterator<Item = &'a Broker>) -> String {
-        let labels = brokers.into_iter().map(|broker| label_broker(broker, self.brokers()));
+        let labels = brokers.into_iter().map(|broker| broker.label(self.brokers()));
         join_names(&Vec::from_iter(labels))
     }
 

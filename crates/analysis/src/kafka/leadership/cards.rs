@@ -1,7 +1,6 @@
 //! The cards of leadership for the overview, and the bars of the stall signal.
 
 use super::analysis::ClusterAnalysis;
-use super::headline::describe_range;
 use super::{Loader, is_close};
 use crate::framework::registry::Context;
 use api::charts::{ChartCard, ChartLinks};
@@ -97,12 +96,8 @@ impl ClusterAnalysis {
         let signal = if is_default { "" } else { signal };
         let view = encode(&[("minute", at), ("topics", topics), ("signal", signal)]);
         let links = self.links(Pin { evidence: self.snapshot.id, view }, "ranking", 0);
-        let (figure, detail) = self
-            .describe_skew()
-            .unwrap_or_else(|| ("Not enough data".to_owned(), "for an even share".to_owned()));
         ChartCard {
-            figure,
-            detail,
+            detail: self.to_chart().headline().lead,
             warning: self.find_warning(),
             as_of: Some(self.snapshot.at),
             ..ChartCard::new(self.add_topics("Leadership per broker"), links)
@@ -111,13 +106,8 @@ impl ClusterAnalysis {
 
     fn history_card(&self) -> Option<ChartCard> {
         let history = self.history.as_ref()?;
-        let skew = self.describe_skew().filter(|_| self.snapshot.id == history.id);
-        let at = self.snapshot.at.clock_on(history.window.end);
-        let (figure, detail) =
-            skew.map(|(broker, share)| (broker, format!("{share} at {at}"))).unwrap_or_default();
         Some(ChartCard {
-            figure,
-            detail,
+            detail: self.to_chart().headline().lead,
             as_of: Some(history.window.end),
             ..ChartCard::new(self.add_topics("Partitions led over time"), self.history_links()?)
         })
@@ -141,31 +131,6 @@ impl ClusterAnalysis {
         let coverage = distribution.coverage();
         let reporting = coverage.reporting.filter(|count| *count < coverage.expected)?;
         Some(format!("{reporting} of {} reporting", coverage.expected))
-    }
-
-    /// The broker that leads most and its share, unless a fault explains that or leadership is even. `None` if the total is unknown.
-    fn describe_skew(&self) -> Option<(String, String)> {
-        let distribution = &self.snapshot.distribution;
-        let totals = distribution.totals()?;
-        let (broker, led) = *totals.by_load().first()?;
-        let all = &distribution.counts().brokers;
-        if distribution.faults().lacks_controller {
-            return Some(("No controller".to_owned(), "reports that it is active".to_owned()));
-        }
-        if let Some(damaged) = all.iter().find(|one| distribution.has_offline_directory(one)) {
-            return Some((label_broker(damaged, all), "has an offline log directory".to_owned()));
-        }
-        if let Some(missing) = distribution.list_missing().first()
-            && !totals.is_skewed_among_remaining(led)
-        {
-            return Some((label_broker(missing, all), "is missing".to_owned()));
-        }
-        if totals.is_even() && !distribution.needs_repair() {
-            return Some(("Even".to_owned(), describe_range(totals)));
-        }
-        let bound = if distribution.counts().only_leaders { "at least " } else { "" };
-        let detail = format!("leads {bound}{:.2}× an even share", totals.ratio(led)?);
-        Some((label_broker(broker, all), detail))
     }
 
     pub(super) fn find_status(
@@ -202,7 +167,7 @@ impl ClusterAnalysis {
         let mut rows: Vec<_> = ranked.rows.iter().collect();
         rows.sort_by_key(|row| Reverse(row.broker.led));
         let bars = rows.into_iter().map(|row| Bar {
-            name: label_broker(&row.broker, all),
+            name: row.broker.label(all),
             value: row.value.map(|value| value * factor),
             status: row.condition.map(describe_condition),
         });
@@ -240,20 +205,6 @@ pub(super) fn to_status(condition: Condition) -> Status {
         _ => (Tone::Warning, "Over limit"),
     };
     Status { tone, label }
-}
-
-/// A broker's host name without its domain and port, unless that is ambiguous or an IP address.
-pub(super) fn label_broker(broker: &Broker, all: &[Broker]) -> String {
-    fn host(broker: &Broker) -> &str {
-        broker.host.as_ref().unwrap_or(&broker.id).split(['.', ':']).next().unwrap_or_default()
-    }
-    let name = host(broker);
-    let is_unique = all.iter().filter(|other| host(other) == name).count() == 1;
-    if is_unique && name.starts_with(char::is_alphabetic) {
-        name.to_owned()
-    } else {
-        broker.called()
-    }
 }
 
 pub(super) fn encode(fields: &[(&str, &str)]) -> String {

@@ -4,7 +4,7 @@ use super::analysis::ClusterAnalysis;
 use super::ranked::{RankedBrokers, RankedRow};
 use api::records::NOTHING;
 use charts::LeadershipChart;
-use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
+use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall};
 use evidence::time::Micros;
 use ledger::id::AnyId;
 use ledger::model::event::TimelineEntryKind;
@@ -78,18 +78,9 @@ pub(super) fn draft_finding(analysis: &ClusterAnalysis) -> Option<String> {
     (!text.is_empty()).then(|| format!("At {} UTC: {text}", analysis.snapshot.at.short()))
 }
 
-/// Such as `each broker leads 8 to 10 of 27 partitions`.
-pub(super) fn describe_range(totals: Totals<'_>) -> String {
-    let brokers = totals.by_load();
-    let [most, fewest] =
-        [brokers.first(), brokers.last()].map(|end| end.map_or(0, |(_, led)| *led));
-    let range = if fewest == most { most.to_string() } else { format!("{fewest} to {most}") };
-    format!("each broker leads {range} of {} partitions", totals.led())
-}
-
 /// The brokers that are up and lead nothing, although there is a partition for each.
 pub(super) fn list_idle(distribution: &Distribution) -> Vec<&Broker> {
-    let has_enough = distribution.totals().is_some_and(|totals| totals.even_share() >= 1.0);
+    let has_enough = distribution.totals().is_some_and(|totals| totals.reporting_share() >= 1.0);
     let missing = distribution.list_missing();
     let brokers = distribution.counts().brokers.iter();
     brokers

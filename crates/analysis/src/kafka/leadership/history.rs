@@ -1,6 +1,5 @@
 //! Leaders per broker over time.
 
-use super::cards::label_broker;
 use super::reading::LeadershipReading;
 use super::shifts::find_shifts;
 use charts::{BrokerChart, Chart, HistoryChart, HistoryLine, Mark};
@@ -55,6 +54,7 @@ impl ClusterHistory {
             times.iter().map(|at| reading.distribution(*at, known)).collect();
         // Every distribution lists every broker.
         let all = distributions.first().map_or(&[][..], |first| &first.counts().brokers);
+        let missing: Vec<_> = distributions.iter().map(Distribution::list_missing).collect();
         let build_history = |broker: &Broker| {
             let readings: Vec<Option<&Broker>> = distributions
                 .iter()
@@ -64,23 +64,27 @@ impl ClusterHistory {
             let is_sampled = |one: &&Broker| {
                 one.out != Some(Unavailability::DidNotReport) || has_inferred_zero(one)
             };
+            let label = broker.label(all);
+            let own = stalls.iter().filter(|stall| stall.is_of(broker, known));
             let stalls: Vec<Stall> =
-                stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
+                own.map(|stall| Stall { broker: label.clone(), ..stall.clone() }).collect();
             let stalled = if stalls.is_empty() {
                 String::new()
             } else {
                 format!(" {}", describe_stalls(&stalls))
             };
             let name = broker.short_name();
-            let inferred =
-                times.iter().zip(&readings).filter(|(_, one)| one.is_some_and(has_inferred_zero));
+            // kafka_exporter shows a broker's departure by its metadata, and not by a failed scrape.
+            let inferred = times.iter().zip(&missing).filter(|(_, missing)| {
+                missing.iter().any(|one| one.id == broker.id && one.led == Some(0))
+            });
             BrokerHistory {
                 broker: broker.clone(),
                 sampled: readings.iter().map(|one| one.filter(is_sampled)?.led).collect(),
                 inferred_at: inferred.map(|(at, _)| *at).collect(),
-                summary: format!("{}{stalled}", describe_counts(&name, &led)),
+                summary: format!("{}{stalled}", describe_counts(&label, &led)),
                 name,
-                label: label_broker(broker, all),
+                label,
                 led,
                 stalls,
             }
@@ -90,7 +94,7 @@ impl ClusterHistory {
             brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
         let balanced = distributions
             .iter()
-            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::even_share))
+            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::reporting_share))
             .collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
         let gaps = reading

@@ -1,7 +1,7 @@
 //! Reduces a reading of the present, or stored evidence, to each broker's counts and state.
 
 use super::Loader;
-use super::cards::{MAX_SEARCHED_BYTES, label_broker};
+use super::cards::MAX_SEARCHED_BYTES;
 use super::headline::{describe_coverage, list_idle, qualify_remedy};
 use super::history::{BrokerHistory, ClusterHistory};
 use super::model::chart_leaders;
@@ -198,7 +198,7 @@ fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Lea
     for broker in all {
         let row = rows.iter().find(|row| row.broker.id == broker.id);
         let mut shown = BrokerLeaders::default();
-        shown.name = label_broker(broker, all);
+        shown.name = broker.label(all);
         shown.led = broker.led;
         shown.state = match row.and_then(|row| row.condition) {
             _ if distribution.has_offline_directory(broker) => BrokerState::DirectoryOffline,

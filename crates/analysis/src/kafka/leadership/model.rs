@@ -1,7 +1,7 @@
 //! Turns stored evidence, or a reading of the present, into the chart of leadership.
 
 use super::analysis::ClusterAnalysis;
-use super::cards::{DIRECTORY_OFFLINE, label_broker, to_status};
+use super::cards::{DIRECTORY_OFFLINE, to_status};
 use super::history::ClusterHistory;
 use super::leaders::list_stored_spans;
 use api::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
@@ -98,7 +98,7 @@ impl ClusterAnalysis {
         let condition = rows.find(|row| row.broker.id == stored.id).and_then(|row| row.condition);
         let neutral = |label| Some(Status { tone: Tone::Neutral, label });
         let mut broker = LeadershipBroker::default();
-        broker.name = label_broker(stored, &distribution.counts().brokers);
+        broker.name = stored.label(&distribution.counts().brokers);
         broker.blocked = self.list_blocked(stored);
         broker.led = stored.led.filter(|_| !is_missing);
         broker.has_missed_scrape = stored.out == Some(Unavailability::DidNotReport) && !is_missing;

@@ -3,7 +3,6 @@
 mod earlier;
 
 use super::analysis::ClusterAnalysis;
-use super::cards::label_broker;
 use super::kinds::is_ranking_signal;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::{Loader, NAME, is_close, read_params};
@@ -173,7 +172,7 @@ impl ClusterAnalysis {
         if options.hides(label) {
             return Some(label.to_owned());
         }
-        let broker = all.iter().find(|broker| label_broker(broker, all) == label)?;
+        let broker = all.iter().find(|broker| broker.label(all) == label)?;
         let rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
         let ranked_names = rows.filter(|row| row.broker.id == broker.id).map(RankedRow::label);
         ranked_names.chain([broker.name(), broker.called()]).find(|name| options.hides(name))
@@ -189,7 +188,7 @@ impl ClusterAnalysis {
     fn draw_signal(&self, ranked: &RankedBrokers, options: &FigureOptions) -> Option<ChartProof> {
         let all = &self.snapshot.distribution.counts().brokers;
         let to_bar = |row: &RankedRow| Bar {
-            name: label_broker(&row.broker, all),
+            name: row.broker.label(all),
             value: row.value,
             status: None,
         };

@@ -7,12 +7,13 @@ use super::history::{ClusterHistory, has_inferred_zero};
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
+use super::screen_tables::find_label;
 use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
 use crate::framework::selection::query_of;
 use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
-    Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,
+    Broker, Condition, Distribution, Judgement, Stall, Totals, describe_stalls, moved, steps,
 };
 use evidence::query::QueryKind;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
@@ -134,13 +135,13 @@ fn build_history_section(
             Judgement::rule(signal)
                 .map(|rule| format!("Stall strip: {rule}, by {id}, a sample every {step}.")),
         );
-        summary = format!("{} ", describe_stalls(stalls));
+        summary = format!("{} ", describe_stalls(&label_stalls(analysis, stalls)));
         if !stalls.is_empty() {
             summary.push_str(&format!("The metric is {}, from {id}. ", signal.label()));
         }
     }
     let inferred = history.brokers.iter().filter(|broker| !broker.inferred_at.is_empty());
-    remarks.extend(explain_inferred_zeros(inferred.map(|broker| broker.name.clone())));
+    remarks.extend(explain_inferred_zeros(inferred.map(|broker| broker.label.clone())));
     summary.push_str(&describe_shifts(&history.shifts));
     let longest = history.gaps.iter().max_by_key(|window| window.end.0 - window.start.0);
     remarks.extend(longest.map(|window| {
@@ -185,6 +186,16 @@ fn build_history_section(
     }
 }
 
+/// Replaces the signal's names for the brokers with the chart's.
+fn label_stalls(analysis: &ClusterAnalysis, stalls: &[Stall]) -> Vec<Stall> {
+    let all = &analysis.snapshot.distribution.counts().brokers;
+    let label = |stall: &Stall| match all.iter().find(|one| stall.is_of(one, &analysis.known)) {
+        Some(broker) => Stall { broker: broker.label(all), ..stall.clone() },
+        None => stall.clone(),
+    };
+    stalls.iter().map(label).collect()
+}
+
 fn explain_inferred_zeros(brokers: impl Iterator<Item = String>) -> Option<String> {
     let names = brokers.collect::<Vec<_>>().join("; ");
     (!names.is_empty()).then(|| {
@@ -205,7 +216,7 @@ fn build_group_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection> 
     );
     let summary = heaviest.map_or_else(
         || "No rack or node has a count.".to_owned(),
-        |(name, led, ratio)| format!("{name} leads {led} partitions, {ratio} of an even share. All of them need a new leader if it fails."),
+        |(name, led, _)| format!("{name} leads {led} of {} partitions. All of them need a new leader if it fails.", totals.led()),
     );
     Some(LeadershipSection {
         title: "By rack or node".to_owned(),
@@ -286,7 +297,7 @@ fn add_total_notes(
     replicas: &ReplicaProblems,
 ) {
     let inferred = distribution.counts().brokers.iter().filter(|broker| has_inferred_zero(broker));
-    section.remarks.extend(explain_inferred_zeros(inferred.map(Broker::short_name)));
+    section.remarks.extend(explain_inferred_zeros(inferred.map(|broker| distribution.label(broker))));
     if distribution.totals().is_some() {
         let check = if distribution.coverage().matches_controller {
             "matches"
@@ -338,9 +349,12 @@ fn add_ranking(
     );
     let Some(ranking) = &ranked.ranking else { return };
     if !ranking.apart.is_empty() {
+        let label = |name: &String| {
+            find_label(&analysis.snapshot.distribution, name).unwrap_or_else(|| name.clone())
+        };
         section.notes.push(format!(
             "Not ranked, since only one of the two readings has them: {}.",
-            ranking.apart.join(", ")
+            ranking.apart.iter().map(label).collect::<Vec<_>>().join(", ")
         ));
     }
 }

@@ -180,7 +180,7 @@ async fn a_set_of_topics_contradicts_no_count_of_all_topics() {
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])],
         )
         .await;
-    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["2"; 3]), (broker("2"), &["0"; 3])]).await;
     assert!(
         find_disagreement(&fixture.page(of, "").await).is_some(),
         "over all topics the two do disagree"
@@ -199,6 +199,19 @@ async fn a_query_for_some_topics_contradicts_no_count_of_all_topics() {
         .add_range_result(&text, &[(broker("1"), &["2"; 3]), (broker("2"), &["1"; 3])])
         .await;
     assert_eq!(find_disagreement(&fixture.page(of, "").await), None);
+}
+
+#[tokio::test]
+async fn an_exporter_that_sees_only_some_topics_contradicts_no_count_of_all() {
+    let mut fixture = Fixture::new();
+    let leaders = [(partition("orders", "0"), &["1"; 3][..]), (partition("clicks", "0"), &["2"; 3])];
+    let some = fixture.add_range_result(LEADERS, &leaders).await;
+    let all = fixture
+        .add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])])
+        .await;
+    for of in [some, all] {
+        assert_eq!(find_disagreement(&fixture.page(of, "").await), None);
+    }
 }
 
 /// Both clusters of one Prometheus call their brokers 1, 2 and 3.
@@ -289,8 +302,8 @@ async fn a_contradiction_names_the_reading_that_differs_on_most_brokers() {
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])],
         )
         .await;
-    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
-    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["2"; 3]), (broker("2"), &["0"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["0"; 3]), (broker("2"), &["1"; 3])]).await;
     let page = fixture.page(of, "").await;
     assert!(
         find_disagreement(&page).unwrap().contains("E-2 disagree about broker 1 and broker 2"),
@@ -383,7 +396,7 @@ async fn the_headline_names_the_stalled_broker_and_its_share() {
     fixture.add_range_result("kafka_network_processor_idle_percent", &idle).await;
     // 4,742 over eight brokers are 592.75 each.
     let expected = "10 Sep 2026 13:30:00 UTC: 8 of 8 brokers reported. \
-                    broker 1 leads 864 of 4742 partitions, 1.46 times an even share, and is blocked.";
+                    broker 1 leads 864 of 4,742 partitions, 1.46 times an even share, and is blocked.";
     let page = fixture.page(of, "").await;
     assert_eq!(page.said, expected);
     assert!(
@@ -760,7 +773,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
         page.sheets.iter().find(|section| section.title.starts_with("Leadership changes")).unwrap();
     assert_eq!(
         section.table.as_ref().unwrap().rows[0][2],
-        Cell::Text("kafka-2.example, id 2".to_owned())
+        Cell::Text("kafka-2".to_owned())
     );
 }
 

@@ -4,7 +4,7 @@ use super::reading::LeadershipReading;
 use super::{Loader, stalls_in};
 use crate::framework::selection::{find_impact, keep_within};
 use api::error::ApiError;
-use evidence::kafka::{KnownBrokers, Stall};
+use evidence::kafka::{Distribution, KnownBrokers, Stall};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::event::IncidentState;
@@ -69,16 +69,24 @@ fn select(times: &[Micros], window: Window) -> impl Iterator<Item = Micros> {
     times.iter().copied().filter(move |at| (window.start..=window.end).contains(at))
 }
 
-/// Prefers times at which the stalled broker has a sample and the total is known. Ties go to the
-/// latest.
+/// Prefers times at which the stalled broker has a sample and the counts add up to a known total.
+/// Ties go to the latest.
 fn find_peak(
     reading: &LeadershipReading,
     times: &[Micros],
     (stall, severity): &MeasuredStall,
 ) -> Option<Micros> {
+    let known = KnownBrokers::default();
+    let sum = |distribution: &Distribution| {
+        let counts = distribution.counts().brokers.iter().filter_map(|broker| broker.led);
+        counts.fold(0, u64::saturating_add)
+    };
+    let complete_at = reading.nearest_complete(stall.window.end, &known);
+    let total = complete_at.map(|at| sum(&reading.distribution(at, &known)));
     let rank = |at: Micros| {
         let (sampled_at, value) = severity.range(..=at).next_back()?;
-        let has_total = reading.distribution(at, &KnownBrokers::default()).totals().is_some();
+        let distribution = reading.distribution(at, &known);
+        let has_total = distribution.totals().is_some() || Some(sum(&distribution)) == total;
         Some(((*sampled_at == at, has_total), *value, at))
     };
     let ranked = select(times, stall.window).filter_map(rank);

@@ -64,7 +64,7 @@ fn the_share_leaves_out_a_missing_broker() {
 
 #[test]
 fn a_failed_scrape_gives_no_ratio() {
-    let chart = build_chart(&["10 10", "100 -", "30 30"], 1);
+    let chart = build_chart(&["20 20", "25 -", "30 30"], 1);
     assert_eq!((chart.even_share(), chart.even_share_at(start_of(1))), (None, None));
     assert_eq!(
         read_headline(&chart),
