@@ -182,12 +182,13 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("elevated"), "clean", "clean", "unknown", "unknown"]);
   assert.match(text, /4742 partitions have a leader; the 8 brokers that report lead 593 on average/);
   assert.match(text, /is the order of partitions led, 8 of 8 brokers/);
-  // The lab's exporter covers only the replicated topics, so it contradicts the brokers' own counts.
+  // The lab's exporter covers only the replicated topics, which does not contradict the brokers' own counts.
   const brokers = await take("leaders", { to: "2026-09-10 15:50:00Z" });
   const exporter = `E-${brokers.slice(2) - 1}`;
   await ada.answered(slug, exporter);
   const html = await (await ada.get(`/i/${slug}/leadership`)).text();
-  assert.match(html, new RegExp(`${brokers} and ${exporter} disagree about 10 brokers[^<]* is even: each broker leads \\d+ to 984 of 9784 partitions`));
+  assert.match(html, /Leadership is even: each broker leads \d+ to 984 of 9,784 partitions/);
+  assert.doesNotMatch(html, /disagree about/);
   assert.deepEqual(complaints, []);
 });
 

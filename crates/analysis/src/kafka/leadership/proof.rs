@@ -187,11 +187,8 @@ impl ClusterAnalysis {
     /// The brokers are in the order of their counts. `None` if the signal names none of them.
     fn draw_signal(&self, ranked: &RankedBrokers, options: &FigureOptions) -> Option<ChartProof> {
         let all = &self.snapshot.distribution.counts().brokers;
-        let to_bar = |row: &RankedRow| Bar {
-            name: row.broker.label(all),
-            value: row.value,
-            status: None,
-        };
+        let to_bar =
+            |row: &RankedRow| Bar { name: row.broker.label(all), value: row.value, status: None };
         let bars = ranked.rows.iter().map(to_bar);
         let bars = bars.filter(|bar| self.find_hidden_name(&bar.name, options).is_none()).collect();
         let chart = BarChart { title: ranked.signal.label(), bars, ..BarChart::default() };

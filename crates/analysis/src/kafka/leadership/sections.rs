@@ -216,7 +216,12 @@ fn build_group_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection> 
     );
     let summary = heaviest.map_or_else(
         || "No rack or node has a count.".to_owned(),
-        |(name, led, _)| format!("{name} leads {led} of {} partitions. All of them need a new leader if it fails.", totals.led()),
+        |(name, led, _)| {
+            format!(
+                "{name} leads {led} of {} partitions. All of them need a new leader if it fails.",
+                totals.led()
+            )
+        },
     );
     Some(LeadershipSection {
         title: "By rack or node".to_owned(),
@@ -297,7 +302,9 @@ fn add_total_notes(
     replicas: &ReplicaProblems,
 ) {
     let inferred = distribution.counts().brokers.iter().filter(|broker| has_inferred_zero(broker));
-    section.remarks.extend(explain_inferred_zeros(inferred.map(|broker| distribution.label(broker))));
+    section
+        .remarks
+        .extend(explain_inferred_zeros(inferred.map(|broker| distribution.label(broker))));
     if distribution.totals().is_some() {
         let check = if distribution.coverage().matches_controller {
             "matches"

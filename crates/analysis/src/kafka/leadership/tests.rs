@@ -204,7 +204,8 @@ async fn a_query_for_some_topics_contradicts_no_count_of_all_topics() {
 #[tokio::test]
 async fn an_exporter_that_sees_only_some_topics_contradicts_no_count_of_all() {
     let mut fixture = Fixture::new();
-    let leaders = [(partition("orders", "0"), &["1"; 3][..]), (partition("clicks", "0"), &["2"; 3])];
+    let leaders =
+        [(partition("orders", "0"), &["1"; 3][..]), (partition("clicks", "0"), &["2"; 3])];
     let some = fixture.add_range_result(LEADERS, &leaders).await;
     let all = fixture
         .add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])])
@@ -771,10 +772,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
     let section =
         page.sheets.iter().find(|section| section.title.starts_with("Leadership changes")).unwrap();
-    assert_eq!(
-        section.table.as_ref().unwrap().rows[0][2],
-        Cell::Text("kafka-2".to_owned())
-    );
+    assert_eq!(section.table.as_ref().unwrap().rows[0][2], Cell::Text("kafka-2".to_owned()));
 }
 
 #[tokio::test]
