@@ -1,11 +1,8 @@
 //! What the overview's card and the wall both show of leadership. The engine draws the chart.
 
 use crate::markup::html::{Html, html};
-use crate::markup::overview::present::draw_label;
 use crate::markup::wall::parts::find_later_state;
-use crate::ui::icon::Icon;
-use crate::ui::status::Tone;
-use api::leaders::{Balance, DrawnLeaders, Leaders, LeadersLayout};
+use api::leaders::{DrawnLeaders, Leaders, LeadersLayout};
 use api::services::Services;
 use ledger::model::state::State;
 
@@ -36,21 +33,12 @@ impl<'a> Leadership<'a> {
             && find_later_state(state, self.leaders.at).is_some()
     }
 
-    /// A fault that the counts do not show comes first, so that even counts cannot hide it.
-    pub fn draw_headline(&self) -> Html {
+    /// With a `priority`, a wall that is too full leaves out all but the lead.
+    pub fn draw_headline(&self, priority: Option<u8>) -> Html {
         let DrawnLeaders { lead, rest, is_alarming, .. } = &self.drawn;
-        let fault = Some(self.leaders.balance).filter(|balance| {
-            !matches!(
-                balance,
-                Balance::Unknown | Balance::Even | Balance::Skewed | Balance::BrokerMissing
-            )
-        });
         html! {
             p class="leaders-headline" data-alarming[*is_alarming] {
-                @if let Some(fault) = fault {
-                    (draw_label("status", Tone::Danger, Icon::Warn, fault.label())) " "
-                }
-                b { (lead) } " " span { (rest) }
+                b { (lead) } " " span data-priority=[priority] { (rest) }
             }
         }
     }

@@ -54,7 +54,7 @@ fn draw(state: &State, leadership: &Leadership<'_>) -> Html {
             }
         }
         div class="stack tight" data-overtaken[leadership.is_overtaken(state)] {
-            (leadership.draw_headline())
+            (leadership.draw_headline(None))
             @for warning in leadership.list_warnings() {
                 p { (draw_label("status caution", Tone::Warning, Icon::Warn, warning)) }
             }
