@@ -64,8 +64,8 @@ test("the printed link creates one administrator, who gets a first chart in a fe
     // A leadership chart is action 3.
     await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
     const counts = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker]');
-    await counts.first().waitFor();
-    assert.deepEqual(await counts.allInnerTexts(), ["3", "1"]);
+    await counts.first().waitFor({ state: "attached" });
+    assert.deepEqual(await counts.allTextContents(), ["3", "1"]);
 
     // A PromQL chart is actions 3 to 5.
     const query = "count(kafka_topic_partition_leader)";

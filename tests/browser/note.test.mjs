@@ -46,11 +46,11 @@ test("the overview fits 1440x900, with at most 35 controls and four whole entrie
   assert.deepEqual(await Promise.all(entries.map((entry) => entry.evaluate(isWhole))), [true, true, true, true]);
 });
 
-test("leadership has a lane for each broker, with the counts of the newest reading", async () => {
+test("leadership shows one chart, with the counts of the newest reading", async () => {
   const card = page.getByRole("region", { name: "Leadership per broker" });
   assert.match(await card.innerText(), /As of 10 Sep 18:00/);
-  assert.equal(await card.locator(".wall-curve svg").count(), 10);
-  assert.equal(await card.locator('[data-broker="broker-a"]').innerText(), "981");
+  assert.equal(await card.getByRole("img", { name: /broker-a led up to/ }).count(), 1);
+  assert.equal(await card.locator('[data-broker="broker-a"]').textContent(), "981");
 });
 
 test("a phone has the note on its first screen, with four entries and a link to the others", async (t) => {

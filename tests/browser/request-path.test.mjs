@@ -145,7 +145,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
   const count = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker^="broker-24"]');
-  assert.match(await count.innerText(), /^1(19|28)$/);
+  assert.match(await count.textContent(), /^1(19|28)$/);
 
   await openKafkaTab(page, "Request path");
   const form = await openQuery(page, ...CONVOY.map(iso));

@@ -51,8 +51,8 @@ test("thirty brokers", async (context) => {
   const openWall = async () => (await server.open(browser, ada, `/i/${incident.slug()}/wall`)).page;
   let page = await openWall();
 
-  await context.test("in the first minute, the two that moved have lanes, and the others share one", async () => {
-    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17.*kafka-23.*2,400.*28 other brokers\s*1,200 each/ }).waitFor();
+  await context.test("in the first minute, the missing and the overloaded broker stand out, and the others are folded", async () => {
+    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/ }).waitFor();
     // No controller gives the total, which must not keep the counts from being live.
     await see(page, /^Now$/);
     assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);
@@ -82,10 +82,10 @@ test("thirty brokers", async (context) => {
     for (const text of [`Note ${ROWS}.`, "Retracted Only its exporter was up.", /^KafkaBrokerDown$/]) await see(page, text);
   });
 
-  await context.test("a pinned chart leaves the brokers' counts", async () => {
+  await context.test("a pinned chart leaves the headline of leadership", async () => {
     await pinChart(incident, ada, "sum(up)");
     await page.getByRole("region", { name: "Key chart" }).waitFor();
-    assert.equal((await readLeaderCounts(page))["kafka-23"], 2400);
+    await see(page, /kafka-23 leads 2,400/);
     await assertFits(page);
   });
   await page.close();

@@ -35,15 +35,15 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   }
 
   await context.test("the other brokers have taken over from the dead one", async () => {
-    await see("Partitions led", /kafka-2\s*Not reporting/);
-    await expectCounts(20, 0, 22);
+    await see("Partitions led", /kafka-2 has been missing since 07:00/);
+    await expectCounts(20, null, 22);
     await see("Alerts", /KafkaBrokerDown(kafka-2)?Firing/);
     await assertFits(page);
   });
 
   await context.test("the restarted broker leads nothing", async () => {
     await act("Started kafka-2", "07:04:37", "07:09:00");
-    await see("Partitions led", /Skewed.*No data/);
+    await see("Partitions led", /kafka-2 leads no partitions/);
     await expectCounts(20, 0, 22);
     await see("Last action", /Started kafka-2.*KafkaBrokerDown cleared/);
   });
@@ -51,7 +51,7 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   await context.test("the election evens the leaders out, while an alert still fires", async () => {
     await act("Ran leader election", "07:10:00", "07:11:40");
     await expectCounts(14, 14, 14);
-    await see("Partitions led", /Even share 14\s*Even/);
+    await see("Partitions led", /Leadership has been even since 07:10.*kafka-2 was missing from 07:00/);
     await see("Last action", /Ran leader election.*Better, but still failing.*KafkaOffsetCommitSlow still fires/);
     await see("Timeline", /07:10Ran leader election.*07:04Started kafka-2/);
     assert.equal(await page.locator(".wall-markers").textContent(), "Ran leader electionStarted kafka-2Impact");

@@ -37,14 +37,14 @@ test("the open wall follows a real cluster", async (context) => {
   }
 
   await context.test("the other brokers take over from the killed one", async () => {
-    await expectWall(/kafka-2\s*Not reporting/, TAKEN_OVER);
+    await expectWall(/kafka-2 (is|has been) missing/, { ...TAKEN_OVER, "kafka-2": null });
     assert.deepEqual(await kafka.countLeaders(), TAKEN_OVER);
   });
 
   await context.test("the restarted broker leads nothing", async () => {
     await kafka.revive("kafka-2");
-    await expectWall(/Skewed/, TAKEN_OVER);
-    assert.doesNotMatch(await leadership.textContent(), /kafka-2\s*Not reporting/);
+    await expectWall(/kafka-2 leads no partitions/, TAKEN_OVER);
+    assert.doesNotMatch(await leadership.textContent(), /kafka-2 (is|has been) missing/);
     assert.deepEqual(await kafka.countLeaders(), TAKEN_OVER);
   });
 
@@ -54,7 +54,7 @@ test("the open wall follows a real cluster", async (context) => {
     const measure = (waiting) => waiting.then(() => ((performance.now() - elected) / 1000).toFixed(1));
     const [scraped, shown] = await Promise.all([
       measure(kafka.waitFor("count(kafka_server_replicamanager_leadercount == 4) == 3")),
-      measure(expectWall(/Even share 4\s*Even/, EVEN)),
+      measure(expectWall(/Leadership (is|has been) even/, EVEN)),
     ]);
     step.diagnostic(`The election showed on the wall after ${shown} s. Prometheus, which scrapes every ${SCRAPE_SECS} s, had it after ${scraped} s.`);
     assert.deepEqual(await kafka.countLeaders(), EVEN);

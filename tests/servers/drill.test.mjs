@@ -7,6 +7,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startChat, startWatchedSource } from "../support/alerts.mjs";
 import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
 import { waitForIdle } from "../support/idle.mjs";
+import { readLeadership } from "../support/wall.mjs";
 
 /** The brokers for which the drill's alert holds. */
 const STALLED = 'max by (pod) (kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"}) > 1000';
@@ -37,6 +38,11 @@ test("the cluster follows the actions on record, whatever their wording or state
   let drill = await server.enter();
   await drill.waitForFirstLook();
   const waitForStalled = (pods) => until(`a stall of [${pods}]`, async () => String(await listStalled(drill)) === String(pods));
+  const waitForWall = (headline) => until(`${headline} on the wall`, async () => {
+    const { view } = JSON.parse(await readRpc(drill, `wall-screen?slug=${drill.slug}`));
+    return headline.test(readLeadership(view.html).headline);
+  });
+  await waitForWall(/broker-a leads [^.]*\.\d\d times[^.]*, and has been blocked since/);
   await drill.write("record-action", { text: "Stop the replication job" });
   await drill.write("edit-item", { item: "A-1", text: "Stop the replication job, although its copies will fall behind" });
   await drill.write("record-action", { action: "A-1" });
@@ -55,6 +61,8 @@ test("the cluster follows the actions on record, whatever their wording or state
   drill = await server.enter();
   await waitForStalled([]);
   assert.deepEqual(await listStalled(drill, "-3m"), ["broker-d"]);
+  // After the restart, only the source's history can tell who was blocked.
+  await waitForWall(/^Leadership has been even.*broker-a led up to.* was blocked.*broker-d was blocked/);
   await until("the end of the alert", async () => listAlerts(await drill.loadState())[0].occurred.until);
 });
 

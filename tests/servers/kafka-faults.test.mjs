@@ -10,6 +10,7 @@ import { toTime } from "../support/alerts.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
+import { readLeadership } from "../support/wall.mjs";
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;
@@ -94,7 +95,7 @@ test("four recorded faults", async (context) => {
     await quota.readAt(at("18:22:12"));
     await replay.server.ada.send("write-paragraph", { slug: quota.slug, text: "I am looking." });
     const wall = await quota.loadWall();
-    assert.deepEqual(listCounts(wall), [9, 9, 9]);
+    assert.match(readLeadership(wall).headline, /even.* 9 of 27/);
     assert.deepEqual(["Partitions led", "Key chart"].map((name) => findSection(wall, name).includes("<svg")), [false, true]);
     assert.match(findSection(wall, "Status"), /1\smin ago/);
     assert.ok(findSection(wall, "Order of events") && findSection(wall, "Running note"));
@@ -127,14 +128,14 @@ test("six days of leadership", async (context) => {
   }
   const incident = await openIncident(await startReplay(context, store.url, now), now - 6 * DAY);
   await incident.readAt(now);
-  const [skewed, dead] = findSection(await incident.loadWall(), "Partitions led").match(/<li.*?<\/li>/gs);
+  const { headline, drawing, brokers: rows } = readLeadership(await incident.loadWall());
 
-  await context.test("a dead broker keeps its lane", () => assert.match(dead, /kafka-4.*Not reporting/));
+  await context.test("a dead broker is named first", () => assert.match(headline, /^kafka-4 has (not been reporting|been missing) since 31 Dec/));
 
-  await context.test("a broker that moved gets a lane before one that missed scrapes", () => assert.match(skewed, /kafka-2/));
+  await context.test("a dead broker is drawn", () => assert.match(drawing, /kafka-4/));
 
-  await context.test("every skew of ten minutes is drawn", () => {
-    const depths = skewed.match(/class="wall-line" d="([^"]+)"/)[1].match(/[\d.]+/g).map(Number).filter((_, index) => index % 2 === 1);
-    assert.equal(depths.filter((depth, index) => depth < depths[index - 1]).length, skews.length);
+  await context.test("every skew of ten minutes is known", () => {
+    const [, listed, more] = rows["kafka-2"].remarks.match(/^Over (.*?), and (\d+) more times/);
+    assert.equal(listed.match(/from /g).length + Number(more), skews.length);
   });
 });

@@ -9,6 +9,7 @@ import { serveArchive } from "../browser/prometheus.mjs";
 import { toTime } from "../support/alerts.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
+import { readLeadership } from "../support/wall.mjs";
 
 const at = (clock) => toSecs(`2027-01-01T${clock}Z`);
 const toText = (html) => html.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ");
@@ -25,6 +26,8 @@ test("a Kafka incident follows the present without any setup", async (context) =
   });
   const load = async (path, viewer = ada) => (await viewer.get(`/rpc/${path}&slug=${slug}`)).json();
   const loadCard = async () => toText((await load("overview-leaders?")).html);
+  const loadBrokers = async () => readLeadership((await load("overview-leaders?")).html).brokers;
+  const loadCounts = async () => Object.values(await loadBrokers()).map(({ led }) => led);
   const loadPage = (analysis, moment = "Now", viewer = ada) => load(`kafka-reading?analysis=${analysis}&moment=${moment}`, viewer);
   const loadWorst = (analysis) => until("the worst moment", async () => (await loadPage(analysis, "Worst")).reading);
   const countQueries = () => relay.requests.filter(({ query }) => query?.includes("kafka")).length;
@@ -42,7 +45,8 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const reading = await readAt("07:02:00");
     assert.equal(reading.headline, "kafka-2 has been missing since 07:00. The other brokers lead 42 partitions, up from 28.");
     assert.doesNotMatch(describe(reading), /election|skew|even share/);
-    assert.match(await loadCard(), /Live .* kafka-1 .*20 .*kafka-2 Not reporting .*0 kafka-3 .*22 .*Even share 14/);
+    assert.match(await loadCard(), /Live .* kafka-2 has been missing since 07:00/);
+    assert.deepEqual(await loadCounts(), ["20", "Not reporting", "22"]);
   });
 
   await context.test("somebody without a stream shares the reading, and cannot store it", async () => {
@@ -55,7 +59,9 @@ test("a Kafka incident follows the present without any setup", async (context) =
 
   await context.test("a starting broker is not blocked", async () => {
     await readAt("07:08:07");
-    assert.match(await loadCard(), /kafka-2 Starting .*0 kafka-3/);
+    const { remarks } = (await loadBrokers())["kafka-2"];
+    assert.match(remarks, /^Starting/);
+    assert.doesNotMatch(remarks, /Blocked/);
   });
 
   await context.test("the election shows after one more query, and a finding keeps what was on the screen", async () => {
@@ -65,7 +71,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const after = await readAt("07:10:20");
     assert.equal(countQueries() - sent, 1);
     assert.doesNotMatch(describe(after), /election|no partitions/);
-    assert.match(await loadCard(), /kafka-1 .*14 kafka-2 .*14 kafka-3 .*14 /);
+    assert.deepEqual(await loadCounts(), ["14", "14", "14"]);
 
     const draft = readDraft(await store(ada, "leadership", before));
     assert.match(draft.text, /^At 1 Jan 07:09 UTC: kafka-3 leads 22 of 42 partitions.* kafka-2 leads no partitions/);
@@ -106,7 +112,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     relay.isBroken = true;
     await replay.playUntil(at("07:27:20"));
     const card = await until("the failure", () => loadCard().then((text) => text.includes("metrics could not be read") && text));
-    assert.match(card, /^ As of 1 Jan 07:27 .* kafka-1 .*14 kafka-2/);
+    assert.match(card, /^ As of 1 Jan 07:27 .* kafka-1 14 /);
   });
 
   await context.test("a redacted broker ends the live figures, and the page says why", async () => {

@@ -8,12 +8,23 @@ const SCREENS = [{ width: 1920, height: 1080 }, { width: 1440, height: 900 }];
 const WAIT_MS = 30_000;
 const RETRY_MS = 100;
 
-/** How many partitions each broker leads, as `{ name: count }`. An unknown count is `null`. */
+/** How many partitions each broker leads, as `{ name: count }`. A broker that does not report has `null`. */
 export function readLeaderCounts(page) {
   return page.evaluate(() => {
     const counts = [...document.querySelectorAll(".wall-display [data-broker]")];
     return Object.fromEntries(counts.map(({ dataset, textContent }) => [dataset.broker, /^[\d,]+$/.test(textContent) ? Number(textContent.replaceAll(",", "")) : null]));
   });
+}
+
+/** Reads the markup of a wall or a card: the headline, the text of the drawing, and the table of values by broker. */
+export function readLeadership(html) {
+  const toText = (markup = "") => markup.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ").trim();
+  const rows = [...html.matchAll(/data-broker="([^"]+)">(.*?)<\/td><td>(.*?)<\/td>/gs)];
+  return {
+    headline: toText(html.match(/<p class="leaders-headline".*?<\/p>/s)?.[0]),
+    drawing: toText(html.match(/<div class="leadership-drawing.*?<\/div>/s)?.[0]),
+    brokers: Object.fromEntries(rows.map(([, name, led, remarks]) => [name, { led, remarks }])),
+  };
 }
 
 /** How many rows a section shows, and how many more it says there are. */

@@ -25,6 +25,8 @@ const HISTORY_SECS = 3_600;
 /** The servers start within this time, and the wall then sees several readings before the election. */
 const ELECTION_DELAY_SECS = 60;
 const AFTERMATH_SECS = 120;
+/** Only the headline of a skew that still lasts says this. */
+const SKEW = "leads no partitions";
 
 /**
  * @param {number} election the time of the first scrape after it, in seconds
@@ -64,12 +66,12 @@ async function watchElection({ ada }, requests, election, report) {
   const countQueries = () => requests.filter(({ query }) => query?.includes("kafka")).length;
   requests.length = 0;
   const start = performance.now();
-  await until("the first reading", () => shows("Skewed"));
+  await until("the first reading", () => shows(SKEW));
   report("the first reading, with its history", performance.now() - start, "ms", GOALS.leadershipReadingMs);
   report("its responses", requests.reduce((sum, { bytes }) => sum + bytes, 0) / 1000, "kB", GOALS.leadershipReadingKb);
 
   const measureDelay = () => Date.now() / 1000 - election;
-  while (measureDelay() < AFTERMATH_SECS && (await shows("Skewed"))) await setTimeout(WALL_POLL_MS);
+  while (measureDelay() < AFTERMATH_SECS && (await shows(SKEW))) await setTimeout(WALL_POLL_MS);
   assert.ok(measureDelay() >= 0, "the wall lost its reading before the election");
   report("from the scrape of an election to the wall", measureDelay(), "s", GOALS.electionSeconds);
   const sent = countQueries();

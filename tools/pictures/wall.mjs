@@ -33,7 +33,7 @@ export async function showWall(browser, takePicture) {
     const slug = await playCrash(replay);
     const { page, context } = await replay.server.open(browser, replay.server.ada, `/i/${slug}/wall`);
     await page.setViewportSize(SCREEN);
-    await page.getByRole("region", { name: "Partitions led", exact: true }).filter({ hasText: /Even share 14\s*Even/ }).waitFor();
+    await page.getByRole("region", { name: "Partitions led", exact: true }).filter({ hasText: /Leadership has been even/ }).waitFor();
     await page.getByRole("region", { name: "Last action", exact: true }).filter({ hasText: "Better" }).waitFor();
     await takePicture("wall", page.getByRole("main"));
     await context.close();
