@@ -30,9 +30,9 @@ for (const [name, read] of Object.entries(SCREENS)) {
     assert.deepEqual(Object.keys(brokers).filter((broker) => brokers[broker].remarks.includes("Blocked")), ["broker-a", "broker-d"]);
   });
 
-  test(`during the stall, the ${name} names the blocked broker`, async () => {
+  test(`during the stall, the ${name} names the overloaded broker, by the count of all partitions`, async () => {
     const { headline, drawing } = await read(DURING_STALL);
-    assert.match(headline, /broker-a leads/);
+    assert.match(headline, /^broker-a leads 1,649/);
     assert.match(drawing, /broker-a/);
   });
 }

@@ -47,10 +47,11 @@ impl<'a> Leadership<'a> {
         self.leaders.problem.iter().chain(&self.failure).map(String::as_str)
     }
 
-    /// Says so if the lanes cannot show exactly when something changed.
-    pub fn describe_steps(&self) -> Option<String> {
-        let coarse = self.leaders.coarse_history.filter(|_| self.drawn.lanes_percent.is_some())?;
-        Some(format!("History {}", coarse.describe()))
+    /// Which partitions are counted, and whether the lanes cannot show exactly when something changed.
+    pub fn list_notes(&self) -> Vec<String> {
+        let coarse = self.leaders.coarse_history.filter(|_| self.drawn.lanes_percent.is_some());
+        let steps = coarse.map(|coarse| format!("History {}", coarse.describe()));
+        self.leaders.population.iter().cloned().chain(steps).collect()
     }
 
     pub fn draw_chart(&self) -> Html {

@@ -30,6 +30,9 @@ pub struct Leaders {
     /// `None` if the spans are as exact as the samples.
     #[serde(default)]
     pub coarse_history: Option<CoarseHistory>,
+    /// The title of stored counts that may leave out some partitions.
+    #[serde(default)]
+    pub population: Option<String>,
 }
 
 impl Leaders {

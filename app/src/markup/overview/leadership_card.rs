@@ -59,7 +59,7 @@ fn draw(state: &State, leadership: &Leadership<'_>) -> Html {
                 p { (draw_label("status caution", Tone::Warning, Icon::Warn, warning)) }
             }
             (leadership.draw_chart())
-            @if let Some(steps) = leadership.describe_steps() { p class="meta" { (steps) } }
+            @for note in leadership.list_notes() { p class="meta" { (note) } }
         }
     }
 }

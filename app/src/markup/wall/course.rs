@@ -209,12 +209,10 @@ fn choose_history_axis(
     if rules.is_empty() || leaders.is_live {
         return Some(HistoryAxis { axis: own, is_shared: true });
     }
-    // The alerts may have gone on after the last count.
+    // The alerts may have fired or cleared after the last count.
     let changes =
         lanes.list_incident_episodes().map(|episode| episode.cleared.unwrap_or(episode.began));
-    let open = rules.iter().filter(|lane| lane.is_open());
-    let readings = open.map(|lane| lane.as_of.unwrap_or(history.end));
-    let end = changes.chain(readings).fold(history.end, Micros::max);
+    let end = changes.fold(history.end, Micros::max);
     let shared = TimeAxis { window: Window { start, end }, is_live: false };
     let is_shared = shared.measure(history) >= MIN_HISTORY_PERCENT;
     Some(HistoryAxis { axis: if is_shared { shared } else { own }, is_shared })

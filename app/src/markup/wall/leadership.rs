@@ -9,7 +9,7 @@ use crate::markup::leadership::Leadership;
 pub(super) fn draw_leadership(screen: &Screen<'_>, leadership: &Leadership<'_>) -> Html {
     let leaders = leadership.leaders;
     let date = (!leaders.is_live).then(|| date_figure(screen.state, leaders.at, screen.now));
-    let notes: Vec<String> = leadership.describe_steps().into_iter().chain(date).collect();
+    let notes: Vec<String> = leadership.list_notes().into_iter().chain(date).collect();
     let is_overtaken = leadership.is_overtaken(screen.state);
     html! {
         section class="wall-leaders" data-overtaken[is_overtaken] aria-label="Partitions led" {

@@ -5,6 +5,7 @@ use super::cards::MAX_SEARCHED_BYTES;
 use super::headline::{describe_coverage, list_idle, qualify_remedy};
 use super::history::{BrokerHistory, ClusterHistory};
 use super::model::chart_leaders;
+use super::populations::Census;
 use super::ranked::RankedRow;
 use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
@@ -151,6 +152,18 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     {
         reading = later;
     }
+    let end = *reading.times().last()?;
+    let mut has_all_partitions = false;
+    // Like the Leadership page, it shows the widest set of partitions that was counted at that time.
+    if let Some(census) = Census::take(loader.state, &reading, end)
+        && let Some(widest) = loader.list_sets(census, end, &readings).await.first()
+    {
+        has_all_partitions = widest.is_all;
+        if widest.census.id != reading.id {
+            reading = loader.load_reading(widest.census.id).await?;
+        }
+    }
+    let title = loader.state.title(reading.id).filter(|_| !has_all_partitions);
     let at = *reading.times().last()?;
     // The history of other evidence may count other topics.
     let over = reading.id.to_string();
@@ -158,6 +171,7 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
     let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
     let mut leaders = summarize(&analysis.snapshot.distribution, rows, analysis.snapshot.at);
+    leaders.population = title.map(str::to_owned);
     let stored = &analysis.snapshot.distribution.counts().brokers;
     for (shown, broker) in leaders.brokers.iter_mut().zip(stored) {
         let periods = analysis.list_blocked(broker);

@@ -82,7 +82,7 @@ fn widen(window: Window) -> Window {
 pub(super) struct CountedSet {
     pub census: Census,
     /// Whether the brokers' own counts confirm that it has every partition.
-    is_all: bool,
+    pub is_all: bool,
 }
 
 impl Loader<'_> {
