@@ -261,10 +261,10 @@ metrics queries prometheus-main by demo-metrics
 
 2026-09-10T13:55:00Z run E-58 for Q-14
     at 2026-09-10T13:30:00Z
-    promql sum by (pod) (kafka_server_replicamanager_leadercount)
+    promql max(kafka_server_replicamanager_leadercount) / avg(kafka_server_replicamanager_leadercount) > 1.3
 
 2026-09-10T13:55:00Z set E-58
-    title Leaders of all partitions at 13:30
+    title Busiest leader against the average, all partitions
 
 2026-09-10T13:56:00Z finding F-16 answers Q-14 on E-55 E-56 E-57 observed no
     The more of the replication job's partitions a broker leads, the slower it is. broker-a leads
@@ -274,8 +274,8 @@ metrics queries prometheus-main by demo-metrics
     reasoning broker-a is blocked. Follower fetches take 17 to 47 ms on brokers b to f, and less
     than 2 ms on g and h. These counts cover only the partitions that the replication job reads,
     which are about half of the cluster's.
-    ruled-out The count of all partitions does not explain the ranking. By that count, broker-a leads
-    1,649 (E-58), but brokers b to h are almost level and still differ in speed.
+    ruled-out The count of all partitions does not explain the ranking. By that count, broker-a is
+    35% above the average (E-58), but brokers b to h are almost level and still differ in speed.
     could-not-check We could not measure broker-i and broker-j, which are offline.
 
 2026-09-10T13:58:30Z score P-1 as hit on E-55 E-57
