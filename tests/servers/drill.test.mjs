@@ -33,6 +33,13 @@ test("the button returns to the open drill, also on a double click and after a r
   assert.equal(stranger.status, 404);
 });
 
+test("the scope of a lag names its topic once", async (context) => {
+  const drill = await (await startDrillServer(context)).enter();
+  await drill.waitForFirstLook();
+  const scopes = (await readRpc(drill, `changes?slug=${drill.slug}`)).match(/"scope":"replicator-\d, topic [^"]*"/g);
+  for (const scope of scopes) assert.equal(scope.match(/topic /g).length, 1, scope);
+});
+
 test("the cluster follows the actions on record, whatever their wording or stated time", async (context) => {
   const server = await startDrillServer(context);
   let drill = await server.enter();

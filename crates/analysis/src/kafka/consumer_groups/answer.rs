@@ -61,7 +61,7 @@ pub(in crate::kafka) async fn find_line(look: Look<'_>) -> Option<Line> {
         }
         sentences.push(cite(text, offsets, &page));
     }
-    let [usual, peak] = [usual, peak].map(|lag| format_value(lag, ""));
+    let [usual, peak] = [usual, peak].map(|lag| format_value(lag.round(), ""));
     let total = format!("The group's total lag rose to {peak} messages, from {usual}");
     sentences.push(cite(total, history, &page));
     let title = flow.and_then(|flow| flow.write_title());
