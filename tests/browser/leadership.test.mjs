@@ -131,7 +131,7 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
       const led = (broker) => String(chosen.filter(([, , , leader]) => leader === broker).length);
       const inSync = new Set(chosen.flatMap(([, , , leader, , isr]) => (leader === "none" ? [] : isr.split(","))));
       const brokers = [...new Set(chosen.flatMap(([, , , , replicas]) => replicas.split(",")))].toSorted();
-      const counted = brokers.map((broker) => (inSync.has(broker) ? [broker, led(broker)] : [`${broker} (not in any ISR)`, "0"]));
+      const counted = brokers.map((broker) => (inSync.has(broker) ? [`broker ${broker}`, led(broker)] : [`broker ${broker} (not in any ISR)`, "0"]));
       return led("none") === "0" ? counted : [...counted, ["no leader", led("none")]];
     };
     const leaders = new Map(lines(before).map(([, topic, partition, leader]) => [`${topic} ${partition}`, leader]));

@@ -50,11 +50,12 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
     let draft = select_part(data, |data| {
         let page = &data.dashboard.page;
         let section = page.sheets.first()?;
-        Some((page.stream.clone()?, section.claim.clone()?, section.cites.clone()))
+        let resolved = [("of", page.ask.of.clone()), ("minute", page.ask.at.clone())];
+        Some((page.stream.clone()?, section.claim.clone()?, section.cites.clone(), resolved))
     });
     let finding = move || {
-        let (stream, text, cites) = draft.get().filter(|_| followed.shows_stored.get())?;
-        Some(styled_finding_button("button primary", &stream, &text, &cites))
+        let (stream, text, cites, resolved) = draft.get().filter(|_| followed.shows_stored.get())?;
+        Some(styled_finding_button("button primary", &stream, &text, &cites, &resolved))
     };
     // Once there is something to see, recording it is the page's main command.
     let has_chart = Memo::new(move |_| !followed.shows_stored.get() || draft.read().is_some());

@@ -100,22 +100,26 @@ pub(super) fn table(label: &str, headings: &[&str], rows: Vec<Vec<AnyView>>) -> 
 }
 
 pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId]) -> AnyView {
-    styled_finding_button("button", stream, text, cites)
+    styled_finding_button("button", stream, text, cites, &[])
 }
 
 /// Also passes on the page's parameters, without which the server could not write `text` again.
+/// `resolved` has the values that the server chose for some of them.
 pub(super) fn styled_finding_button(
     class: &'static str,
     stream: &StreamKey,
     text: &str,
     cites: &[EvidenceId],
+    resolved: &[(&str, String)],
 ) -> AnyView {
     let (evidence, shown) = (join_ids(cites), use_context::<ShownAnalysis>());
     let mut settings = Vec::new();
     let mut params = vec![("stream", stream.0.as_str()), ("text", text), ("evidence", &evidence)];
     if let Some(shown) = &shown {
         params.push(("analysis", shown.name.as_str()));
-        for (name, value) in shown.params.get_value().0 {
+        let mut values = shown.params.get_value().0;
+        values.extend(resolved.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
+        for (name, value) in values {
             settings.push((format!("{SETTING_PREFIX}{name}"), value));
         }
     }

@@ -41,11 +41,14 @@ pub(super) async fn build_display(
     if params.of.is_empty()
         && params.topics.trim().is_empty()
         && let Some(widest) = sets.first().map(|set| set.census.id)
-        && view.as_ref().is_some_and(|view| view.analysis.snapshot.id != widest)
+        && let Some(narrower) = view.as_ref().and_then(|view| view.analysis.census)
+        && narrower.id != widest
     {
         let mut params = LeadershipParams { of: widest.to_string(), ..params };
         if params.at.is_empty() {
-            params.at = find_resolved_end(state, widest).map(Micros::rfc3339).unwrap_or_default();
+            // Somebody chose the time of a snapshot, so that time stays.
+            let at = find_resolved_end(state, widest).or(narrower.find_only_time());
+            params.at = at.map(Micros::rfc3339).unwrap_or_default();
         }
         passed_over = Some(page);
         (page, view) = load_page(context, params).await?;

@@ -57,6 +57,11 @@ impl Census {
         }
     }
 
+    /// The time of a snapshot. `None` for a reading over time.
+    pub fn find_only_time(&self) -> Option<Micros> {
+        (!self.has_history).then_some(self.window.end)
+    }
+
     /// Wider sets sort later.
     fn rank(&self) -> (bool, bool, u64) {
         (self.source == Some(BROKERS), self.source.is_some(), self.partitions)
