@@ -54,7 +54,8 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         Some((page.stream.clone()?, section.claim.clone()?, section.cites.clone(), resolved))
     });
     let finding = move || {
-        let (stream, text, cites, resolved) = draft.get().filter(|_| followed.shows_stored.get())?;
+        let (stream, text, cites, resolved) =
+            draft.get().filter(|_| followed.shows_stored.get())?;
         Some(styled_finding_button("button primary", &stream, &text, &cites, &resolved))
     };
     // Once there is something to see, recording it is the page's main command.
