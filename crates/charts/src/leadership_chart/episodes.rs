@@ -1,7 +1,7 @@
 //! Finds when a broker was missing, overloaded or blocked, and when leadership was even.
 
 use super::levels::Level;
-use super::share::Reporting;
+use super::share::{Reporting, is_same_total};
 use super::{LeadershipBroker, LeadershipChart};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -151,7 +151,7 @@ impl<'a> History<'a> {
         let after = Reporting::of(others.iter().map(|broker| count(broker))).led;
         // Scrapes around a crash are often incomplete, or have some of the new counts already.
         let earlier = self.periods.iter().rev().filter(|period| period.window.end <= start);
-        let before = earlier.filter(|period| period.share.is_some()).find_map(|period| {
+        let before = earlier.filter(|period| is_same_total(period.reporting.led, after)).find_map(|period| {
             others.iter().map(|broker| broker.find_led(period.window.start)).sum::<Option<u64>>()
         })?;
         (after > before).then_some(Rise { before, after })

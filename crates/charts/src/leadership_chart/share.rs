@@ -10,6 +10,10 @@ use evidence::time::Micros;
 /// during an incident, and so small a difference barely shows in a ratio.
 const SAME_TOTAL_PARTS: u64 = 100;
 
+pub(super) fn is_same_total(total: u64, other: u64) -> bool {
+    total.abs_diff(other) <= total / SAME_TOTAL_PARTS
+}
+
 /// The brokers that report at one time.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Reporting {
@@ -60,9 +64,9 @@ impl LeadershipChart {
         Reporting::of(self.brokers.iter().map(|broker| broker.find_led(time)))
     }
 
-    /// Whether every broker reports, or those that do lead as many as a known total near `time`.
+    /// Whether every broker reports, or those that do lead as many as a known total.
     fn accounts_for_all(&self, reporting: Reporting, time: Micros) -> bool {
-        let is_same = |total: u64| total.abs_diff(reporting.led) <= total / SAME_TOTAL_PARTS;
+        let is_same = |total: u64| is_same_total(total, reporting.led);
         let matches = |whole: Option<Micros>| {
             whole.is_some_and(|whole| is_same(self.count_past_reporting(whole).led))
         };
@@ -70,6 +74,8 @@ impl LeadershipChart {
             || self.circumstances.is_total_known && is_same(self.count_reporting().led)
             || matches(self.find_all_reporting(time, LeadershipBroker::find_last_report))
             || matches(self.find_all_reporting(time, LeadershipBroker::find_next_report))
+            // A dead broker's last count lingers for minutes, which inflates the sum before its gap.
+            || matches(self.find_all_reporting(Micros(i64::MIN), LeadershipBroker::find_next_report))
     }
 
     /// Moves from `time` in the direction of `seek` until every broker reports.

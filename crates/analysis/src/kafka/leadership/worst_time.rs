@@ -70,7 +70,7 @@ fn select(times: &[Micros], window: Window) -> impl Iterator<Item = Micros> {
 }
 
 /// Prefers times at which the stalled broker has a sample and the counts add up to a known total.
-/// Ties go to the latest.
+/// Ties go to the time with the most missing brokers, and then to the latest.
 fn find_peak(
     reading: &LeadershipReading,
     times: &[Micros],
@@ -87,10 +87,12 @@ fn find_peak(
         let (sampled_at, value) = severity.range(..=at).next_back()?;
         let distribution = reading.distribution(at, &known);
         let has_total = distribution.totals().is_some() || Some(sum(&distribution)) == total;
-        Some(((*sampled_at == at, has_total), *value, at))
+        Some(((*sampled_at == at, has_total), *value, distribution.list_missing().len(), at))
     };
     let ranked = select(times, stall.window).filter_map(rank);
-    let worst = ranked.max_by(|one, other| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)));
+    let worst = ranked.max_by(|one, other| {
+        one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)).then(one.2.cmp(&other.2))
+    });
     worst.map(|(.., at)| at)
 }
 

@@ -63,6 +63,14 @@ fn the_share_leaves_out_a_missing_broker() {
 }
 
 #[test]
+fn the_lingering_count_of_a_dead_broker_hides_neither_the_share_nor_the_rise() {
+    assert_eq!(
+        build_chart(&["14 21 21", "14 14 -", "14 21 21"], 2).headline().lead,
+        "b has been missing since 00:20. The other brokers lead 42 partitions, up from 28."
+    );
+}
+
+#[test]
 fn a_failed_scrape_gives_no_ratio() {
     let chart = build_chart(&["20 20", "25 -", "30 30"], 1);
     assert_eq!((chart.even_share(), chart.even_share_at(start_of(1))), (None, None));
