@@ -22,8 +22,11 @@ const scrapes = (await readFile(`${RECORDING}/scrapes.tsv`, "utf8")).trim().spli
 
 /** Whether every leader answered its latest scrape, and leadership has not changed since. */
 function hasFullData(at) {
-  const answered = (broker) => scrapes.findLast(([clock, id]) => id === broker && secs(clock) <= at)?.[2] === "1";
-  return leadersAt(at) === leadersAt(at - SCRAPE_SECS) && BROKERS.every((broker, index) => leadersAt(at)[index] === 0 || answered(broker));
+  return leadersAt(at) === leadersAt(at - SCRAPE_SECS) && BROKERS.every((broker, index) => leadersAt(at)[index] === 0 || hasAnswered(broker, at));
+}
+
+function hasAnswered(broker, at) {
+  return scrapes.findLast(([clock, id]) => id === broker && secs(clock) <= at)?.[2] === "1";
 }
 
 function assertRightOrWithheld(page, at) {
@@ -31,9 +34,11 @@ function assertRightOrWithheld(page, at) {
   if (page.hasTotal) {
     const expected = leadersAt(secs(page.ask.at.slice(11, 19)));
     assert.deepEqual(page.leaders, expected, message);
-    // In this recording, only a stopped broker leads nothing.
-    const share = 204 / expected.filter(Boolean).length;
-    assert.deepEqual(page.ratios, expected.map((led) => (led ? Number((led / share).toFixed(2)) : null)), message);
+    // A broker that is stopping or starting answers scrapes without a count, so the page tells who reported.
+    const silent = page.said.match(/Did not report: [^.]*/)?.[0] ?? "";
+    const isCounted = BROKERS.map((broker, index) => expected[index] > 0 || !silent.includes(broker));
+    const share = 204 / isCounted.filter(Boolean).length;
+    assert.deepEqual(page.ratios, expected.map((led, index) => (isCounted[index] ? Number((led / share).toFixed(2)) : null)), message);
     assert.match(page.said, new RegExp(`broker-24\\S* leads ${expected[3]} of 204 partitions`));
   } else {
     assert.ok(!hasFullData(at), message);

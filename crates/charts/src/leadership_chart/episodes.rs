@@ -151,9 +151,14 @@ impl<'a> History<'a> {
         let after = Reporting::of(others.iter().map(|broker| count(broker))).led;
         // Scrapes around a crash are often incomplete, or have some of the new counts already.
         let earlier = self.periods.iter().rev().filter(|period| period.window.end <= start);
-        let before = earlier.filter(|period| is_same_total(period.reporting.led, after)).find_map(|period| {
-            others.iter().map(|broker| broker.find_led(period.window.start)).sum::<Option<u64>>()
-        })?;
+        let before = earlier.filter(|period| is_same_total(period.reporting.led, after)).find_map(
+            |period| {
+                others
+                    .iter()
+                    .map(|broker| broker.find_led(period.window.start))
+                    .sum::<Option<u64>>()
+            },
+        )?;
         (after > before).then_some(Rise { before, after })
     }
 
