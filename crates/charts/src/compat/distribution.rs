@@ -10,7 +10,7 @@ impl Chart {
         let leadership = Some(distribution.counts()).filter(|counts| !counts.brokers.is_empty())?;
         let brokers = leadership.brokers.iter();
         let rows = brokers.clone().map(|broker| Row { name: broker.name(), ..Row::default() });
-        let even_share = distribution.totals().map(Totals::reporting_share);
+        let even_share = distribution.totals().map(Totals::even_share);
         let mut panel = build_led_panel(brokers.map(|broker| broker.led), even_share);
         match leadership.no_leader {
             _ if even_share.is_none() => panel.caption += " (incomplete)",

@@ -92,7 +92,7 @@ impl ClusterAnalysis {
         }
         Chart::of_ranking(
             &rows,
-            distribution.totals().map(Totals::reporting_share),
+            distribution.totals().map(Totals::even_share),
             &axis_title,
             &ranked.sentence,
         )

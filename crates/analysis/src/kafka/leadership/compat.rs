@@ -66,7 +66,7 @@ impl ClusterAnalysis {
             window: history.window,
             times: &history.times,
             step_secs: history.step_secs,
-            even_share: &history.balanced,
+            even_share: &history.released_share,
             lanes: lanes.collect(),
             markers,
             cursor: None,

@@ -44,6 +44,8 @@ pub(super) struct ClusterHistory {
     pub step_secs: Option<u32>,
     /// The even share; NaN where the total is unknown.
     pub balanced: Vec<f64>,
+    /// The share that released drawings have, which divides by missing brokers too.
+    pub released_share: Vec<f64>,
     max_led: u64,
 }
 
@@ -96,6 +98,10 @@ impl ClusterHistory {
             .iter()
             .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::reporting_share))
             .collect();
+        let released_share = distributions
+            .iter()
+            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::even_share))
+            .collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
         let gaps = reading
             .range
@@ -114,6 +120,7 @@ impl ClusterHistory {
             times,
             step_secs: reading.range.map(|(_, step_secs)| step_secs),
             balanced,
+            released_share,
             max_led,
         }
     }
@@ -129,7 +136,7 @@ impl ClusterHistory {
             window: self.window,
             times: &self.times,
             brokers: lines.collect(),
-            even_share: &self.balanced,
+            even_share: &self.released_share,
             gaps: &self.gaps,
             description: &self.describe(),
         };
