@@ -52,12 +52,15 @@ pub trait Context: Sync {
         None
     }
     /// Draws the chart of partition leadership. Viewers of the same chart share one drawing.
+    /// Without a renderer, the chart is only its table of values.
     async fn draw_leadership(
         &self,
-        _chart: &LeadershipChart,
+        chart: &LeadershipChart,
         _layout: LeadershipLayout,
     ) -> Result<DrawnLeadership, ApiError> {
-        Err(ApiError::Missing)
+        let mut drawn = DrawnLeadership::default();
+        drawn.html = chart.draw_table();
+        Ok(drawn)
     }
     /// Caches a value derived from this state. `key` must include the name of the analysis.
     fn remember(&self, key: String, value: Shared);
