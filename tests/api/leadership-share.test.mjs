@@ -29,10 +29,13 @@ test("the summary names the missing broker first, and divides by the brokers tha
   assert.doesNotMatch(summary, /even|example/);
 });
 
-test("the page's table has the same names and ratios, and REST keeps the released ones", async () => {
+test("the page's table has the same names and ratios, and the released routes keep theirs", async () => {
+  const html = await (await server.ada.get(`/i/${slug}/leadership?of=E-1`)).text();
+  const tables = html.match(/<table.*?<\/table>/gs).join(" ").replace(/<[^>]*>/g, " ");
+  assert.match(tables, /ash\s+67\s+1\.68/);
+  assert.doesNotMatch(tables, /2\.23|\.example/);
   const { view } = await (await server.ada.get(`/rpc/leadership?slug=${slug}&ask[of]=E-1`)).json();
-  const [first, , , last] = view.sheets[0].table.rows.map((row) => row.map((cell) => cell.of));
-  assert.deepEqual([first.slice(0, 3), last.slice(0, 3)], [["ash", "67", "1.68"], ["oak", "0", undefined]]);
+  assert.deepEqual(view.sheets[0].table.rows[0].slice(0, 3).map((cell) => cell.of), ["ash.example, id 1", "67", "2.23"]);
   const { sections } = await call("/analyses/leadership");
   assert.match(JSON.stringify(sections[0]), /ratio to balanced.*ash\.example, id 1\D+67\D+2\.23/);
 });

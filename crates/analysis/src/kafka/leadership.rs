@@ -220,12 +220,10 @@ async fn page(
     let (signals, names) = (list_choices(is_signal), list_choices(is_broker_info));
     let readings: Vec<Choice> =
         readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
-    let share = view.as_ref().and_then(|view| view.analysis.to_chart().even_share());
     let truncate_table = |section: &LeadershipSection| {
         let mut section = section.clone();
-        if let Some((table, view)) = section.table.as_mut().zip(view.as_ref()) {
+        if let Some(table) = &mut section.table {
             table.rows.truncate(MAX_ROWS);
-            screen_tables::restate(table, &view.analysis.snapshot.distribution, share);
         }
         section
     };

@@ -4,6 +4,7 @@ use super::Loader;
 use super::analysis::ClusterAnalysis;
 use super::headline::write_banner;
 use super::populations::CountedSet;
+use super::screen_tables::restate;
 use super::views::{View, load_page};
 use super::worst_time::find_resolved_end;
 use crate::framework::registry::Context;
@@ -57,6 +58,10 @@ pub(super) async fn build_display(
     let mut display = draw_page(context, page, view.as_deref()).await?;
     if let Some(view) = &view {
         display.populations = view.analysis.name_populations(state, &sets);
+        let share = view.analysis.to_chart().even_share();
+        for table in display.dashboard.page.sheets.iter_mut().flat_map(|sheet| &mut sheet.table) {
+            restate(table, &view.analysis.snapshot.distribution, share);
+        }
     }
     Ok((display, passed_over))
 }
