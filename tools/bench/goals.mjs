@@ -56,6 +56,7 @@ export const GOALS = {
   unwatchedQueries: atMost(0),
   leadershipReadingMs: under(500),
   leadershipReadingKb: under(100),
+  leadershipDrawingMs: under(150),
   largeInputMib: under(512),
 
   instantQueryRatio: under(0.8),

@@ -70,6 +70,12 @@ async function watchElection({ ada }, requests, election, report) {
   report("the first reading, with its history", performance.now() - start, "ms", GOALS.leadershipReadingMs);
   report("its responses", requests.reduce((sum, { bytes }) => sum + bytes, 0) / 1000, "kB", GOALS.leadershipReadingKb);
 
+  // The card shares the wall's reading, but nobody has had it drawn yet.
+  const drawingStart = performance.now();
+  const card = await (await ada.get(`/rpc/overview-leaders?slug=${slug}`)).text();
+  assert.ok(card.includes("leadership-drawing"), "the card has no chart");
+  report("drawing the overview's card in all its widths", performance.now() - drawingStart, "ms", GOALS.leadershipDrawingMs);
+
   const measureDelay = () => Date.now() / 1000 - election;
   while (measureDelay() < AFTERMATH_SECS && (await shows(SKEW))) await setTimeout(WALL_POLL_MS);
   assert.ok(measureDelay() >= 0, "the wall lost its reading before the election");

@@ -46,7 +46,10 @@ impl Labels<'_> {
         let mut svg = self.draw_markers(lanes, axis);
         for (row, lane) in rows.iter().zip(lanes.split_rows(rows.len())) {
             svg += &self.draw_name(row, lane, is_alone);
-            svg.extend(row.segments.iter().map(|one| self.label_segment(row, one, lane, axis)));
+            let has_share_moved = self.has_share_moved(row);
+            let labelled =
+                row.segments.iter().filter(|one| one.level != Level::Even || has_share_moved);
+            svg.extend(labelled.map(|one| self.label_segment(row, one, lane, axis)));
             for period in &row.blocked {
                 svg += &self.label_blocked(lane.cover(axis, *period, Paint::Blocked));
             }
@@ -106,23 +109,36 @@ impl Labels<'_> {
         area.right + 0.65 * self.font
     }
 
-    /// A label ends where a stall begins, and is left out unless it fits.
+    /// When one of three brokers fails, the others stay even but lead half as many again. Only their
+    /// counts can show that.
+    fn has_share_moved(&self, row: &Row) -> bool {
+        let starts = row.segments.iter().map(|segment| segment.window.start);
+        let shares: Vec<f64> = starts.filter_map(|at| self.scene.chart.even_share_at(at)).collect();
+        let least = shares.iter().copied().fold(f64::INFINITY, f64::min);
+        shares.iter().any(|share| *share >= OVER_RATIO * least)
+    }
+
+    /// A label ends where a stall begins, and is left out unless it fits. It avoids the line of the
+    /// chosen time if there is room after that.
     fn label_segment(&self, row: &Row, segment: &Segment, lane: Area, axis: Window) -> String {
         let paint = Paint::of_level(segment.level);
         let counts = segment.find_usual_counts().map(Counts::describe).unwrap_or_default();
         let (text, pen) = match segment.level {
             Level::Over => (counts, Pen::new(self.font, "var(--on-solid)").bold(true)),
             Level::Under => (counts, Pen::new(self.font, TEXT)),
-            Level::Even if !has_moved(row) => return String::new(),
             Level::Even | Level::Unrated => (counts, Pen::new(self.font, SECONDARY)),
             Level::Absent | Level::NoData => (paint.explain(), Pen::new(self.font, TEXT)),
         };
         let Window { start, end } = segment.window;
         let stalls = row.blocked.iter().filter(|period| period.end > start);
         let free_until = stalls.map(|period| period.start).fold(end, Ord::min);
-        let left = lane.locate(axis, start) + PADDING;
-        let room = lane.locate(axis, free_until) - left;
-        if pen.measure(&text) * SMALL_TEXT > room {
+        let (first, last) = (lane.locate(axis, start) + PADDING, lane.locate(axis, free_until));
+        let after_cursor = self.scene.find_cursor().map(|at| lane.locate(axis, at) + PADDING);
+        let width = pen.measure(&text);
+        let is_better = |x: &f64| (first..first + width + PADDING).contains(x) && x + width <= last;
+        let left = after_cursor.filter(is_better).unwrap_or(first);
+        let room = last - left;
+        if width * SMALL_TEXT > room {
             return String::new();
         }
         pen.fit(&text, room).write(&text, left, lane.middle())
@@ -153,8 +169,9 @@ impl Labels<'_> {
             states.push(Paint::Absent.explain());
         }
         let text = states.join(", ");
-        let pen =
-            |colour| Pen::new(SMALL_TEXT * self.font, colour).fit(&text, bar.width() - PADDING);
+        let pen = |colour| {
+            Pen::new(SMALL_TEXT * self.font, colour).fit(&text, bar.width() - 3.0 * PADDING)
+        };
         if has_fault {
             let pen = pen("var(--surface)").bold(true);
             let (left, width) = (bar.left + PADDING, pen.measure(&text) + 2.0 * PADDING);
@@ -261,12 +278,4 @@ impl Labels<'_> {
         }
         svg
     }
-}
-
-/// When one of three brokers fails, the others stay even but lead half as many again. Only their
-/// counts can show that.
-fn has_moved(row: &Row) -> bool {
-    let counts = row.segments.iter().filter_map(|segment| segment.counts);
-    let all = Counts::of(counts.flat_map(|counts| [counts.least, counts.most]));
-    all.is_some_and(|all| all.most > all.least && all.most as f64 >= OVER_RATIO * all.least as f64)
 }

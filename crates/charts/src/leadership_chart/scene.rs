@@ -92,7 +92,7 @@ impl<'a> Scene<'a> {
         };
         let has_ratio = row.level == Level::Over && counts.least == counts.most;
         match self.chart.find_ratio(counts.most).filter(|_| has_ratio) {
-            Some(ratio) => format!("{} {ratio:.2}×", counts.describe()),
+            Some(ratio) => format!("{}\u{2002}{ratio:.2}×", counts.describe()),
             None => counts.describe(),
         }
     }
