@@ -110,23 +110,52 @@ fn Matches(
     selection: Selection,
 ) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
-    let options = move || {
+    let listing = Memo::new(move |earlier: Option<&Listing>| {
         let query = query.get();
+        let Some(incident) = live.room.get() else { return Listing::default() };
+        let earlier = earlier.filter(|earlier| earlier.query == query);
+        let listed = earlier.map(|earlier| earlier.rows.as_slice()).unwrap_or_default();
         let (words, line) = split_line_number(query.trim());
-        let incident = live.room.get()?;
-        let items = find_items(&incident.state, kinds, words, MAX_OPTIONS);
-        let note = match items.len() {
+        let mut items = find_items(&incident.state, kinds, words, usize::MAX);
+        items.retain(|item| Some(item.id) != except);
+        let matches = items.len();
+        let rows: Vec<Row> = keep_places(items, listed)
+            .into_iter()
+            .map(|item| Row::new(describe(&incident.state, item), line))
+            .collect();
+        let note = match matches {
             0 => Some("No matches"),
-            MAX_OPTIONS => Some("Search to find older items"),
+            _ if matches > rows.len() => Some("Search to find older items"),
             _ => None,
         };
-        let rows = items
-            .into_iter()
-            .filter(|item| Some(item.id) != except)
-            .map(|item| render_option(describe(&incident.state, item), line, selection));
-        Some((rows.collect_view(), note.map(|note| view! { <p class="meta">{note}</p> })))
-    };
-    view! { <div class="picker-options">{options}</div> }
+        Listing { query, rows, note }
+    });
+    // Without keys, an update would give a row's checkbox to whichever item took its position.
+    let rows = move || listing.read().rows.clone();
+    let children = move |row: Row| row.render(selection);
+    let note = move || listing.read().note.map(|note| view! { <p class="meta">{note}</p> });
+    view! { <div class="picker-options"><For each=rows key=Row::clone children/> {note}</div> }
+}
+
+/// What one search offers.
+#[derive(Default, PartialEq)]
+struct Listing {
+    query: String,
+    rows: Vec<Row>,
+    note: Option<&'static str>,
+}
+
+/// Keeps the listed items in their order and puts new ones last, so that no row moves under the
+/// pointer while others write.
+fn keep_places(mut matches: Vec<Chip>, listed: &[Row]) -> Vec<Chip> {
+    let mut placed = Vec::new();
+    let newest: Vec<AnyId> = matches.iter().take(MAX_OPTIONS).map(|item| item.id).collect();
+    for id in listed.iter().map(|row| row.item).chain(newest) {
+        if let Some(index) = matches.iter().position(|item| item.id == id) {
+            placed.push(matches.remove(index));
+        }
+    }
+    placed
 }
 
 /// Names a query by its title and result, and dates it by its window. Runs of one query differ in
@@ -151,22 +180,47 @@ fn describe(state: &State, mut item: Chip) -> (Chip, String) {
     (Chip { text: title + &result.unwrap_or_default(), ..item }, time)
 }
 
-fn render_option((item, time): (Chip, String), line: &str, selection: Selection) -> AnyView {
-    let id = StoredValue::new(format!("{}{line}", item.id));
-    view! {
-        <label class="choice">
-            <input
-                type="checkbox"
-                value=id.get_value()
-                prop:checked=move || selection.ids.read().contains(&id.get_value())
-                on:change=move |_| selection.toggle(&id.get_value())
-            />
-            <span class=id_class(item.id, item.standing)>{id.get_value()}</span>
-            <span class="grow truncate">{item.text}</span>
-            <span class="meta">{status_label(item.standing)} " " {time}</span>
-        </label>
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Row {
+    item: AnyId,
+    /// The ID, with the cited line if there is one.
+    value: String,
+    class: String,
+    text: String,
+    status: Option<&'static str>,
+    time: String,
+}
+
+impl Row {
+    fn new((item, time): (Chip, String), line: &str) -> Self {
+        Self {
+            item: item.id,
+            value: format!("{}{line}", item.id),
+            class: id_class(item.id, item.standing),
+            status: status_label(item.standing),
+            text: item.text,
+            time,
+        }
     }
-    .into_any()
+
+    fn render(self, selection: Selection) -> AnyView {
+        let Self { value, class, text, status, time, .. } = self;
+        let id = StoredValue::new(value);
+        view! {
+            <label class="choice">
+                <input
+                    type="checkbox"
+                    value=id.get_value()
+                    prop:checked=move || selection.ids.read().contains(&id.get_value())
+                    on:change=move |_| selection.toggle(&id.get_value())
+                />
+                <span class=class>{id.get_value()}</span>
+                <span class="grow truncate">{text}</span>
+                <span class="meta">{status} " " {time}</span>
+            </label>
+        }
+        .into_any()
+    }
 }
 
 /// Splits `E-28:4` into `E-28` and `:4`.

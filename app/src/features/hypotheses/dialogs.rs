@@ -18,6 +18,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
 use ledger::model::state::{Hypothesis, State};
+use ledger::model::webhook::WEBHOOK_STREAM;
 use ledger::text::one_line;
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use leptos::prelude::*;
@@ -63,7 +64,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 /// The test is optional, and is left out if no stream could check it.
 fn propose(request: &DialogRequest<'_>) -> Dialog {
-    let (streams, stream) = (list_recipients(request), suggest_stream(request));
+    let (streams, stream) = (list_testers(request), suggest_stream(request));
     let text = request.param("text").unwrap_or_default().to_owned();
     let (action, test) = if streams.is_empty() {
         (Submission::to::<NoteHunch>(), None)
@@ -84,6 +85,13 @@ fn propose(request: &DialogRequest<'_>) -> Dialog {
         </DialogForm>
     };
     Dialog::new("New hypothesis", form)
+}
+
+/// The streams that can check a test. Nobody can query the stream of alerts.
+fn list_testers(request: &DialogRequest<'_>) -> Vec<(String, String)> {
+    let mut streams = list_recipients(request);
+    streams.retain(|(key, _)| key != WEBHOOK_STREAM);
+    streams
 }
 
 /// A test is usually a query, so this prefers a stream with a source, and the user's own first.
@@ -144,7 +152,7 @@ pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: Str
 
 fn add_test(request: &DialogRequest<'_>, id: HypothesisId) -> Dialog {
     let title = "What would prove it wrong?";
-    let streams = list_recipients(request);
+    let streams = list_testers(request);
     if streams.is_empty() {
         let next = dialog_button("Add a stream", "button", "add-stream", &[]);
         return prerequisite(title, "A test needs a stream that can check it.", next);
