@@ -1,7 +1,7 @@
 //! Broker rankings, and one broker's leader count over time.
 
-use crate::gaps::list_points;
 use super::distribution::build_led_panel;
+use crate::gaps::list_points;
 use crate::model::{
     Band, BarPlot, Chart, Extent, Fill, Line, MarkerKind, Panel, Plot, Row, Scale, Size,
     TimeMarker, TimePlot,

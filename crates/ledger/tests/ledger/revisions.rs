@@ -228,7 +228,11 @@ fn only_a_similar_entry_at_about_the_same_time_is_a_likely_duplicate() {
         let mut fixture = Fixture::open();
         add(&mut fixture, entry(0, Change, "On-call rolls checkout back to 1.2.0"));
         let hint = add(&mut fixture, entry(secs, kind, text)).hint;
-        assert_eq!(hint.is_some_and(|hint| hint.contains("“On-call rolls")), is_duplicate, "{text}");
+        assert_eq!(
+            hint.is_some_and(|hint| hint.contains("“On-call rolls")),
+            is_duplicate,
+            "{text}"
+        );
         assert_eq!(likely_duplicate(&fixture.state, TimelineEntryId(2)).is_some(), is_duplicate);
     }
 }
