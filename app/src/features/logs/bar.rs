@@ -124,7 +124,7 @@ impl SearchInput {
             suggestions: Some(list.clone()),
             ..Syntax::default()
         });
-        let placeholder = Signal::stored("Search all lines, e.g. log.level: error".to_owned());
+        let placeholder = Signal::stored("Search all lines, e.g. timeout".to_owned());
         let id = search.scope_id("text");
         view! {
             <div on:input=move |_| typed.set(text.get_untracked())>

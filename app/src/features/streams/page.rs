@@ -54,17 +54,27 @@ use serde::{Deserialize, Serialize};
 
 #[component]
 pub fn StreamPageView() -> impl IntoView {
-    let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
+    let (slug, params) = (use_slug(), use_params_map());
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
-    let search = use_location().search;
+    // The router keeps this component from one stream to the next. Each stream gets a new page, or
+    // the previous one would stay in use under the new URL until every earlier request had ended.
+    move || {
+        let (slug, stream) = (slug.get(), stream.get());
+        untrack(|| open_stream(slug, stream))
+    }
+}
+
+fn open_stream(slug: Slug, stream: StreamKey) -> AnyView {
+    let (query, search) = (use_query_map(), use_location().search);
+    let tab = Tab::Stream(stream.clone());
     // The query string is untracked, because reloading would discard unsent input.
     let page = resource(
-        move || (slug.get(), stream.get()),
+        move || (slug.clone(), stream.clone()),
         move |(slug, stream)| {
             load(slug, stream, query.get_untracked(), search.get_untracked(), fetched_time(query))
         },
     );
-    in_frame(page, move || Tab::Stream(stream.get()), render)
+    in_frame(page, move || tab.clone(), render).into_any()
 }
 
 #[derive(Clone, Serialize, Deserialize)]
