@@ -52,7 +52,7 @@ test("thirty brokers", async (context) => {
   let page = await openWall();
 
   await context.test("in the first minute, the missing and the overloaded broker stand out, and the others are folded", async () => {
-    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/ }).waitFor();
+    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/s }).waitFor();
     // No controller gives the total, which must not keep the counts from being live.
     await see(page, /^Now$/);
     assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);

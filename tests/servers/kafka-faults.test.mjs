@@ -115,11 +115,11 @@ test("four recorded faults", async (context) => {
 test("six days of leadership", async (context) => {
   const now = at("12:00:00");
   const skews = [130, 111, 97, 60, 41, 0.4].map((hours) => now - hours * HOUR);
-  // Each broker's count. The third misses some scrapes, and the fourth has been dead for two days.
+  // Each broker's count. The third misses some scrapes, and the fourth has been dead for two days, in which two others have led its partitions.
   const brokers = [
-    () => 100,
-    (time) => (skews.some((start) => start <= time && time < start + 600) ? 190 : 100),
-    (time) => (Math.abs(time - (now - DAY)) < HOUR ? null : 100),
+    (time) => (time < now - 2 * DAY ? 100 : 150),
+    (time) => (skews.some((start) => start <= time && time < start + 600) ? 290 : 100),
+    (time) => (Math.abs(time - (now - DAY)) < HOUR ? null : time < now - 2 * DAY ? 100 : 150),
     (time) => (time < now - 2 * DAY ? 100 : null),
   ];
   const store = await startRuleStore(context, []);
