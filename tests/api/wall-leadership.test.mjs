@@ -34,6 +34,6 @@ for (const [name, read] of Object.entries(SCREENS)) {
     // The only count so far is E-55, which knows broker-a by its ID alone.
     const { headline, drawing } = await read(DURING_STALL);
     assert.match(headline, /^broker 1 leads 864/);
-    assert.match(drawing, /^broker 1 /);
+    assert.match(drawing, /^Even share 593 broker 1 864 /);
   });
 }

@@ -115,11 +115,13 @@ test("four recorded faults", async (context) => {
 test("six days of leadership", async (context) => {
   const now = at("12:00:00");
   const skews = [130, 111, 97, 60, 41, 0.4].map((hours) => now - hours * HOUR);
-  // Each broker's count. The third misses some scrapes, and the fourth has been dead for two days, in which two others have led its partitions.
+  const countMoved = (time) => (skews.some((start) => start <= time && time < start + 600) ? 90 : 0);
+  const countTakenOver = (time) => (time < now - 2 * DAY ? 0 : 50);
+  // Each broker's count. The third misses some scrapes, and the fourth has been dead for two days.
   const brokers = [
-    (time) => (time < now - 2 * DAY ? 100 : 150),
-    (time) => (skews.some((start) => start <= time && time < start + 600) ? 290 : 100),
-    (time) => (Math.abs(time - (now - DAY)) < HOUR ? null : time < now - 2 * DAY ? 100 : 150),
+    (time) => 100 + countTakenOver(time) - countMoved(time),
+    (time) => 100 + countMoved(time),
+    (time) => (Math.abs(time - (now - DAY)) < HOUR ? null : 100 + countTakenOver(time)),
     (time) => (time < now - 2 * DAY ? 100 : null),
   ];
   const store = await startRuleStore(context, []);
@@ -130,7 +132,7 @@ test("six days of leadership", async (context) => {
   await incident.readAt(now);
   const { headline, drawing, brokers: rows } = readLeadership(await incident.loadWall());
 
-  await context.test("a dead broker is named first", () => assert.match(headline, /^kafka-4 has (not been reporting|been missing) since 31 Dec/));
+  await context.test("a dead broker is named first", () => assert.match(headline, /^kafka-4 has been missing since 31 Dec/));
 
   await context.test("a dead broker is drawn", () => assert.match(drawing, /kafka-4/));
 
