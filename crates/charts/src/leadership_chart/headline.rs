@@ -78,11 +78,12 @@ impl<'a> Writer<'a> {
         sentences.extend(self.chart.circumstances.faults.iter().cloned());
         let brokers = self.describe_brokers();
         // An overloaded or blocked broker is greater news than the rise of all the others.
-        let rise = self.describe_rise();
         if self.chart.brokers.iter().any(|broker| self.stands_out(broker)) {
-            sentences.extend(brokers.into_iter().chain(rise));
+            // After that broker's sentence, "the other brokers" would seem to leave it out.
+            sentences
+                .extend(brokers.into_iter().chain(self.describe_rise("In all, the reporting")));
         } else {
-            sentences.extend(rise.into_iter().chain(brokers));
+            sentences.extend(self.describe_rise("The other").into_iter().chain(brokers));
         }
         sentences.extend(self.describe_idle());
         sentences
@@ -124,7 +125,7 @@ impl<'a> Writer<'a> {
         Some(format!("{names} {}.", predicate.replacen("been not", "not been", 1)))
     }
 
-    fn describe_rise(&self) -> Option<String> {
+    fn describe_rise(&self, opening: &str) -> Option<String> {
         let reporting = self.chart.count_reporting();
         if self.share.is_none() || reporting.brokers == self.chart.brokers.len() {
             return None;
@@ -133,7 +134,7 @@ impl<'a> Writer<'a> {
         let (verb, led) = (self.conjugate_lead(reporting.brokers), format_grouped(reporting.led));
         let before = self.measure_rise().map(|rise| format_grouped(rise.before));
         let rise = before.map(|before| format!(", up from {before}")).unwrap_or_default();
-        Some(format!("The other {subject} {verb} {led} partitions{rise}."))
+        Some(format!("{opening} {subject} {verb} {led} partitions{rise}."))
     }
 
     /// The blocked brokers, the one that leads most if that is news, and the slow ones.

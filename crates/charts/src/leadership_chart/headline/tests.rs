@@ -58,7 +58,8 @@ fn the_share_leaves_out_a_missing_broker() {
     assert_eq!(
         read_headline(&chart),
         "d was missing from 00:10 to 00:20. a led 30 partitions at 00:10, 1.50 times its share, and \
-         was blocked from 00:10 to 00:20. | The other brokers led 60 partitions, up from 45."
+         was blocked from 00:10 to 00:20. | In all, the reporting brokers led 60 partitions, up \
+         from 45."
     );
 }
 
