@@ -4,6 +4,7 @@ use super::chip::{id_class, status_label};
 use super::field::{TextField, use_hydrated};
 use super::icon::{Icon, icon};
 use super::list::CollectView;
+use super::reactive::For;
 use crate::live::Live;
 use evidence::query::Query;
 use ledger::id::AnyId;

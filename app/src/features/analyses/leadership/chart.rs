@@ -84,5 +84,5 @@ fn find_clicked_time(event: &MouseEvent) -> Option<Micros> {
     let (start, end) = (start.parse::<f64>().ok()?, end.parse::<f64>().ok()?);
     let area = lanes.get_bounding_client_rect();
     let share = (f64::from(event.client_x()) - area.left()) / area.width();
-    Some(Micros((1_000.0 * (start + share * (end - start))) as i64))
+    Micros::from_secs_f64((start + share * (end - start)) / 1_000.0)
 }

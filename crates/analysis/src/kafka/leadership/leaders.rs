@@ -63,7 +63,6 @@ fn describe_present(
         broker: broker.clone(),
         value: None,
         condition: counts.find_condition(broker),
-        condition_at: at,
         measured: String::new(),
     };
     let rows: Vec<RankedRow> = brokers.iter().map(to_row).collect();

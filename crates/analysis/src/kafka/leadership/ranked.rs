@@ -75,9 +75,7 @@ impl RankedBrokers {
         let signals = || std::iter::once(&primary).chain(&secondary);
         let row = |broker: &Broker| {
             let current = signals().filter(|one| is_close(one.at, at));
-            let worst = current
-                .filter_map(|one| Some((one.conditions.get(broker, one.at, known)?, one.at)))
-                .max();
+            let worst = current.filter_map(|one| one.conditions.get(broker, one.at, known)).max();
             let values = signals().filter_map(|one| {
                 Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.label()))
             });
@@ -87,8 +85,7 @@ impl RankedBrokers {
                     .value_of(broker, known)
                     .map(Number::value)
                     .filter(|value| value.is_finite()),
-                condition: worst.map(|(condition, _)| condition),
-                condition_at: worst.map_or(at, |(_, at)| at),
+                condition: worst,
                 measured: values
                     .chain(broker.out.map(|out| out.label().to_owned()))
                     .collect::<Vec<_>>()
@@ -150,8 +147,6 @@ pub(super) struct RankedRow {
     pub broker: Broker,
     pub value: Option<f64>,
     pub condition: Option<Condition>,
-    /// The time of the sample behind the condition.
-    pub condition_at: Micros,
     /// The values of all signals, as text.
     pub measured: String,
 }
