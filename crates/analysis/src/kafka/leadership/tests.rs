@@ -768,11 +768,14 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
         fixture.paste(BEFORE, START).await.to_string(),
         fixture.paste(AFTER, START.plus_secs(60)).await.to_string(),
     );
-    let (page, _) =
+    let (page, view) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
     let section =
         page.sheets.iter().find(|section| section.title.starts_with("Leadership changes")).unwrap();
-    assert_eq!(section.table.as_ref().unwrap().rows[0][2], Cell::Text("kafka-2".to_owned()));
+    let mut table = section.table.clone().unwrap();
+    assert_eq!(table.rows[0][2], Cell::Text("kafka-2.example, id 2".to_owned()), "in a CSV file");
+    super::screen_tables::restate(&mut table, &view.analysis.snapshot.distribution, None);
+    assert_eq!(table.rows[0][2], Cell::Text("kafka-2".to_owned()));
 }
 
 #[tokio::test]
