@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sample } from "../browser/stub.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 
 const NAMES = ["depth", "up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
@@ -40,4 +41,22 @@ test("a failed search for changes keeps the measurements", async (context) => {
   const { skipped, report } = await look(context, (request) => (seeksChanges(request) ? 503 : undefined));
   assert.deepEqual([report.checked, report.leads.length, report.stopped], [1, 1, null]);
   assert.match(skipped.join(" "), /scan of metrics is incomplete/);
+});
+
+/** Adds the warnings of these recorded responses of Thanos to each read of samples. */
+async function lookThroughThanos(context, ...files) {
+  const recorded = await Promise.all(files.map((file) => sample(`kafka-thanos/raw/${file}.json`)));
+  const warnings = recorded.flatMap((body) => JSON.parse(body).warnings);
+  const warn = (request) => Response.json({ status: "success", warnings, data: answerAsQueue(request, { __name__: "depth", job: "mail" }) });
+  return look(context, (request) => (readsSamples(request) ? warn(request) : undefined));
+}
+
+test("a remark that Thanos sends as a warning leaves the scan complete", async (context) => {
+  const { skipped, report } = await lookThroughThanos(context, "info-as-warning");
+  assert.deepEqual([report.checked, report.skipped, skipped], [1, [], []]);
+});
+
+test("such a remark does not hide that a store is down", async (context) => {
+  const { skipped } = await lookThroughThanos(context, "info-as-warning", "partial-empty");
+  assert.match(skipped.join(" "), /scan of metrics is incomplete.*fetch series for/);
 });

@@ -20,6 +20,8 @@ use serde_json::value::RawValue;
 pub use crate::compat::prometheus::*;
 
 const API: Api = Api { name: "Prometheus", code: "not_prometheus", default_port: 9_090 };
+/// The word with which a source warns that it has applied a limit.
+const TRUNCATION_WORD: &str = "truncated";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
@@ -147,7 +149,7 @@ fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, info
         );
     }
     for text in warnings {
-        if text.contains("truncated") {
+        if text.contains(TRUNCATION_WORD) {
             let (series, items) = reading.data.counts();
             let returned = if matches!(reading.data, Data::Series { .. }) {
                 format!("{series} series")
@@ -163,11 +165,13 @@ fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, info
     reading.remarks.extend(infos.into_iter().map(|text| Remark { level: RemarkLevel::Info, text }));
 }
 
-/// Whether a warning indicates missing data. PromQL evaluation warnings do not.
-fn indicates_partial_result(warning: &str) -> bool {
+/// Whether a warning says that data is missing or was cut off. The remarks of PromQL's evaluation do not,
+/// although Thanos sends them as warnings.
+pub fn indicates_partial_result(warning: &str) -> bool {
     let warning = warning.to_lowercase();
     !warning.starts_with("promql ")
         && [
+            TRUNCATION_WORD,
             "partial",
             "storeapi",
             "remote read",

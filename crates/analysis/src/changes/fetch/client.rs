@@ -8,7 +8,7 @@ use super::series::{QueryData, Series};
 use evidence::display::format_size;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
-use evidence::responses::prometheus::{self, Endpoint};
+use evidence::responses::prometheus::{self, Endpoint, indicates_partial_result};
 use evidence::time::{Micros, Window};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -241,7 +241,7 @@ impl<'a> Client<'a> {
             let reason = prometheus::read(Endpoint::Query, status, None, &body).reason;
             return Err(reason.unwrap_or_else(|| explain("unexpected", "unexpected response", "")));
         };
-        if let Some(warning) = warnings.first() {
+        if let Some(warning) = warnings.iter().find(|text| indicates_partial_result(text)) {
             self.skip(format!("The source warned: {}", crate::input::text::truncate(warning, 200)));
         } else if is_partial {
             self.skip("The source returned partial data.".to_owned());
