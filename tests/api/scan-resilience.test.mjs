@@ -21,14 +21,23 @@ async function look(context, intercept) {
   return { skipped, report: JSON.parse(report), requests: metrics.requests };
 }
 
-test("after a 429, a scan waits as long as the source asks, and goes on", async (context) => {
-  const times = [];
-  const { skipped, report } = await look(context, (request) => {
-    const isFirstRead = readsSamples(request) && times.push(performance.now()) === 1;
-    return isFirstRead ? new Response("", { status: 429, headers: { "retry-after": "2" } }) : undefined;
+for (const status of [429, 503]) {
+  test(`after a ${status}, a scan waits as long as the source asks, and goes on`, async (context) => {
+    const times = [];
+    const { skipped, report } = await look(context, (request) => {
+      const isFirstRead = readsSamples(request) && times.push(performance.now()) === 1;
+      return isFirstRead ? new Response("", { status, headers: { "retry-after": "2" } }) : undefined;
+    });
+    assert.deepEqual([report.checked, report.stopped, skipped], [1, null, []]);
+    assert.ok(times[1] - times[0] >= 2000, `the scan waited ${times[1] - times[0]} ms`);
   });
-  assert.deepEqual([report.checked, report.stopped, skipped], [1, null, []]);
-  assert.ok(times[1] - times[0] >= 2000, `the scan waited ${times[1] - times[0]} ms`);
+}
+
+test("a 503 that names no pause is not repeated", async (context) => {
+  const { requests } = await look(context, (request) => (readsSamples(request) ? new Response("", { status: 503 }) : undefined));
+  const reads = requests.filter(readsSamples).map(({ form }) => String(form));
+  assert.ok(reads.length > 0);
+  assert.deepEqual(reads, [...new Set(reads)]);
 });
 
 test("a source that asks for a longer pause than its timeout gets no further request of the scan", async (context) => {

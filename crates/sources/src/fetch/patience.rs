@@ -1,4 +1,4 @@
-//! Lets long work wait when a source answers 429, where a single query reports the refusal at once.
+//! Lets long work wait when a source asks for a pause, where a single query reports the refusal at once.
 
 use super::Response;
 use std::time::Duration;
@@ -22,8 +22,10 @@ pub(super) fn choose_delay(
     waited: Duration,
     limit: Duration,
 ) -> Option<Duration> {
-    IS_PATIENT.try_with(|()| ()).ok().filter(|()| response.status == Some(429))?;
     let asked = response.annotations.retry_after_secs.map(|secs| Duration::from_secs(secs.into()));
+    // Without the header, a 503 is an outage or a query that has timed out.
+    let is_pause = response.status == Some(429) || response.status == Some(503) && asked.is_some();
+    IS_PATIENT.try_with(|()| ()).ok().filter(|()| is_pause)?;
     let delay = asked.unwrap_or(waited).max(MIN_DELAY);
     (waited + delay <= limit).then_some(delay)
 }
