@@ -21,16 +21,17 @@ const KUBERNETES = crowd((team) => `up namespace=${team} job=${team}-api`);
 
 const NGINX = pod("ingress-nginx", "controller");
 const route = (namespace, name, status) =>
-  `nginx_ingress_controller_requests ${NGINX} ingress=web host=${namespace}.example exported_namespace=${namespace} exported_service=${name} status=${status} probe=to-${namespace}`;
+  `nginx_ingress_controller_requests ${NGINX} ingress=${namespace}-web host=${namespace}.example exported_namespace=${namespace} exported_service=${name} status=${status} probe=to-${namespace}`;
 const TRAEFIK = pod("kube-system", "traefik");
 const backend = (namespace) => `traefik_service_requests_total ${TRAEFIK} exported_service=${namespace}-api-80@kubernetes code=200 probe=to-${namespace}`;
+const ENVOY = pod("envoy-gateway-system", "envoy-proxy");
 const sidecar = (namespace, name) => `namespace=${namespace} job=envoy-stats pod=${name}-0 instance=${name}-${namespace}:15090`;
 const GATEWAY = sidecar("istio-system", "istio-ingressgateway");
 const meshCall = (from, namespace, name, status) =>
   `istio_requests_total ${from} reporter=source destination_workload=${name} destination_workload_namespace=${namespace} response_code=${status} probe=to-${namespace}`;
 const machine = (job, instance) => `env=prod cluster=main job=${job} instance=${instance}`;
 
-/** A case gives the alert's `labels` and `rule`, a person's `edit`, and the expected `scope` and `probes`. */
+/** A case gives the alert's `labels`, `rule` and `sender`, a person's `edit`, and the expected `scope` and `probes`. */
 const COMPANIES = {
   "one job for all pods, and staging in another cluster": {
     series: [
@@ -44,7 +45,9 @@ const COMPANIES = {
       { labels: "app=cart instance=b:80", scope: "whole in stg", probes: "staging" },
       { rule: 'sum(depth{stage!="live",app="cart"})', scope: "whole in stg", probes: "staging" },
       { labels: "app=cart", edit: { labels: 'stage="stg"' }, scope: "books in stg", probes: "staging" },
-      { labels: "job=pods", scope: `${ASKS} in live` },
+      { labels: "job=pods", scope: "books in live", probes: "live" },
+      { labels: "job=pods", rule: "sum(unrecorded)", scope: `${ASKS} in live` },
+      { labels: "job=pods", rule: "sum(up)", scope: `${ASKS} in live` },
     ],
   },
   "two production clusters": {
@@ -61,6 +64,33 @@ const COMPANIES = {
   "an environment that only the alerts name": {
     series: ["up job=cart instance=a:80", ["www", "blog"].map((site) => `depth job=cart instance=a:80 site=${site} probe=${site}`)],
     cases: [{ labels: "job=cart deployment_environment=production site=www", scope: "whole in production", probes: "blog www" }],
+  },
+  "a database with a label that the alerts have as an external one": {
+    series: [KUBERNETES, service(pod("books", "cart"), "cart"), `up ${pod("books", "search")}`, `health ${pod("books", "search")} cluster=catalog probe=search`],
+    cases: [
+      { labels: "namespace=books job=cart cluster=prod-eu", scope: "books in prod-eu", probes: "cart search" },
+      { labels: "namespace=books job=cart cluster=prod-eu", rule: "sum(unrecorded)", scope: "books in prod-eu", probes: "cart search" },
+    ],
+  },
+  "federated series, whose targets are elsewhere": {
+    series: ["up job=federate instance=a:9090", ["prod", "staging"].map((env) => `depth env=${env} job=cart probe=${env}`)],
+    cases: [{ labels: "env=prod job=cart", scope: "whole in prod", probes: "prod" }],
+  },
+  "two spellings of production": {
+    series: [["prod", "cart"], ["Production", "redis"], ["staging", "cart"]].map(([env, job]) => service(`env=${env} job=${job} instance=${env}:80`, env)),
+    cases: [
+      { labels: "env=prod job=cart", scope: "whole in prod", probes: "Production prod" },
+      { labels: "team=books", scope: "whole in Production", probes: "Production prod" },
+      { labels: "env=staging job=cart", sender: "production", scope: "whole in staging", probes: "staging" },
+    ],
+  },
+  "charts that all have the same components": {
+    series: ["books", ...repeat(36, (index) => `team${index}`)].map((team) =>
+      ["api", "worker", "scheduler"].map((component) =>
+        service(`job=pods namespace=${team} app=${team} component=${component} instance=${team}-${component}:80`, team === "books" ? component : "other"),
+      ),
+    ),
+    cases: [{ labels: "namespace=books app=books component=api", scope: "books", probes: "api scheduler worker" }],
   },
   "OpenTelemetry with the namespace on every series": {
     series: [
@@ -91,7 +121,8 @@ const COMPANIES = {
       { labels: "service=cart team=dev", scope: "books data/db0", probes: "books db0" },
       { labels: "job=kube-state-metrics namespace=mail pod=api-0", scope: "mail", probes: "mail" },
       { rule: 'sum(depth{namespace="books-dev"})', scope: "books-dev", probes: "books-dev" },
-      { labels: "service=api", scope: ASKS },
+      { labels: "service=api", scope: "mail maps", probes: "mail maps" },
+      { labels: "service=api", rule: "sum(unrecorded)", scope: ASKS },
       { labels: pod("monitoring", "node-exporter"), scope: ASKS },
       { labels: "job=kube-state-metrics node=pool-1", scope: ASKS },
     ],
@@ -107,6 +138,9 @@ const COMPANIES = {
       { labels: "namespace=ingress-nginx", scope: "books ingress-nginx", probes: "to-books" },
       { labels: "namespace=ingress-nginx host=mail.example", scope: "ingress-nginx mail", probes: "to-mail" },
       { labels: "namespace=ingress-nginx exported_namespace=books-staging exported_service=api", scope: "books-staging ingress-nginx", probes: "to-books-staging" },
+      { rule: "sum(nginx_ingress_controller_requests)", scope: "books ingress-nginx", probes: "to-books" },
+      { labels: "host=mail.example", rule: "sum by (host) (nginx_ingress_controller_requests)", scope: "ingress-nginx mail", probes: "to-mail" },
+      { labels: "ingress=maps-web", rule: "sum by (ingress) (nginx_ingress_controller_requests)", scope: "ingress-nginx maps", probes: "to-maps" },
       { labels: "namespace=ingress-nginx", edit: { "members[]": '{"namespace":"maps"}' }, scope: "books ingress-nginx maps", probes: "to-books to-maps" },
     ],
   },
@@ -126,6 +160,30 @@ const COMPANIES = {
     cases: [
       { labels: "namespace=kube-system job=traefik exported_service=books-api-80@kubernetes", scope: "books kube-system/traefik", probes: "to-books" },
       { labels: "namespace=kube-system job=traefik exported_service=mail-room-api-80@kubernetes", scope: "kube-system/traefik mail-room", probes: "to-mail-room" },
+      { labels: "exported_service=books-api-80@kubernetes", rule: "sum by (exported_service) (traefik_service_requests_total)", scope: "books kube-system/traefik", probes: "to-books" },
+    ],
+  },
+  "Traefik whose backends keep the label service": {
+    series: [
+      KUBERNETES,
+      `up ${pod("traefik", "traefik")}`,
+      ["books", "mail"].map((team) => [`up ${pod(team, "api")}`, `traefik_service_requests_total ${pod("traefik", "traefik")} service=${team}-api-80@kubernetes code=200`]),
+    ],
+    cases: [{ labels: "service=books-api-80@kubernetes", rule: "sum by (service) (traefik_service_requests_total)", scope: "books traefik" }],
+  },
+  "Envoy Gateway": {
+    series: [
+      KUBERNETES,
+      [ENVOY, pod("books", "cart"), pod("mail", "sender")].map((labels) => `up ${labels}`),
+      ["books/cart", "mail/sender"].map((name) => `envoy_cluster_upstream_rq_xx ${ENVOY} envoy_cluster_name=httproute/${name}/rule/0 probe=${name}`),
+    ],
+    cases: [
+      {
+        labels: "envoy_cluster_name=httproute/books/cart/rule/0",
+        rule: "sum by (envoy_cluster_name) (envoy_cluster_upstream_rq_xx)",
+        scope: "books envoy-gateway-system",
+        probes: "books/cart",
+      },
     ],
   },
   Istio: {
@@ -134,10 +192,13 @@ const COMPANIES = {
       [GATEWAY, pod("istio-system", "istiod"), sidecar("books", "cart"), sidecar("depot", "stock"), sidecar("mail", "sender")].map((labels) => `up ${labels}`),
       meshCall(GATEWAY, "books", "cart", 503),
       meshCall(GATEWAY, "mail", "sender", 200),
+      `istio_requests_total ${sidecar("books", "cart")} reporter=destination destination_service=cart.books.svc.cluster.local response_code=200`,
       meshCall(sidecar("books", "cart"), "depot", "stock", 200),
     ],
     cases: [
       { labels: "destination_workload=cart destination_workload_namespace=books", scope: "books depot", probes: "to-depot" },
+      { labels: "destination_service=cart.books.svc.cluster.local", rule: 'sum by (destination_service) (istio_requests_total{reporter="destination"})', scope: "books depot" },
+      { labels: "destination_service=cart.books.svc.cluster.local", rule: "sum(unrecorded)", scope: "books depot" },
       { labels: "namespace=istio-system", scope: "books depot istio-system", probes: "to-books to-depot" },
     ],
   },
@@ -203,11 +264,12 @@ async function listProbes(slug, time) {
 
 let alerts = 0;
 for (const [company, { cases }] of Object.entries(COMPANIES)) {
-  for (const { labels = "", rule = "sum(depth)", edit, ...expected } of cases) {
-    test(`${company}: ${labels || rule}${edit ? ", edited," : ""} gives ${expected.scope}`, async () => {
+  for (const { labels = "", rule = "sum(depth)", sender, edit, ...expected } of cases) {
+    test(`${company}: ${labels} ${rule}${edit ? ", edited," : ""} gives ${expected.scope}`, async () => {
       const started = findFault(company) + 300;
       alerts += 1;
-      const slug = await site.notify(buildGroup(`Alert${alerts}`, { expression: `${rule} > 100`, labels: parseLabels(labels), started }));
+      const group = buildGroup(`Alert${alerts}`, { expression: `${rule} > 100`, labels: parseLabels(labels), started });
+      const { incident: slug } = await site.api.call(`/webhooks/alertmanager${sender ? `?sender=${sender}` : ""}`, group);
       await site.waitForEnd(slug, 60_000);
       if (edit) await site.ada.send("change-scope", { slug, ...edit });
       const scope = await waitForScope(slug);

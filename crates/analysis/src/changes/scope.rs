@@ -1,9 +1,9 @@
 //! Asks a source of metrics where an incident lies, and what has happened elsewhere.
 //!
 //! A `census` of the scraped targets says how large the source is, and which of the alert's labels name
-//! its `environment`. A small source is read whole. On a large one, the scope starts with what the alert
-//! names, and with what fails behind its `ingress`. It then grows along measured `calls`. Its `contents`
-//! give the names by which logs and traces are selected.
+//! its `environment`. A small source is read whole. On a large one, the scope starts with the owners of
+//! the `rule_series`, with what the alert names, and with what fails behind its `ingress`. It then grows
+//! along measured `calls`. Its `contents` give the names by which logs and traces are selected.
 //!
 //! For example, an alert fires in the namespace `books`, whose pods a MySQL server in `data` lists as its
 //! clients. The scope is `books` and `data`. The namespace `billing` uses that server too, so it heads the
@@ -22,6 +22,7 @@ mod environment;
 mod fellow_clients;
 mod ingress;
 mod reporters;
+mod rule_series;
 
 pub use alerts::{AlertLocation, ServiceKey};
 pub use elsewhere::Neighbour;
@@ -48,6 +49,8 @@ const MAX_TARGETS_READ_WHOLE: usize = 100;
 const MAX_SERIES_READ_WHOLE: f64 = 60_000.0;
 /// A namespace with more services than this is a company's, as `default` often is, and not a team's.
 const MAX_SERVICES_OF_TEAM: usize = 50;
+/// More members would no longer fit into one scan, nor into the line that names them.
+const MAX_MEMBERS: usize = 20;
 /// The longest range that every source's policy allows.
 const MAX_RANGE_SECS: i64 = 3_600;
 
@@ -65,6 +68,8 @@ pub struct ScopeSearch {
     pub roles: Roles,
     pub custom: CustomEntries,
     rule_conditions: Vec<Condition>,
+    /// Selects the series that the alert's rule is about.
+    rule_selector: Option<String>,
 }
 
 impl ScopeSearch {
@@ -78,6 +83,7 @@ impl ScopeSearch {
             roles: Roles::default(),
             custom: CustomEntries::default(),
             rule_conditions: Vec::new(),
+            rule_selector: None,
         }
     }
 
@@ -124,9 +130,10 @@ impl<'a> Surveyor<'a> {
         let mut client = Client::new(transport);
         let mut scope = search.scope.clone();
         environment::remove_overruled_places(&mut scope, &search.labels);
+        environment::survey_places(&mut scope, &mut client, search)?;
         let mut census = Census::take(&mut client, search, &scope)?;
-        environment::add_places(&mut scope, &census, &search.labels);
-        environment::add_external_places(&mut scope, &census, &mut client, search);
+        census.rule_series = rule_series::query_rule_series(&mut client, search, &scope, &census);
+        environment::settle_external_places(&mut scope, &census, &mut client, search);
         census.keep_within(&scope.places);
         environment::add_dropped_places(&mut scope, &mut census, search);
         let stage = environment::find_stage_of_namespace(&scope, &census, search);
@@ -152,7 +159,7 @@ impl<'a> Surveyor<'a> {
             self.scope.extent = Extent::Whole;
             return;
         }
-        for member in self.census.list_named(&self.search.labels, MAX_SERVICES_OF_TEAM) {
+        for member in self.list_alerting() {
             self.scope.add_member(member.with_link(Link::HasAlert));
         }
         if self.scope.members.is_empty() {
@@ -199,8 +206,8 @@ impl<'a> Surveyor<'a> {
     /// kubelet says about a pod, whose own labels it does not repeat.
     fn narrow_to_small_environment(&mut self) -> bool {
         let is_small = |census: &Census| census.targets.len() <= MAX_TARGETS_READ_WHOLE;
-        let named = self.census.list_named(&self.search.labels, MAX_SERVICES_OF_TEAM);
-        if !is_small(&self.census) && named.iter().all(|member| member.namespace.is_none()) {
+        let has_no_namespace = |member: &Member| member.namespace.is_none();
+        if !is_small(&self.census) && self.list_alerting().iter().all(has_no_namespace) {
             for place in &mut self.scope.places {
                 place.is_required = self.census.has_label(&place.label, &place.value);
                 self.census.keep_within(std::slice::from_ref(place));

@@ -74,12 +74,12 @@ impl Choice<'_> {
         let locating = [scope.namespace_label(), "job"];
         self.exclude(scope.namespace_label(), other_stages);
         for place in &scope.places {
-            self.select(&place.label, &place.value, place.is_required);
+            self.select(&place.label, &Vec::from_iter(place.list_values()), place.is_required);
         }
         for (label, value) in alert {
             let names_cluster = LabelRole::KafkaCluster.includes(label) || is_place_label(label);
             if names_cluster && !locating.contains(&label.as_str()) {
-                self.select(label, value, false);
+                self.select(label, &[value], false);
             }
         }
         for label in locating {
@@ -87,7 +87,7 @@ impl Choice<'_> {
         }
         for (label, value) in alert {
             if self.divides_clusters(label, value) {
-                self.select(label, value, false);
+                self.select(label, &[value], false);
             }
         }
         self.exclude_other_exporters();
@@ -123,16 +123,17 @@ impl Choice<'_> {
             && self.list(Kind::Broker).filter(is_own).count() > 1
     }
 
-    /// A process without the label stays, unless another of its kind has the value.
-    fn select(&mut self, label: &str, value: &str, is_required: bool) {
-        if !self.has_value(label, value) || self.cluster.selected.contains_key(label) {
+    /// A process without the label stays, unless another of its kind has a wanted value.
+    fn select(&mut self, label: &str, wanted: &[&str], is_required: bool) {
+        let is_used = wanted.iter().any(|value| self.has_value(label, value));
+        if !is_used || self.cluster.selected.contains_key(label) {
             return;
         }
         let has_unlabelled_neighbour = MARKERS.iter().any(|marker| {
             let values = self.list_values(marker.kind, label);
-            values.contains(value) && values.contains("")
+            wanted.iter().any(|value| values.contains(*value)) && values.contains("")
         });
-        let mut values = BTreeSet::from([value.to_owned()]);
+        let mut values = BTreeSet::from_iter(wanted.iter().map(|value| (*value).to_owned()));
         values.extend((!is_required && !has_unlabelled_neighbour).then(String::new));
         self.processes.retain(|process| values.contains(process.read(label)));
         self.cluster.selected.insert(label.to_owned(), values);

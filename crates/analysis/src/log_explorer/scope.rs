@@ -25,7 +25,7 @@ use evidence::query::Query;
 use evidence::telemetry::{FieldRole, PRODUCTION, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
-use ledger::rules::scope::Scope;
+use ledger::rules::scope::{Place, Scope};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -167,6 +167,8 @@ impl LogScope {
 
 /// It stays the same when a pod moves or a change is undone.
 fn digest(scope: &Scope) -> String {
+    let mut scope = scope.clone();
+    scope.places.iter_mut().for_each(Place::forget_usage);
     let selection = json!([scope.write_matchers(), scope.log_filter, scope.list_services()]);
     format!("{:x}", hash(selection.to_string().as_bytes()))
 }

@@ -8,7 +8,7 @@ use crate::framework::places::Expectation;
 use evidence::display::format_count;
 use evidence::telemetry::normalize_service;
 use evidence::traces::{Span, SpanKind, Trace, Traces, is_service_among};
-use ledger::rules::scope::{Contents, Member, Scope};
+use ledger::rules::scope::{Contents, Member, Place, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of the scope among the settings of a search.
@@ -40,6 +40,7 @@ pub(super) fn outline(scope: &Scope) -> Scope {
     let mut outline = Scope::default();
     outline.extent = scope.extent;
     outline.places.clone_from(&scope.places);
+    outline.places.iter_mut().for_each(Place::forget_usage);
     outline.members.clone_from(&scope.members);
     outline.members.iter_mut().for_each(|member| member.link = None);
     outline.label_filter.clone_from(&scope.label_filter);

@@ -1,6 +1,7 @@
 //! Asks a source of metrics about the scope of an incident, within the source's policy for scans.
 
 use super::scan::SourceTransport;
+use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::queries::targets::SourceFacts;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
@@ -12,6 +13,7 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use ledger::model::state::State;
+use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::rules::scope::Scope;
 use sources::QueryRequest;
 use tokio_util::sync::CancellationToken;
@@ -45,6 +47,11 @@ impl Engine {
         let mut search = ScopeSearch::new(target.source, scope, windows);
         search.labels = state.incident.as_ref()?.labels.clone();
         search.labels.extend(state.alert().and_then(|alert| alert.labels).unwrap_or_default());
+        // An Alertmanager may be named after a stage, and still send the alerts of every stage.
+        for label in [SENDER_LABEL, WEBHOOK_LABEL] {
+            search.labels.remove(label);
+            search.scope.places.retain(|place| place.label != label);
+        }
         search.roles = self.sources.roles(&search.source);
         search.add_configured_places();
         if let Some(chart) = chart {

@@ -7,7 +7,9 @@
 //! For example, of `job="node-exporter"`, `pod="node-exporter-x7k2p"`, `instance="db-1"` and
 //! `mountpoint="/data"`, the subject is the mount point `/data` and the instance `db-1`.
 
+use super::{LabelRole, workload_of_pod};
 use crate::display::shorten;
+use std::collections::BTreeMap;
 use std::fmt;
 
 /// Two parts of this length leave room in a title for what has happened.
@@ -88,6 +90,24 @@ pub fn name_subject(labels: &[(String, String)]) -> Option<String> {
     }
     let parts: Vec<String> = subject.iter().map(ToString::to_string).collect();
     (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// The services that a proxy, a mesh or an exporter names beside itself, as the labels alone show them.
+pub fn list_reported_services(labels: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    labels.iter().filter_map(|(label, value)| {
+        let is_thing = |noun| {
+            THINGS.iter().any(|kind| kind.noun == noun && kind.labels.contains(&label.as_str()))
+        };
+        if is_thing("backend") || is_thing("consumer group") {
+            return Some(value.as_str());
+        }
+        let name = label.strip_prefix("exported_").or(label.strip_prefix("destination_"))?;
+        if LabelRole::Pod.includes(name) {
+            return Some(workload_of_pod(value));
+        }
+        let is_service = LabelRole::Service.includes(name) || LabelRole::Workload.includes(label);
+        is_service.then_some(value.as_str())
+    })
 }
 
 /// The more specific part comes first. Empty if no label is known to name a subject.

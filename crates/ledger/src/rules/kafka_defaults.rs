@@ -135,10 +135,12 @@ fn select_scope(state: &State, page: KafkaPage) -> String {
     let mut cluster = scope.locate_kafka();
     let query = find_alert_query(state).unwrap_or_default();
     let is_of_server = SERVER_PREFIXES.iter().any(|prefix| query.contains(prefix));
-    for (name, value) in list_alert_labels(state) {
+    let mut labels = list_alert_labels(state);
+    labels.retain(|name, _| !scope.places.iter().any(|one| one.is_external && one.label == *name));
+    for (name, value) in labels {
         // The namespace of any other alert may be that of a client.
         if is_cluster_label(&name) && !value.is_empty() && (is_of_server || name != "namespace") {
-            cluster.select_if_present(&name, &value);
+            cluster.select_if_present(&name, [value.as_str()]);
         }
     }
     match page {

@@ -19,7 +19,7 @@ pub use remembered::{RuleChoice, RuleKey};
 
 use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
-use evidence::telemetry::{is_usual_place_label, normalize_service};
+use evidence::telemetry::{is_usual_place_label, normalize_service, parse_stage};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -82,6 +82,17 @@ pub struct Place {
     /// Whether a series without the label is outside. It usually is not, because an alert also has
     /// external labels, which the series at its source lack.
     pub is_required: bool,
+    /// Whether only alerts have the label, and neither the source's targets nor the rule's series. It then
+    /// selects no series, because one that has such a label means something else by it, such as the name
+    /// of a database's cluster.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_external: bool,
+    /// The other spellings of its stage that targets have, such as `production` for `prod`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub spellings: BTreeSet<String>,
+    /// Whether the source also has targets in another place of this label.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_siblings: bool,
 }
 
 /// A whole namespace, one service of a namespace, or a service that has no namespace.
@@ -150,7 +161,30 @@ pub struct Contents {
 
 impl Place {
     pub fn new(label: &str, value: &str) -> Self {
-        Self { label: label.to_owned(), value: value.to_owned(), is_required: false }
+        Self {
+            label: label.to_owned(),
+            value: value.to_owned(),
+            is_required: false,
+            is_external: false,
+            spellings: BTreeSet::new(),
+            has_siblings: false,
+        }
+    }
+
+    /// Whether the value is its own, or another spelling of the same stage.
+    pub fn has_value(&self, value: &str) -> bool {
+        let stage = |name: &str| parse_stage(&name.to_lowercase());
+        value == self.value || stage(value).is_some() && stage(value) == stage(&self.value)
+    }
+
+    /// Its value and its other spellings.
+    pub fn list_values(&self) -> impl Iterator<Item = &str> {
+        self.spellings.iter().chain([&self.value]).map(String::as_str)
+    }
+
+    /// Forgets how the source of metrics uses the label, which changes no selection of logs or traces.
+    pub fn forget_usage(&mut self) {
+        *self = Self { is_required: self.is_required, ..Self::new(&self.label, &self.value) };
     }
 }
 

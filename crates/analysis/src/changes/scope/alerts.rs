@@ -3,13 +3,13 @@
 //! Lists of alerts and incidents are too long to measure a scope for each entry. They use the part that
 //! a scope starts with, and so know nothing of calls.
 
-use super::census::{SUBJECT_LABELS, list_namespace_hints};
+use super::census::list_namespace_hints;
 use super::{MAX_SERVICES_OF_TEAM, MAX_TARGETS_READ_WHOLE};
 use crate::changes::fetch::labels::{Labels, find_first};
 use crate::framework::places::find_stage;
 use evidence::telemetry::{
-    LabelRole, PRODUCTION, Roles, is_place_label, normalize_service, shorten_instance,
-    suggests_place, workload_of_pod,
+    LabelRole, PRODUCTION, Roles, is_place_label, list_reported_services, normalize_service,
+    shorten_instance, suggests_place, workload_of_pod,
 };
 use ledger::rules::scope::{Extent, Member, Scope};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,8 +58,7 @@ impl<'a> AlertLocation<'a> {
         let naming = roles.list_labels(LabelRole::Workload).filter(|label| *label != "container");
         let mut values = naming.filter_map(|label| labels.get(label).map(String::as_str));
         let service = values.find(|name| !SHARED_NAMES.contains(name));
-        let subjects = SUBJECT_LABELS.iter().filter_map(|label| labels.get(*label));
-        let mut names = Vec::from_iter(service.into_iter().chain(subjects.map(String::as_str)));
+        let mut names = Vec::from_iter(service.into_iter().chain(list_reported_services(labels)));
         names.extend(find(LabelRole::Pod).map(workload_of_pod));
         if namespace.is_none() {
             let machines = ["instance", "node"].into_iter().filter_map(|label| labels.get(label));
@@ -99,10 +98,7 @@ impl<'a> AlertLocation<'a> {
 
     /// On a large source, one proxy or exporter reports on the services of many teams.
     fn look_behind_reporter(&mut self) {
-        let naming = SUBJECT_LABELS.into_iter().filter(|label| !label.ends_with("_pod"));
-        if let Some((_, subject)) = find_first(self.labels, naming) {
-            self.service = Some(subject);
-        }
+        self.service = list_reported_services(self.labels).next().or(self.service);
     }
 
     fn measure_reach(&self, targets: &BTreeMap<Labels, usize>) -> Reach<'a> {
@@ -179,7 +175,7 @@ impl<'a> AlertLocation<'a> {
             .is_some_and(|(contents, namespace)| contents.other_stages.contains(namespace));
         is_of_other_stage && !scope.contains(&Member::new(self.namespace, None))
             || (scope.places.iter())
-                .any(|place| self.labels.get(&place.label).is_some_and(|own| *own != place.value))
+                .any(|place| self.labels.get(&place.label).is_some_and(|own| !place.has_value(own)))
     }
 
     /// Whether the alert names something that a [narrow](Scope::is_narrow) scope selects.

@@ -3,8 +3,8 @@
 //! A call shows on the caller's side, in a label that the catalog knows as a callee or in a trace. It can
 //! also show on the callee's side, where a database or a queue lists its clients.
 
-use super::Surveyor;
 use super::census::{is_namespace_hint, list_namespace_hints};
+use super::{MAX_MEMBERS, Surveyor};
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
 use crate::changes::fetch::promql::{join_matchers, write_label};
 use crate::changes::fetch::series::Series;
@@ -28,8 +28,6 @@ pub(super) const CLIENT_LABELS: [&str; 8] = [
 ];
 /// This reaches another team's service, what that calls, and its database.
 const MAX_DEPTH: usize = 3;
-/// More members would no longer fit into one scan, nor into the line that names them.
-const MAX_MEMBERS: usize = 20;
 /// A called namespace with so few services is one system, such as a database with its cache. Of a larger
 /// one, only the called service is added.
 const MAX_SERVICES_OF_SYSTEM: usize = 4;

@@ -7,23 +7,11 @@ use crate::changes::fetch::promql::{is_identifier, join_matchers, select};
 use crate::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{
-    LabelRole, Roles, is_proxy_name, normalize_service, shorten_instance, strip_port,
-    suggests_place, workload_of_pod,
+    LabelRole, Roles, is_place_label, is_proxy_name, normalize_service, shorten_instance,
+    strip_port, suggests_place, workload_of_pod,
 };
 use ledger::rules::scope::{Member, Place, Scope, match_values};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Labels of an alert that name what it is about, when its own labels are those of an exporter or proxy.
-pub(super) const SUBJECT_LABELS: [&str; 8] = [
-    "exported_service",
-    "exported_job",
-    "exported_pod",
-    "destination_workload",
-    "destination_service_name",
-    "backend",
-    "proxy",
-    "consumergroup",
-];
 
 /// How the names of the jobs end that report on the machines, pods or addresses of every team. A Helm
 /// release puts its own name in front.
@@ -56,6 +44,8 @@ pub(super) struct Census {
     pub service_label: String,
     /// The namespaces of other stages than the alert's. No name or address stands for their targets.
     pub other_stages: BTreeSet<String>,
+    /// The series behind the alert, with the labels that locate them. Empty if they are unknown.
+    pub rule_series: Vec<Labels>,
 }
 
 impl Census {
@@ -73,14 +63,15 @@ impl Census {
         kept.extend(search.roles.places.iter().map(String::as_str));
         kept.extend(scope.places.iter().map(|place| place.label.as_str()));
         let mut kept = BTreeSet::from_iter(kept.into_iter().map(str::to_owned));
-        let mut all = query_targets(client, search, scope, &kept)?;
+        let matchers = scope.write_environment();
+        let mut all = query_targets(client, search, &matchers, &kept)?;
         // The label that tells the stages apart may be one that the alert lacks.
         if all.len() > 1 && scope.places.iter().all(|place| find_stage(&place.value).is_none()) {
             let mut further = list_labels(client, search).unwrap_or_default();
             further.retain(|label| suggests_place(label, ""));
             if !further.is_subset(&kept) {
                 kept.append(&mut further);
-                all = query_targets(client, search, scope, &kept)?;
+                all = query_targets(client, search, &matchers, &kept)?;
             }
         }
         remove_unselectable_namespaces(client, search, &mut all);
@@ -115,6 +106,7 @@ impl Census {
             namespace_label: namespace_label.to_owned(),
             service_label: service_label.to_owned(),
             other_stages: BTreeSet::new(),
+            rule_series: Vec::new(),
         };
         census.targets = all.into_iter().map(|labels| census.read_target(labels, roles)).collect();
         census
@@ -146,7 +138,7 @@ impl Census {
     pub fn keep_within(&mut self, places: &[Place]) {
         self.targets.retain(|target| {
             places.iter().all(|place| match target.labels.get(&place.label) {
-                Some(value) => *value == place.value,
+                Some(value) => place.has_value(value),
                 None => !place.is_required,
             })
         });
@@ -154,6 +146,14 @@ impl Census {
 
     pub fn has_label(&self, label: &str, value: &str) -> bool {
         self.targets.iter().any(|target| target.labels.get(label).is_some_and(|own| own == value))
+    }
+
+    pub fn is_on_targets(&self, label: &str) -> bool {
+        self.targets.iter().any(|target| target.labels.contains_key(label))
+    }
+
+    pub fn is_on_rule_series(&self, label: &str) -> bool {
+        self.rule_series.iter().any(|series| series.contains_key(label))
     }
 
     pub fn is_of_own_stage(&self, part: &Member) -> bool {
@@ -190,7 +190,7 @@ impl Census {
         }
     }
 
-    /// The namespaces and services that the labels of an alert name.
+    /// The namespaces and services that the labels of an alert or a series name.
     pub fn list_named(&self, labels: &Labels, max_services: usize) -> Vec<Member> {
         let mut namespaces = Vec::from_iter(list_namespace_hints(labels));
         namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
@@ -207,7 +207,13 @@ impl Census {
             namespaces.is_empty()
                 || part.namespace.as_deref().is_some_and(|own| namespaces.contains(&own))
         });
-        services.extend(SUBJECT_LABELS.iter().filter_map(resolve));
+        // An observer gives the namespace of its subject, whose name another team may use too.
+        if !is_observer(&self.locate(labels)) {
+            let others = labels.iter().filter(|(label, _)| !own_labels.contains(&label.as_str()));
+            services.extend(
+                others.filter_map(|(label, value)| self.resolve_subject(label, value, &namespaces)),
+            );
+        }
         // An alert about a node has the namespace and job of its exporter, where no fault lies.
         let (observers, services): (Vec<&Member>, Vec<&Member>) =
             services.into_iter().partition(|part| is_observer(part));
@@ -224,9 +230,28 @@ impl Census {
         named
     }
 
+    /// The service that a proxy or an exporter reports on, as in `consumergroup="mailer"`.
+    fn resolve_subject(&self, label: &str, value: &str, likely: &[&str]) -> Option<&Member> {
+        let has_other_meaning = label == "alertname"
+            || LabelRole::Namespace.includes(label)
+            || is_namespace_hint(label)
+            || is_place_label(label);
+        // A label of targets describes the reporter, as the name of its port does.
+        if has_other_meaning || self.is_on_targets(label) {
+            return None;
+        }
+        // An address may be that of a machine, and a path may merely end in the name of a service.
+        let service = self.resolve_name(value, likely)?;
+        (!value.contains('/') || service.name() == value).then_some(service)
+    }
+
     /// The service that has this name or address. A name that several namespaces have stands for the
     /// one in the first of the `likely` namespaces, or else for none.
     pub fn resolve(&self, written: &str, likely: &[&str]) -> Option<&Member> {
+        self.resolve_name(written, likely).or_else(|| self.resolve_address(written, likely))
+    }
+
+    fn resolve_name(&self, written: &str, likely: &[&str]) -> Option<&Member> {
         let host = strip_port(written.rsplit('/').next()?).to_lowercase();
         let name = normalize_service(&host);
         let mut dns_parts = host.split('.');
@@ -247,10 +272,16 @@ impl Census {
         find(&has_dns_name)
             .or_else(|| find(&|target| target.part.service.as_deref() == Some(written)))
             .or_else(|| find(&|target| target.names.contains(&name)))
-            .or_else(|| find(&|target| written.contains(':') && target.read("instance") == written))
-            .or_else(|| {
-                find(&|target| target.addresses.contains(&host) && !is_observer(&target.part))
-            })
+    }
+
+    fn resolve_address(&self, written: &str, likely: &[&str]) -> Option<&Member> {
+        let host = strip_port(written.rsplit('/').next()?).to_lowercase();
+        let find = |fits: &dyn Fn(&Target) -> bool| {
+            choose_service(self.list_own_stage().filter(|target| fits(target)), likely)
+        };
+        find(&|target| written.contains(':') && target.read("instance") == written).or_else(|| {
+            find(&|target| target.addresses.contains(&host) && !is_observer(&target.part))
+        })
     }
 }
 
@@ -267,23 +298,28 @@ fn is_observer(part: &Member) -> bool {
         || OBSERVER_ENDINGS.iter().any(|end| name.ends_with(end))
 }
 
-fn query_targets(
+/// The different values that the targets have for the `kept` labels.
+pub(super) fn query_targets(
     client: &mut Client<'_>,
     search: &ScopeSearch,
-    scope: &Scope,
+    matchers: &str,
     kept: &BTreeSet<String>,
 ) -> Result<Vec<Labels>, Reason> {
-    let kept = kept.iter().filter(|label| is_identifier(label) && !label.starts_with("__"));
-    let kept = Vec::from_iter(kept.map(String::as_str)).join(", ");
-    let matchers = scope.write_environment();
+    let kept = write_grouping(kept.iter().map(String::as_str));
     // A service that pushes its metrics has `target_info` instead of `up`.
-    let [scraped, pushed] = ["up", "target_info"].map(|name| select(name, &matchers));
+    let [scraped, pushed] = ["up", "target_info"].map(|name| select(name, matchers));
     let text = format!("count by ({kept}) ({scraped} or on (job, instance) {pushed})");
     let Some(all) = client.query_range("", &text, choose_edges(search.windows)) else {
         let reason = client.stopped.clone().or(client.last_failure.clone());
         return Err(reason.unwrap_or_else(|| explain("unexpected", "unexpected response", "")));
     };
     Ok(all.into_iter().map(|series| series.labels).collect())
+}
+
+/// The labels of a `by` clause, without those that some sources would refuse.
+pub(super) fn write_grouping<'a>(labels: impl IntoIterator<Item = &'a str>) -> String {
+    let usable = |label: &&str| is_identifier(label) && !label.starts_with("__");
+    Vec::from_iter(BTreeSet::from_iter(labels).into_iter().filter(usable)).join(", ")
 }
 
 /// The names of all labels of the source. `None` if it does not list them.
@@ -380,5 +416,18 @@ pub(super) mod tests {
         assert_eq!(census.list_named(&alert, 2), [Member::new(Some("books"), None)]);
         assert_eq!(census.list_named(&alert, 1), [Member::new(Some("books"), Some("cart"))]);
         assert_eq!(census.list_named(&parse_labels("severity=page"), 2), []);
+    }
+
+    #[test]
+    fn any_label_that_targets_lack_may_name_a_service() {
+        let census = take_census(&[
+            "namespace=books job=cart instance=10.0.0.2:80 endpoint=http",
+            "namespace=monitoring job=prometheus",
+        ]);
+        let list = |labels| census.list_named(&parse_labels(labels), 2);
+        assert_eq!(list("reader=cart"), [Member::new(Some("books"), None)]);
+        for labels in ["endpoint=cart", "node_ip=10.0.0.2", "prometheus=monitoring/prometheus"] {
+            assert_eq!(list(labels), [], "{labels}");
+        }
     }
 }

@@ -3,10 +3,11 @@
 //! The alert of `sum(rate(errors_total{env="prod"}[5m])) > 1` has no `env`, but its rule says where it is.
 
 use super::ScopeSearch;
-use super::census::{SUBJECT_LABELS, is_namespace_hint};
 use evidence::query::promql::{parse, selectors};
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::suggests_place;
+use ledger::model::record::has_redaction_mark;
 use promql_parser::label::{MatchOp, Matcher};
+use promql_parser::parser::VectorSelector;
 use regex::Regex;
 
 pub(super) struct Condition {
@@ -36,19 +37,22 @@ impl Condition {
 }
 
 impl ScopeSearch {
-    /// Takes from the alert's PromQL what its aggregation has dropped from the labels.
+    /// Takes from the alert's PromQL its series, and what its aggregation has dropped from the labels.
     pub fn add_rule(&mut self, expression: &str) {
         for matcher in list_matchers(expression) {
             let Matcher { op, name, value } = &matcher;
-            let names_part = LabelRole::Namespace.includes(name)
-                || is_namespace_hint(name)
-                || SUBJECT_LABELS.contains(&name.as_str())
-                || self.roles.list_labels(LabelRole::Workload).any(|label| label == name);
-            if names_part && *op == MatchOp::Equal && !value.is_empty() {
+            // A person can overrule a place that only the rule names, so it stays a condition.
+            let names_place = suggests_place(name, value) || self.roles.names_place(name);
+            if *op == MatchOp::Equal && !value.is_empty() && !names_place && name != "__name__" {
                 self.labels.entry(name.clone()).or_insert_with(|| value.clone());
             }
             self.rule_conditions.extend(Condition::new(matcher));
         }
+        // Later selectors give a total, a limit or a condition, which may be anybody's.
+        let first = parse(expression).ok().and_then(|parsed| selectors(&parsed).into_iter().next());
+        self.rule_selector = first
+            .map(|selector| VectorSelector { offset: None, at: None, ..selector }.to_string())
+            .filter(|selector| !has_redaction_mark(selector));
     }
 }
 

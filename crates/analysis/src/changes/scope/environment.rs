@@ -2,19 +2,18 @@
 //!
 //! Teams choose the names of these labels, and some mark staging only in the name of a namespace.
 
-use super::census::{Census, Target, list_namespace_hints};
+use super::census::{Census, Target, list_namespace_hints, query_targets};
 use super::condition::Condition;
+use super::rule_series::agree;
 use super::{ScopeSearch, Surveyor};
 use crate::changes::fetch::client::Client;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::is_identifier;
 use crate::framework::places::find_stage;
-use evidence::telemetry::{LabelRole, PRODUCTION, can_name_place, parse_stage, suggests_place};
+use evidence::reading::Reason;
+use evidence::telemetry::{LabelRole, PRODUCTION, parse_stage, suggests_place};
 use ledger::rules::scope::{Place, Scope, match_values};
 use std::collections::BTreeSet;
-
-/// Fewer services may share a label for reasons of their own, as a database and its pooler do.
-const MIN_COPIED_SERVICES: usize = 3;
 
 impl ScopeSearch {
     /// Adds the alert's labels that the source's configuration calls places.
@@ -28,58 +27,80 @@ impl ScopeSearch {
     }
 }
 
-/// Adds the alert's labels that name a place under an unusual name.
-pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
-    for (label, value) in alert {
-        let is_new = scope.places.iter().all(|place| place.label != *label);
-        if is_new && census.has_label(label, value) && is_place(census, label, value) {
-            scope.places.push(Place::new(label, value));
-        }
+/// Asks how the targets of all environments use the labels that may name a place. Adds those of the
+/// alert's labels that name one under an unusual name.
+pub(super) fn survey_places(
+    scope: &mut Scope,
+    client: &mut Client<'_>,
+    search: &ScopeSearch,
+) -> Result<(), Reason> {
+    let candidates = list_candidates(scope, &search.labels);
+    let labels = scope.places.iter().chain(&candidates).map(|place| place.label.clone());
+    let labels = BTreeSet::from_iter(labels);
+    if labels.is_empty() {
+        return Ok(());
     }
+    let groups = query_targets(client, search, "", &labels)?;
+    scope.places.extend(candidates.into_iter().filter(|place| {
+        let mut values = groups.iter().filter_map(|group| group.get(&place.label));
+        values.any(|value| place.has_value(value))
+    }));
+    for place in &mut scope.places {
+        note_usage(place, &groups);
+        place.is_external =
+            !groups.is_empty() && groups.iter().all(|group| !group.contains_key(&place.label));
+    }
+    Ok(())
 }
 
-/// Adds the places that only the alert has, such as the external labels of a Prometheus for one stage.
+/// The alert's labels that are not yet places, and whose name or value suggests one.
+fn list_candidates(scope: &Scope, alert: &Labels) -> Vec<Place> {
+    let is_candidate = |(label, value): &(&String, &String)| {
+        scope.places.iter().all(|place| place.label != **label)
+            && is_identifier(label)
+            && !value.is_empty()
+            && suggests_place(label, value)
+    };
+    alert.iter().filter(is_candidate).map(|(label, value)| Place::new(label, value)).collect()
+}
+
+fn note_usage<'a>(place: &mut Place, targets: impl IntoIterator<Item = &'a Labels>) {
+    let values = targets.into_iter().filter_map(|labels| labels.get(&place.label));
+    let others = values.filter(|value| **value != place.value).cloned();
+    let (spellings, siblings): (BTreeSet<String>, BTreeSet<String>) =
+        others.partition(|value| place.has_value(value));
+    place.spellings = spellings;
+    place.has_siblings = !siblings.is_empty();
+}
+
+/// Settles which places only the alert has, such as the external labels of a Prometheus for one stage.
 /// They leave out no series, but the logs and traces of all stages may share a source.
-pub(super) fn add_external_places(
+pub(super) fn settle_external_places(
     scope: &mut Scope,
     census: &Census,
     client: &mut Client<'_>,
     search: &ScopeSearch,
 ) {
-    for (label, value) in &search.labels {
-        let is_new = scope.places.iter().all(|place| place.label != *label);
-        let is_candidate = is_new
-            && is_identifier(label)
-            && !value.is_empty()
-            && suggests_place(label, value)
-            && census.targets.iter().all(|target| !target.labels.contains_key(label));
-        if !is_candidate {
+    // Federation can bring the series of several places without their targets.
+    for place in &mut scope.places {
+        place.is_external &= !census.is_on_rule_series(&place.label);
+    }
+    for mut place in list_candidates(scope, &search.labels) {
+        let label = &place.label;
+        // A label of measurements may mean something else, as Envoy's `cluster_name` does.
+        if census.is_on_targets(label) || census.is_on_rule_series(label) {
             continue;
         }
-        // A label of measurements may mean something else, as Envoy's `cluster_name` does.
         let text =
             format!(r#"count({{{label}!="", __name__!="ALERTS", __name__!="ALERTS_FOR_STATE"}})"#);
-        let measured = client.query_instant("", &text, search.windows.incident.end.secs());
-        if measured.is_some_and(|series| series.is_empty()) {
-            scope.places.push(Place::new(label, value));
+        let end = search.windows.incident.end.secs();
+        if !census.rule_series.is_empty()
+            || client.query_instant("", &text, end).is_some_and(|series| series.is_empty())
+        {
+            place.is_external = !census.targets.is_empty();
+            scope.places.push(place);
         }
     }
-}
-
-fn is_place(census: &Census, label: &str, value: &str) -> bool {
-    suggests_place(label, value) || can_name_place(label) && has_copies(census, label, value)
-}
-
-/// Whether the same services run again under another value of the label.
-fn has_copies(census: &Census, label: &str, value: &str) -> bool {
-    let (mut here, mut elsewhere) = (BTreeSet::new(), BTreeSet::new());
-    for target in &census.targets {
-        if let Some(own) = target.labels.get(label) {
-            let side = if own == value { &mut here } else { &mut elsewhere };
-            side.insert((&target.part.namespace, &target.part.service));
-        }
-    }
-    here.intersection(&elsewhere).count() >= MIN_COPIED_SERVICES
 }
 
 /// A label filter corrects a place that Inquest has inferred.
@@ -93,9 +114,10 @@ pub(super) fn remove_overruled_places(scope: &mut Scope, alert: &Labels) {
 
 /// Adds the places that the alert's labels lack, as long as only one value is possible.
 pub(super) fn add_dropped_places(scope: &mut Scope, census: &mut Census, search: &ScopeSearch) {
-    while let Some(place) =
+    while let Some(mut place) =
         list_open_places(scope, census, search).iter().find_map(OpenPlace::settle)
     {
+        note_usage(&mut place, census.targets.iter().map(|target| &target.labels));
         scope.places.push(place);
         census.keep_within(&scope.places);
     }
@@ -120,8 +142,8 @@ struct OpenPlace {
 
 impl OpenPlace {
     fn settle(&self) -> Option<Place> {
-        let only = self.values.first().filter(|_| self.values.len() == 1)?;
-        Some(Place::new(&self.label, only))
+        let place = Place::new(&self.label, self.values.first()?);
+        self.values.iter().all(|value| place.has_value(value)).then_some(place)
     }
 }
 
@@ -179,6 +201,7 @@ fn list_suspects<'a>(scope: &Scope, census: &'a Census, search: &ScopeSearch) ->
     for condition in &search.rule_conditions {
         narrow(&|target| condition.accepts(target.read(&condition.label)));
     }
+    narrow(&|target| census.rule_series.iter().any(|series| agree(series, &target.labels)));
     suspects
 }
 
@@ -243,24 +266,7 @@ impl<'a> StagedName<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::changes::fetch::labels::parse_labels;
     use crate::changes::scope::census::tests::take_census;
-
-    #[test]
-    fn a_place_is_known_by_its_name_or_by_the_copies_that_it_divides() {
-        let census = take_census(&[
-            "job=a cell=one zone=x team=red k8s_cluster=eu",
-            "job=b cell=one zone=x team=red",
-            "job=c cell=one zone=x team=blue",
-            "job=a cell=two zone=y team=red",
-            "job=b cell=two zone=y team=red",
-            "job=c cell=two zone=y team=blue",
-        ]);
-        let mut scope = Scope::default();
-        let alert = parse_labels("job=a cell=one zone=x team=red k8s_cluster=eu envoy_cluster=b");
-        add_places(&mut scope, &census, &alert);
-        assert_eq!(scope.places, [Place::new("cell", "one"), Place::new("k8s_cluster", "eu")]);
-    }
 
     #[test]
     fn a_namespace_of_another_stage_is_named_after_one_of_the_alerts_stage() {

@@ -6,6 +6,7 @@
 
 use super::calls::list_request_counters;
 use super::census::{is_namespace_hint, list_labels, list_namespace_hints};
+use super::rule_series::agree;
 use super::{MAX_SERVICES_OF_TEAM, Surveyor};
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::is_named;
@@ -54,11 +55,7 @@ impl Surveyor<'_> {
             return;
         }
         let all = self.query_call_series(listing, &ingress);
-        let is_of_alert = |series: &&Series| {
-            (self.search.labels.iter())
-                .all(|(label, value)| series.labels.get(label).is_none_or(|own| own == value))
-        };
-        let of_alert = all.iter().filter(is_of_alert);
+        let of_alert = all.iter().filter(|series| agree(&series.labels, &self.search.labels));
         let backends: Option<Vec<Member>> =
             of_alert.map(|series| self.find_callee(listing, series).cloned()).collect();
         let backends = backends.unwrap_or_default();
@@ -173,8 +170,7 @@ impl Surveyor<'_> {
                 series.labels.get(label).is_none_or(|value| kept.contains(value))
             };
             // A label that targets have would also select among the series of the other members.
-            let is_usable = is_identifier(label)
-                && self.census.targets.iter().all(|one| !one.labels.contains_key(label));
+            let is_usable = is_identifier(label) && !self.census.is_on_targets(label);
             if is_usable && kept.len() <= MAX_LISTED_BACKENDS && !foreign.iter().all(passes) {
                 foreign.retain(passes);
                 matchers

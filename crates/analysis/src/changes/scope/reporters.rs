@@ -1,8 +1,9 @@
 //! Lists the processes that report a measurement, for an analysis that knows what this says about them.
 
+use super::census::write_grouping;
 use super::{Surveyor, choose_edges};
 use crate::changes::fetch::labels::Labels;
-use crate::changes::fetch::promql::{is_identifier, join_matchers, select, tag};
+use crate::changes::fetch::promql::{join_matchers, select, tag};
 use crate::changes::fetch::series::Series;
 use evidence::telemetry::spellings::list_spellings;
 use ledger::rules::scope::{Member, match_values};
@@ -52,10 +53,9 @@ impl Surveyor<'_> {
             BTreeSet::from([scope.namespace_label(), scope.service_label(), "job", "instance"]);
         kept.extend(self.search.labels.keys().map(String::as_str));
         kept.extend(scope.places.iter().map(|place| place.label.as_str()));
-        kept.retain(|label| is_identifier(label) && !label.starts_with("__"));
-        let kept = Vec::from_iter(kept).join(", ");
-        let places =
-            scope.places.iter().map(|place| match_values(&place.label, [&*place.value, ""]));
+        let kept = write_grouping(kept);
+        let places = (scope.places.iter().filter(|place| !place.is_external))
+            .map(|place| match_values(&place.label, place.list_values().chain([""])));
         let matchers = join_matchers(&Vec::from_iter(places).join(","), label_filter);
         let queries = markers.iter().map(|marker| marker.write_query(&kept, &matchers));
         let text = Vec::from_iter(queries).join(" or ");

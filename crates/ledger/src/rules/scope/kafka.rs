@@ -36,9 +36,13 @@ impl KafkaCluster {
     }
 
     /// Leaves out the series with another value, unless the label's values are already known.
-    pub(crate) fn select_if_present(&mut self, label: &str, value: &str) {
-        let values = [value.to_owned(), String::new()];
-        self.selected.entry(label.to_owned()).or_insert(values.into());
+    pub(crate) fn select_if_present<'a>(
+        &mut self,
+        label: &str,
+        values: impl IntoIterator<Item = &'a str>,
+    ) {
+        let values = values.into_iter().chain([""]).map(str::to_owned).collect();
+        self.selected.entry(label.to_owned()).or_insert(values);
     }
 }
 
@@ -52,12 +56,13 @@ impl Scope {
                 unmeasured.excluded.insert(contents.namespace_label, contents.other_stages);
             }
             for place in self.places.iter().filter(|place| place.is_required) {
-                unmeasured.selected.insert(place.label.clone(), [place.value.clone()].into());
+                let values = place.list_values().map(str::to_owned).collect();
+                unmeasured.selected.insert(place.label.clone(), values);
             }
             unmeasured
         });
-        for place in &self.places {
-            cluster.select_if_present(&place.label, &place.value);
+        for place in self.places.iter().filter(|place| !place.is_external) {
+            cluster.select_if_present(&place.label, place.list_values());
         }
         cluster
     }

@@ -28,7 +28,8 @@ impl Scope {
         if self.contents.as_ref().is_none_or(|contents| contents.source == source) {
             return self.write_matchers();
         }
-        let match_if_present = |place: &Place| match_values(&place.label, [&*place.value, ""]);
+        let match_if_present =
+            |place: &Place| match_values(&place.label, place.list_values().chain([""]));
         let mut matchers = Vec::from_iter(self.places.iter().map(match_if_present));
         matchers.extend(self.match_namespaces(Some("")).or_else(|| self.match_services()));
         matchers.extend(self.exclude_other_stages());
@@ -40,9 +41,9 @@ impl Scope {
     pub fn write_environment(&self) -> String {
         let write = |place: &Place| {
             let absent = (!place.is_required).then_some("");
-            match_values(&place.label, absent.into_iter().chain([place.value.as_str()]))
+            match_values(&place.label, place.list_values().chain(absent))
         };
-        join(self.places.iter().map(write).collect())
+        join(self.places.iter().filter(|place| !place.is_external).map(write).collect())
     }
 
     fn match_namespaces(&self, also: Option<&str>) -> Option<String> {
