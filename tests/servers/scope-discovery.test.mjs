@@ -6,10 +6,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { until } from "../browser/desk.mjs";
-import { FAULT, buildGroup, describeSource, startAlertServer } from "../support/alerts.mjs";
+import { FAULT, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 
 const ASKS = "undecided";
+const WITH_NAMES_ONLY = "a source that demands the name of a metric";
 const DAY = 86_400;
 const repeat = (count, build) => Array.from({ length: count }, (_, index) => build(index)).flat();
 /** More targets than Inquest reads whole. */
@@ -215,6 +216,16 @@ const COMPANIES = {
       { labels: machine("node", "mq-1:9100"), scope: `${ASKS} in main prod` },
     ],
   },
+  [WITH_NAMES_ONLY]: {
+    series: [
+      KUBERNETES,
+      service(pod("books", "cart"), "cart"),
+      repeat(8, (index) => service(pod("data", `db${index}`), `db${index}`)),
+      `pg_stat_activity_count ${pod("data", "db0")} application_name=cart`,
+      [`up ${pod("kube-system", "kubelet")}`, "container_threads job=kubelet namespace=books pod=cart-0 probe=container"],
+    ],
+    cases: [{ labels: "namespace=books job=cart", scope: "books data/db0", probes: "cart container db0", isComplete: true }],
+  },
   "few targets with very many series": {
     series: ["books", "mail"].map((name) => [service(pod(name, "api"), name), `scrape_samples_post_metric_relabeling ${pod(name, "api")}`]),
     cases: [{ labels: "namespace=books", scope: "books", probes: "books" }],
@@ -241,7 +252,18 @@ function write(line, fault) {
 for (const [company, { series }] of Object.entries(COMPANIES)) {
   for (const line of series.flat(Infinity)) await write(line, findFault(company));
 }
-const site = await startAlertServer({ after }, describeSource("metrics", "prometheus", { address: store.url }));
+
+/** On the day of `WITH_NAMES_ONLY`, it refuses what Google's managed Prometheus refuses. */
+const source = await startWatchedSource({ after }, ({ path, form, query }) => {
+  const isStrict = Math.abs((form.get("end") ?? form.get("time")) - findFault(WITH_NAMES_ONLY)) < DAY / 2;
+  const nameless = query.replaceAll(/"(?:[^"\\]|\\.)*"/g, '""').match(/(?<![\w:]){[^}]*}/g) ?? [];
+  if (isStrict && nameless.some((selector) => !selector.includes('__name__="'))) {
+    return Response.json({ status: "error", errorType: "bad_data", error: "series selector must specify an exact metric name" }, { status: 400 });
+  }
+  // A scan may still be running when Prometheus stops at the end of the tests.
+  return fetch(`${store.url}${path}?${form}`).catch(() => 502);
+});
+const site = await startAlertServer({ after }, describeSource("metrics", "prometheus", source));
 
 const waitForScope = (slug) =>
   until(`the scope of ${slug}`, async () => {
@@ -275,6 +297,7 @@ for (const [company, { cases }] of Object.entries(COMPANIES)) {
       const scope = await waitForScope(slug);
       assert.equal(describe(scope), expected.scope);
       if (expected.probes) assert.equal(await listProbes(slug, started), expected.probes);
+      if (expected.isComplete) assert.equal(scope.contents.is_incomplete, false);
       if (expected.clients) assert.deepEqual(scope.contents.clients, expected.clients);
     });
   }

@@ -123,6 +123,8 @@ pub(crate) struct Surveyor<'a> {
     census: Census,
     pub scope: Scope,
     is_incomplete: bool,
+    /// Whether the source has refused a selector that names no metric.
+    needs_metric_names: bool,
 }
 
 impl<'a> Surveyor<'a> {
@@ -143,7 +145,7 @@ impl<'a> Surveyor<'a> {
         contents.namespace_label.clone_from(&census.namespace_label);
         contents.service_label.clone_from(&census.service_label);
         contents.other_stages.clone_from(&census.other_stages);
-        Ok(Self { search, client, census, scope, is_incomplete: false })
+        Ok(Self { search, client, census, scope, is_incomplete: false, needs_metric_names: false })
     }
 
     /// Members that an earlier search found stay, because a failed service may have vanished since.
@@ -250,6 +252,22 @@ impl<'a> Surveyor<'a> {
         let series = self.client.query_range("", text, choose_edges(self.search.windows));
         self.is_incomplete |= series.is_none();
         series.unwrap_or_default()
+    }
+
+    /// Like [`Self::query_labels`], for selectors that name no metric. `None` if the source refuses
+    /// those, as Google's managed Prometheus does.
+    fn query_any_metric(&mut self, text: &str) -> Option<Vec<Series>> {
+        if self.needs_metric_names {
+            return None;
+        }
+        let series = self.client.query_range("", text, choose_edges(self.search.windows));
+        let is_refusal = |reason: &Reason| reason.code == "bad_parameter";
+        if series.is_none() && self.client.last_failure.as_ref().is_some_and(is_refusal) {
+            self.needs_metric_names = true;
+            return None;
+        }
+        self.is_incomplete |= series.is_none();
+        Some(series.unwrap_or_default())
     }
 
     /// The values of a label among the series of a selector. The empty value stands for its absence.

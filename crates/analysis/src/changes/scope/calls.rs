@@ -6,12 +6,13 @@
 use super::census::{is_namespace_hint, list_namespace_hints};
 use super::{MAX_MEMBERS, Surveyor};
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
-use crate::changes::fetch::promql::{join_matchers, write_label};
+use crate::changes::fetch::promql::{join_matchers, join_with_or, select, write_label};
 use crate::changes::fetch::series::Series;
 use crate::changes::interpret::catalog::Meaning;
 use crate::changes::interpret::directory::INTERFACE_LABELS;
 use crate::changes::interpret::listing::Listing;
-use evidence::telemetry::normalize_service;
+use evidence::telemetry::spellings::GroupExporter;
+use evidence::telemetry::{CLIENT_CONNECTION_METRICS, normalize_service};
 use ledger::rules::scope::{Link, Member, match_values};
 use std::collections::BTreeSet;
 
@@ -263,9 +264,18 @@ impl Surveyor<'_> {
 
     fn query_clients(&mut self, alternatives: &[String]) -> Vec<Call> {
         let kept = format!("{}, {}", self.census.write_locating_labels(), CLIENT_LABELS.join(", "));
-        let group = |matchers: &String| format!("count by ({kept}) ({{{matchers}}})");
-        let text = Vec::from_iter(alternatives.iter().map(group)).join(" or ");
-        let all = self.query_labels(&text);
+        let group = |selector: String| format!("count by ({kept}) ({selector})");
+        let of_any = alternatives.iter().map(|matchers| group(format!("{{{matchers}}}")));
+        let all =
+            self.query_any_metric(&Vec::from_iter(of_any).join(" or ")).unwrap_or_else(|| {
+                let mut parts = Vec::new();
+                for name in
+                    CLIENT_CONNECTION_METRICS.iter().chain([&GroupExporter::STANDARD.members])
+                {
+                    parts.extend(alternatives.iter().map(|matchers| group(select(name, matchers))));
+                }
+                join_with_or(&parts).iter().flat_map(|text| self.query_labels(text)).collect()
+            });
         let read = |series: &Series| {
             let (_, client) = find_first(&series.labels, CLIENT_LABELS)?;
             let callee = self.census.locate(&series.labels);

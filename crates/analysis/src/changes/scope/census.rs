@@ -292,7 +292,7 @@ impl Target {
     }
 }
 
-fn is_observer(part: &Member) -> bool {
+pub(super) fn is_observer(part: &Member) -> bool {
     let name = normalize_service(part.name());
     OBSERVER_NAMES.contains(&name.as_str())
         || OBSERVER_ENDINGS.iter().any(|end| name.ends_with(end))

@@ -1,11 +1,12 @@
 //! Names the services and machines in a scope, by which its log lines and traces are selected.
 
 use super::Surveyor;
-use super::census::Target;
+use super::census::{Target, is_observer};
 use crate::changes::fetch::promql::{join_matchers, select};
+use crate::changes::fetch::series::Series;
 use evidence::query::promql::quote;
 use evidence::telemetry::{POD_SUFFIX, normalize_service, parse_ip, shorten_instance};
-use ledger::rules::scope::{Contents, Extent, Link, match_values};
+use ledger::rules::scope::{Contents, Extent, Link, Member, match_values};
 use std::collections::BTreeSet;
 
 /// The lists must fit into one event, and into a search of the logs.
@@ -45,15 +46,23 @@ impl Surveyor<'_> {
         self.scope.contents = Some(contents);
     }
 
-    /// The census cannot give these, because the kubelet's series lie in other namespaces than its own.
+    /// The census only approximates these, because the kubelet's series lie in other namespaces than its own.
     fn list_service_values(&mut self) -> BTreeSet<String> {
         let mut whole = self.scope.members.clone();
         whole.retain(|member| member.service.is_none());
         if whole.is_empty() || whole.len() == self.scope.members.len() {
             return BTreeSet::new();
         }
-        let selector = format!("{{{}}}", self.select_members(&whole));
-        self.query_values(&self.census.service_label.clone(), &selector)
+        let label = self.census.service_label.clone();
+        let text = format!("count by ({label}) ({{{}}})", self.select_members(&whole));
+        if let Some(all) = self.query_any_metric(&text) {
+            let read = |series: &Series| series.labels.get(&label).cloned().unwrap_or_default();
+            return all.iter().map(read).collect();
+        }
+        let parts = self.census.targets.iter().map(|target| &target.part);
+        let reports_inside =
+            |part: &&Member| is_observer(part) || whole.iter().any(|member| member.contains(part));
+        parts.filter(reports_inside).filter_map(|part| part.service.clone()).collect()
     }
 
     /// The jobs of the kubelet and kube-state-metrics come with a whole namespace. They also report on
