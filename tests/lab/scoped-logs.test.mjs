@@ -28,7 +28,16 @@ const TOOL = { namespace: "tools", service: "shipit", env: "production" };
 
 const shipFluentBit = ({ namespace, service, env }) => ({ kubernetes: { namespace_name: namespace, container_name: service }, env });
 const mapAs = (type, ...fields) => Object.fromEntries(fields.map((field) => [field, { type }]));
+/** Filebeat's template maps the fields of all its modules, used or not. These look like a stage, and sort before those in use. */
+const UNUSED_BY_FILEBEAT = [
+  ...["azure.platformlogs.Environment", "checkpoint.dlp_watermark_profile", "checkpoint.inspection_profile", "data_stream.namespace"],
+  ...["fortinet.firewall.profile", "fortinet.firewall.stage", "juniper.srx.profile", "juniper.srx.profile_name"],
+];
 const SHIPPERS = {
+  Filebeat: {
+    ship: ({ namespace, service, env }) => ({ kubernetes: { namespace, container: { name: service }, labels: { env } } }),
+    properties: mapAs("keyword", ...UNUSED_BY_FILEBEAT, "kubernetes.namespace", "kubernetes.container.name", "kubernetes.labels.env"),
+  },
   ECS: {
     ship: ({ namespace, service, env }) => ({ kubernetes: { namespace }, service: { name: service, environment: env }, cluster: { name: "search" } }),
     properties: mapAs("keyword", "kubernetes.namespace", "service.name", "service.environment", "orchestrator.cluster.name"),
@@ -152,6 +161,13 @@ test("a deploy counts for a service that only logs inside the scope, unless ever
 test("an alert without an environment gets a warning where the lines have several", async (t) => {
   const { services } = await runFirstLook(t, await serveDocuments(t, writeLines(shipFluentBit)), {});
   assert.match(services.gaps.other, /field env has several/);
+});
+
+test("more fields of places than one request can list are a gap, and the likeliest still keep staging out", async (t) => {
+  const unused = mapAs("keyword", ...repeat(700, (n) => `appliance${n}_profile`));
+  const { view, services } = await runFirstLook(t, await serveDocuments(t, writeLines(shipFluentBit), unused));
+  assert.match(services.gaps.other, /too many fields/);
+  assert.deepEqual(view.patterns.map(({ pattern }) => pattern.current.count), [ERRORS]);
 });
 
 test("traces are compared within the scope, which gains the callee that only they show", async (t) => {

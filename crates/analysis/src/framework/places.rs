@@ -26,7 +26,7 @@ pub(crate) struct Expectation<'a> {
     value: Option<&'a str>,
     stage: Option<&'static str>,
     /// Whether the field's name leaves open that it is about something else.
-    is_guess: bool,
+    pub is_guess: bool,
 }
 
 /// The values of a field, as far as they could be told apart.

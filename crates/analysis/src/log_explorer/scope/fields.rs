@@ -31,7 +31,8 @@ const SERVICE_ENDINGS: [&str; 9] = [
     ".identifier",
     ".container.name",
 ];
-/// Each field costs the source an aggregation. This allows for several shippers in one index.
+/// Each field costs the source an aggregation. This allows for several shippers in one index. Places have
+/// no such limit, because a predefined mapping lists many unused fields that look like one.
 const MAX_FIELDS_OF_ROLE: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -103,14 +104,18 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
     let mut fields = Vec::new();
     let mut add = |role: Role, names: Vec<&str>| {
         let described = names.into_iter().filter_map(|name| describe(schema, role, name));
-        fields.extend(described.take(MAX_FIELDS_OF_ROLE));
+        let limit = if role == Role::Place { usize::MAX } else { MAX_FIELDS_OF_ROLE };
+        fields.extend(described.take(limit));
     };
     let guess = |label: &str, endings: &[&str]| {
         let is_likely = |name: &&str| is_named_after(name, label) || has_ending(name, endings);
         Vec::from_iter(schema.list_names().filter(is_likely))
     };
     let is_place = |name: &&str| Expectation::find(scope, name).is_some();
-    add(Role::Place, schema.list_names().filter(is_place).collect());
+    let mut places = Vec::from_iter(schema.list_names().filter(is_place));
+    // The survey leaves out the last ones if its request becomes too long.
+    places.sort_by_key(|name| Expectation::find(scope, name).is_some_and(|one| one.is_guess));
+    add(Role::Place, places);
     let objects = list_object_fields(schema);
     if scope.is_narrow() || scope.contents.iter().any(|contents| !contents.other_stages.is_empty())
     {

@@ -5,7 +5,7 @@
 use super::fields::{Field, Role, list_fields};
 use super::selection::Selector;
 use super::{LogScope, digest};
-use crate::framework::places::Expectation;
+use crate::framework::places::{Expectation, find_own_stage};
 use crate::log_explorer::filter::exists;
 use crate::log_explorer::schema::Schema;
 use crate::log_explorer::settings::LOOKBACKS_SECS;
@@ -21,6 +21,8 @@ use std::collections::BTreeMap;
 /// All fields together stay below the 65,536 buckets that a source allows by default. A rarer value is
 /// selected only under the name that the metrics have for it.
 const MAX_VALUES: usize = 1_000;
+/// The longest query that a source's policy accepts.
+const MAX_BODY_BYTES: usize = 65_536;
 /// The names of this many services that log inside the scope still fit into the search for deploys.
 const MAX_RESIDENTS: usize = 30;
 /// A service may log as much in staging and in another cluster as it does inside the scope.
@@ -32,6 +34,8 @@ pub struct ScopeSurvey<'a> {
     search: &'a LogSearch,
     fields: Vec<Field>,
     has_mapping: bool,
+    /// Whether fields that may name a place were left out, because the request had no room for them.
+    has_unread_places: bool,
 }
 
 #[derive(Deserialize)]
@@ -85,7 +89,26 @@ struct Bucket {
 impl<'a> ScopeSurvey<'a> {
     pub fn new(scope: &'a Scope, search: &'a LogSearch, schema: &Schema) -> Self {
         let has_mapping = schema.list_names().next().is_some();
-        Self { scope, search, fields: list_fields(schema, scope), has_mapping }
+        let fields = list_fields(schema, scope);
+        let mut survey = Self { scope, search, fields, has_mapping, has_unread_places: false };
+        survey.fit_places();
+        survey
+    }
+
+    /// Keeps as many fields of places as the request has room for, but at least one.
+    fn fit_places(&mut self) {
+        let lengths =
+            Vec::from_iter(self.fields.iter().map(|one| self.count(one).to_string().len()));
+        let mut excess = self.write_body().len().saturating_sub(MAX_BODY_BYTES);
+        // The fields of places come first.
+        let places = self.fields.iter().filter(|field| field.role == Role::Place).count();
+        for (position, length) in lengths.into_iter().enumerate().take(places).skip(1).rev() {
+            if excess > 0 {
+                excess = excess.saturating_sub(length);
+                self.fields.remove(position);
+                self.has_unread_places = true;
+            }
+        }
     }
 
     /// The latest translation of this scope for the same index. With it, the link of a lead finds
@@ -105,11 +128,7 @@ impl<'a> ScopeSurvey<'a> {
         if self.fields.is_empty() {
             return Vec::new();
         }
-        let numbered = self.fields.iter().enumerate();
-        let aggregations =
-            Map::from_iter(numbered.map(|(number, field)| (number.to_string(), self.count(field))));
-        let body = json!({ "size": 0, "aggs": aggregations }).to_string();
-        let ask = QuerySpec::dsl(&self.search.index, body, &self.search.time_field);
+        let ask = QuerySpec::dsl(&self.search.index, self.write_body(), &self.search.time_field);
         let request = |secs: &i64| {
             let window = Window { start: window.start.plus_secs(-secs), ..window };
             Query { ask: ask.clone(), window }
@@ -133,8 +152,17 @@ impl<'a> ScopeSurvey<'a> {
             selected.gap = Some("the source did not list its fields".to_owned());
         } else if !is_surveyed && self.fields.iter().any(|field| field.role == Role::Place) {
             selected.gap = Some("the source did not list its environments".to_owned());
+        } else if self.has_unread_places && selected.gap.is_none() {
+            selected.gap = Some("too many fields may name an environment".to_owned());
         }
         selected
+    }
+
+    fn write_body(&self) -> String {
+        let numbered = self.fields.iter().enumerate();
+        let aggregations =
+            Map::from_iter(numbered.map(|(number, field)| (number.to_string(), self.count(field))));
+        json!({ "size": 0, "aggs": aggregations }).to_string()
     }
 
     fn count(&self, field: &Field) -> Value {
@@ -143,10 +171,10 @@ impl<'a> ScopeSurvey<'a> {
             _ if matches!(field.role, Role::Pod | Role::ObjectName) => json!({}),
             (Some(exact), _) => {
                 let list = |size: usize| json!({ "terms": { "field": exact, "size": size } });
-                match self
-                    .select_homes()
-                    .filter(|_| matches!(field.role, Role::Service | Role::Place))
-                {
+                // The places inside matter only if the scope does not know its stage.
+                let needs_inside = field.role == Role::Service
+                    || field.role == Role::Place && find_own_stage(self.scope).is_none();
+                match self.select_homes().filter(|_| needs_inside) {
                     Some(homes) => json!({
                         "listed": list(MAX_VALUES),
                         "inside": { "filter": homes, "aggs": { "listed": list(MAX_RESIDENTS) } },
