@@ -163,6 +163,14 @@ test("an alert without an environment gets a warning where the lines have severa
   assert.match(services.gaps.other, /field env has several/);
 });
 
+test("the overview of an incident in staging says so if the lines do not name their place", async (t) => {
+  const lines = writeLines((place) => ({ kubernetes: shipFluentBit(place).kubernetes }));
+  const { site, slug, call, services } = await runFirstLook(t, await serveDocuments(t, lines), { cluster: "staging" });
+  assert.match(await (await site.ada.get(`/i/${slug}`)).text(), /could not be narrowed to staging/);
+  assert.match((await call("/briefing")).scope.warnings.join(), /could not be narrowed to staging/);
+  assert.equal(services.gaps, undefined, "the scan itself is complete");
+});
+
 test("more fields of places than one request can list are a gap, and the likeliest still keep staging out", async (t) => {
   const unused = mapAs("keyword", ...repeat(700, (n) => `appliance${n}_profile`));
   const { view, services } = await runFirstLook(t, await serveDocuments(t, writeLines(shipFluentBit), unused));

@@ -72,6 +72,9 @@ fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport)
         let sources = Vec::from_iter(coverage.differing_sources.iter().map(String::as_str));
         warn(&format!("The last scan of {} had another scope.", sources.join(" and ")));
     }
+    for warning in &coverage.place_warnings {
+        warn(warning);
+    }
     if scope.contents.as_ref().is_some_and(|contents| contents.is_incomplete) {
         warn("Some services that belong here may be missing.");
     }

@@ -60,6 +60,8 @@ pub struct ScopeCoverage {
     pub is_scanned: bool,
     /// The sources whose latest scan looked somewhere else.
     pub differing_sources: BTreeSet<String>,
+    /// A sentence for each source of logs whose lines may come from another cluster or environment.
+    pub place_warnings: Vec<String>,
     /// The windows of the latest scan.
     pub windows: Option<Windows>,
 }

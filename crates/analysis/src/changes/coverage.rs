@@ -19,8 +19,15 @@ pub fn measure_coverage(state: &State) -> ScopeCoverage {
         coverage.windows.get_or_insert(scan.windows);
         let has_scope = match scan.kind {
             ScanKind::Metrics => scan.matchers == scope.write_matchers_for(&scan.source),
-            ScanKind::Logs => LogScope::find(&run.query)
-                .map_or(!scope.is_selective(), |used| used.stands_for(&scope)),
+            ScanKind::Logs => {
+                let used = LogScope::find(&run.query);
+                let unnamed = used.as_ref().and_then(|used| used.unnamed_place.as_ref());
+                coverage.place_warnings.extend(unnamed.map(|place| {
+                    let source = &scan.source;
+                    format!("The lines of {source} could not be narrowed to {place}, because no field names it.")
+                }));
+                used.map_or(!scope.is_selective(), |used| used.stands_for(&scope))
+            }
         };
         add_scan(&mut coverage, run, has_scope);
     }

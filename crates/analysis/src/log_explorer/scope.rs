@@ -47,6 +47,9 @@ pub struct LogScope {
     stage: Option<String>,
     /// Why lines from outside the scope are selected too.
     gap: Option<String>,
+    /// A place of the scope that no field of the index shows, so that the lines may be another's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) unnamed_place: Option<String>,
 }
 
 impl LogScope {
@@ -66,7 +69,8 @@ impl LogScope {
 
     /// What follows "lines" in a title or a sentence. It claims the scope only for lines that have it.
     pub(crate) fn qualify_lines(&self) -> &'static str {
-        if self.is_selective() && self.gap.is_none() { " in the incident's scope" } else { "" }
+        let is_narrowed = self.is_selective() && self.gap.is_none() && self.unnamed_place.is_none();
+        if is_narrowed { " in the incident's scope" } else { "" }
     }
 
     /// Whether it leaves out any lines.

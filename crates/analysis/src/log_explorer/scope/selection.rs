@@ -16,8 +16,8 @@ use super::fields::{Field, Role};
 use crate::framework::places::{Division, Expectation, find_own_stage, find_stage, is_named_after};
 use crate::log_explorer::kubernetes::DEPLOY_PHRASES;
 use evidence::query::MAX_QUERY_CHARS;
-use evidence::telemetry::{normalize_service, shorten_instance};
-use ledger::rules::scope::{Contents, Scope};
+use evidence::telemetry::{PRODUCTION, normalize_service, shorten_instance};
+use ledger::rules::scope::{Contents, Place, Scope};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -83,6 +83,7 @@ impl<'a> Selector<'a> {
             let may_mix_stages = is_by_members
                 && self.list_conditions(&GEOGRAPHIC_LABELS).iter().all(Clause::is_everything);
             selected.gap = self.find_mixed_stages().filter(|_| may_mix_stages);
+            selected.unnamed_place = self.find_unnamed_place().filter(|_| is_by_members);
         }
         selected
     }
@@ -115,6 +116,34 @@ impl<'a> Selector<'a> {
                 format!("it names no environment, and the field {} has several", field.name)
             })
         })
+    }
+
+    /// An index without a field for a place may hold another's lines. That is worth a warning if the
+    /// metrics show another place, or if the incident is not in production.
+    fn find_unnamed_place(&self) -> Option<String> {
+        let has_hosts =
+            !self.match_names(Role::Host, &self.contents.hosts, normalize_host).is_nothing();
+        let place = self.scope.places.iter().find(|place| {
+            let stage = find_stage(&place.value);
+            let has_own_namespaces = stage.is_some()
+                && self.list(Role::Namespace).next().is_some()
+                && self.namespaces.iter().any(|name| find_stage(name) == stage);
+            (place.has_siblings || stage.is_some_and(|stage| stage != PRODUCTION))
+                && !(has_hosts || has_own_namespaces)
+                && !self.list(Role::Place).any(|field| self.tells_apart(field, place))
+        })?;
+        Some(place.value.clone())
+    }
+
+    /// Whether the field's values show which lines are of the place, or at least of its stage.
+    fn tells_apart(&self, field: &Field, place: &Place) -> bool {
+        let Some(expected) = Expectation::find(self.scope, &field.name) else { return false };
+        let Division { own, foreign } = expected.divide(&field.values);
+        let has_stage = find_stage(&place.value).is_some_and(|stage| {
+            field.values.iter().any(|value| find_stage(value) == Some(stage))
+                || foreign.iter().any(|value| find_stage(value).is_some())
+        });
+        has_stage || is_named_after(&field.name, &place.label) && !own.is_empty()
     }
 
     /// The search for deploys adds the names of the services to the selection.
@@ -276,7 +305,6 @@ fn normalize_host(host: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ledger::rules::scope::Place;
 
     fn build_place_field(name: &str, values: [&str; 2]) -> Field {
         Field {
@@ -286,6 +314,27 @@ mod tests {
             values: values.map(str::to_owned).into(),
             is_complete: true,
             inside: BTreeSet::new(),
+        }
+    }
+
+    #[test]
+    fn lines_without_a_field_for_the_place_are_noted_where_another_place_is_likely() {
+        for (value, has_siblings, field, is_noted) in [
+            ("prod", false, None, false),
+            ("prod", true, None, true),
+            ("staging", false, None, true),
+            ("staging", true, Some(("env", ["prod", "staging"])), false),
+            ("eu", true, Some(("k8s.cluster.name", ["eu", "us"])), false),
+            ("eu", true, Some(("cluster.name", ["search-1", "search-2"])), true),
+        ] {
+            let mut place = Place::new("cluster", value);
+            place.has_siblings = has_siblings;
+            let mut scope = Scope::default();
+            scope.places.push(place);
+            let fields =
+                Vec::from_iter(field.map(|(name, values)| build_place_field(name, values)));
+            let selected = Selector::new(&scope, &fields).select("@timestamp");
+            assert_eq!(selected.unnamed_place.is_some(), is_noted, "{value} with {field:?}");
         }
     }
 

@@ -21,7 +21,7 @@ pub(super) struct IncidentScope {
 pub(super) fn describe_scope(state: &State) -> Option<IncidentScope> {
     let scope = state.scope();
     let matchers = non_empty(&scope.write_matchers());
-    if matchers.is_none() && scope.is_everything() {
+    if matchers.is_none() && scope.is_everything() && scope.places.is_empty() {
         return None;
     }
     let mut warnings = Vec::new();
@@ -35,7 +35,9 @@ pub(super) fn describe_scope(state: &State) -> Option<IncidentScope> {
     if scope.contents.as_ref().is_some_and(|contents| contents.is_incomplete) {
         warnings.push("Some services that belong in the scope may be missing.".to_owned());
     }
-    for source in measure_coverage(state).differing_sources {
+    let mut coverage = measure_coverage(state);
+    warnings.append(&mut coverage.place_warnings);
+    for source in coverage.differing_sources {
         warnings.push(format!("The last scan of {source} had another scope."));
     }
     Some(IncidentScope {
