@@ -53,7 +53,7 @@ pub(crate) use spans::reading::{
 };
 pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
 #[cfg(feature = "readers")]
-pub(crate) use subject::find_subject;
+pub(crate) use subject::{find_subject, list_places};
 pub use subject::{list_reported_services, name_subject};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};

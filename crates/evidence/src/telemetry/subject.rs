@@ -67,7 +67,7 @@ const EXPORTER_WORDS: [&str; 5] =
 /// One label of a subject. It is displayed as in `node quay-b`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SubjectPart<'a> {
-    noun: &'static str,
+    noun: &'a str,
     pub label: &'a str,
     pub value: &'a str,
 }
@@ -141,6 +141,18 @@ pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> 
         _ => {}
     }
     subject
+}
+
+/// The places that the labels name, and a namespace that is named after another stage than production.
+#[cfg(feature = "readers")]
+pub(crate) fn list_places(labels: &[(String, String)]) -> impl Iterator<Item = SubjectPart<'_>> {
+    use super::{PRODUCTION, parse_stage, suggests_place};
+    let is_place = |(label, value): &&(String, String)| {
+        let mut stages = value.split(['-', '_']).filter_map(parse_stage);
+        suggests_place(label, value) && !value.is_empty()
+            || LabelRole::Namespace.includes(label) && stages.any(|stage| stage != PRODUCTION)
+    };
+    labels.iter().filter(is_place).map(|(label, value)| SubjectPart { noun: label, label, value })
 }
 
 /// Whether the label names the exporter that reported a series, instead of what it measures.

@@ -67,6 +67,21 @@ fn the_title_names_the_subject_and_not_its_exporter() {
 }
 
 #[test]
+fn the_title_names_the_place() {
+    for (summary, labels, expected) in [
+        ("Down", "pod=a cluster=staging", "Down (pod a, cluster staging)"),
+        ("Down", "env=prod envoy_cluster_name=desk", "Down (env prod)"),
+        ("Down in prod", "pod=a env=prod", "Down in prod (pod a)"),
+        ("Down", "pod=a namespace=desk-staging", "Down (pod a, namespace desk-staging)"),
+        ("Down", "namespace=desk-staging", "Down (namespace desk-staging)"),
+    ] {
+        assert_eq!(title(&[alert("Bad", summary, labels)]), expected);
+    }
+    let both = ["eu", "us"].map(|name| alert("Bad", "Down", &format!("cluster={name}")));
+    assert_eq!(title(&both), "Down (cluster eu and 1 more)");
+}
+
+#[test]
 fn the_title_names_nothing_twice() {
     for (summary, labels, expected) in [
         ("Pod desk-0 is down.", "pod=desk-0", "Pod desk-0 is down."),

@@ -1,4 +1,4 @@
-//! Writes the title of a group of alerts: what has happened, and to what.
+//! Writes the title of a group of alerts: what has happened, to what, and where.
 //!
 //! What has happened is the summary of the leading alert, or else its title or its name. For example,
 //! two `KubePodCrashLooping` alerts and a less severe one of another rule give
@@ -11,7 +11,7 @@ use super::wording::{has_passing_value, mentions, remove_raw_values};
 use super::{Leading, find_text, list_labels};
 use crate::display::{format_count, shorten};
 use crate::secrets::{Masker, mask};
-use crate::telemetry::find_subject;
+use crate::telemetry::{find_subject, list_places};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -74,7 +74,7 @@ fn find_summary(
     (is_shared && !summary.is_empty() && !has_passing_value(&summary, labels)).then_some(summary)
 }
 
-/// The subject, as far as the headline does not name it, and the number of alerts.
+/// The subject and the places, as far as the headline does not name them, and the number of alerts.
 fn write_suffix(
     json: &Value,
     leading: &Leading<'_>,
@@ -83,7 +83,10 @@ fn write_suffix(
 ) -> String {
     let mut details = Vec::new();
     let mut subjects = 1;
-    for part in find_subject(labels) {
+    let mut parts = find_subject(labels);
+    let places = Vec::from_iter(list_places(labels).filter(|place| !parts.contains(place)));
+    parts.extend(places);
+    for part in parts {
         let values =
             leading.alike.iter().filter_map(|alert| alert.get("labels")?.get(part.label)?.as_str());
         let distinct = values.collect::<BTreeSet<_>>().len();
