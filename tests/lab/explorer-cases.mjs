@@ -39,7 +39,7 @@ export async function createLogIndex(url) {
   return { index, remove: () => callSearch(`${url}/${index}`, "DELETE") };
 }
 
-/** Two indices that disagree on the types of the time, the level and the service. The second has 80 lines of one millisecond. */
+/** Two indices that disagree on the types of the time, the level, the service, the status and the note. The second has 80 lines of one millisecond. */
 export async function createMixedIndices(url) {
   const prefix = `mixed${randomUUID().slice(0, 8)}`;
   const fill = async (name, properties, lines) => {
@@ -47,9 +47,9 @@ export async function createMixedIndices(url) {
     await callSearch(`${url}/${prefix}-${name}/_bulk?refresh=true`, "POST", lines.map((one) => `{"index":{}}\n${JSON.stringify(one)}\n`).join(""));
   };
   const list = (length, create) => Array.from({ length }, (_, n) => ({ n, ...create(n) }));
-  const types = { "@timestamp": { type: "date_nanos" }, service: { type: "keyword" }, level: { type: "long" }, load: { type: "float" }, "log.level": { type: "keyword" } };
-  await fill("a", types, list(30, (n) => ({ "@timestamp": at("13:11"), service: "cart", level: 50, load: n / 2, msg: `disk ${n} full` })));
-  await fill("b", {}, list(80, (n) => ({ "@timestamp": at("13:12"), service: "legacy", level: "WARN", message: `step ${n} skipped` })));
+  const types = { "@timestamp": { type: "date_nanos" }, service: { type: "keyword" }, level: { type: "long" }, load: { type: "float" }, "log.level": { type: "keyword" }, note: { type: "text" } };
+  await fill("a", types, list(30, (n) => ({ "@timestamp": at("13:11"), service: "cart", level: 50, load: n / 2, status: n % 3 ? 200 : 503, note: "old", msg: `disk ${n} full` })));
+  await fill("b", {}, list(80, (n) => ({ "@timestamp": at("13:12"), service: "legacy", level: "WARN", status: n % 2 ? "200" : "404", note: "new", message: `step ${n} skipped` })));
   return { index: `${prefix}-*`, remove: () => Promise.all(["a", "b"].map((name) => callSearch(`${url}/${prefix}-${name}`, "DELETE"))) };
 }
 
@@ -183,9 +183,18 @@ export function listSourceChecks({ ada, slug, rest }, stream, logs, mixed) {
       assert.deepEqual([lines[0].service, lines.at(-1).service], ["legacy", "cart"]);
       assert.deepEqual([0, 1, 2, 3].map((level) => sum(histogram.bars.map(({ counts }) => counts[level]))), [30, 80, 0, 0]);
       assert.equal(numbersOf(await explore("lines", { index: mixed, sort: { field: "load" } }))[0], 29);
-      assert.match(JSON.stringify(await summarize({ show: "counts", by: ["service"], ...WINDOW, index: mixed })), /omit 30 lines .*mixed\w+-a/);
+      assert.match(JSON.stringify(await summarize({ show: "counts", by: ["note"], ...WINDOW, index: mixed })), /omit 30 lines .*mixed\w+-a/);
       const { patterns } = (await explore({ patterns: { baseline: "omitted" } }, { index: mixed })).content.patterns;
       assert.deepEqual(patterns.map(({ current, filters }) => [current.count, filters[0].field]), [[80, "message"], [30, "msg"]]);
+    },
+    async "the values of a field that indices map differently are added up"() {
+      const count = async (by, fields) => (await summarize({ show: "counts", by, ...WINDOW, index: mixed, ...fields })).data.table.rows;
+      assert.deepEqual(await count(["status"]), [["200", 20 + 40], ["404", 40], ["503", 10]]);
+      assert.deepEqual(await count(["service", "status"]), [["legacy", "200", 40], ["legacy", "404", 40], ["cart", "200", 20], ["cart", "503", 10]]);
+      const overTime = (await count(["status"], { over_time: true })).filter(([, status, lines]) => status === "200" && lines > 0);
+      assert.deepEqual(overTime.map(([, , lines]) => lines), [20, 40]);
+      assert.deepEqual(valuesOf(await explore({ top_values: { field: "service" } }, { index: mixed })), { legacy: 80, cart: 30 });
+      assert.deepEqual(valuesOf(await explore({ complete: { field: "service", prefix: "ca" } }, { index: mixed })), { cart: 30 });
     },
     async "lines of one millisecond keep their order around a line"() {
       const [{ id: line }] = (await explore("lines", { index: mixed, text: "n:70" })).content.lines.lines;

@@ -32,10 +32,10 @@ export async function serveDocuments(t, documents, properties = {}) {
   return describeSource("search", process.env.LAB_SEARCH, `index = "${index}"`);
 }
 
-/** Scans these lines and one ordinary line every two seconds. `keys` is further TOML for the source. */
-export async function scan(t, lines, { properties, keys = "" } = {}) {
+/** Scans these lines and one ordinary line every two seconds. `keys` is further TOML for the source, and `url` may name a relay. */
+export async function scan(t, lines, { properties, keys = "", url = process.env.LAB_SEARCH } = {}) {
   const source = await serveDocuments(t, [...repeat(600, (n) => line(2 * n, `delivered in ${n % 50} ms`)), ...lines], properties);
-  const { rest, read, ada, slug } = await connect(t, { logs: `${source}\n${keys}` });
+  const { rest, read, ada, slug } = await connect(t, { logs: `${source.replace(process.env.LAB_SEARCH, url)}\n${keys}` });
   await rest.call("/analyses/queries", { analysis: "changes", stream: "logs", ...WINDOWS });
   const result = await until("the scan", async () => {
     const changes = await rest.call("/analyses/changes");

@@ -8,14 +8,14 @@ import { startRoom } from "../browser/stub.mjs";
 import { at, createIndices, openMetrics } from "./diagnosis-cases.mjs";
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
-let prometheus, server, rest;
+let prometheus, server, rest, slug;
 
 before(async () => {
   prometheus = await serveSamples(openMetrics);
   const source = (name, kind, url) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
   server = await startRoom(`${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\n`, "metrics");
   const token = createToken(server.data, "Tests", { user: "Ada" });
-  const { slug } = await restClient(server.address, token).call("/incidents", { title: "Overload", solo: true });
+  ({ slug } = await restClient(server.address, token).call("/incidents", { title: "Overload", solo: true }));
   rest = restClient(server.address, token, `/incidents/${slug}`);
   for (const stream of ["metrics", "logs"]) await rest.call("/source/mode", { stream, mode: "stressed", reason: "Slow." });
 });
@@ -38,3 +38,10 @@ for (const [stream, query, options] of [
     }
   });
 }
+
+test("the first line with a term is found over days, without a histogram", async () => {
+  const result = await rest.call("/queries", { stream: "logs", query: "level:INFO", size: 1, from: at("08:00", "2026-09-01"), to: at("13:55") });
+  assert.equal(result.data.lines.length, 1, JSON.stringify(result));
+  const raw = await (await server.ada.get(`/i/${slug}/${result.id}/raw`)).json();
+  assert.equal(raw.aggregations, undefined);
+});

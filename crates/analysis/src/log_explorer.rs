@@ -12,8 +12,10 @@
 //! |---|---|---|
 //! | Main | A sample of the window | `plan` |
 //! | Companion | A sample of the baseline | `plan` |
-//! | Remainder | A sample of the window without its frequent patterns | `counts` |
+//! | RareSevere, RareOthers | Pages of the window without the kinds of line that are known | `rare` |
+//! | Usual | A page of the baseline with only the kinds that its sample lacks | `rare` |
 //! | Counts | The lines of each pattern in the window, in the baseline and between them | `counts` |
+//! | History | The last line of each pattern that the baseline lacks, in the week before | `history` |
 //!
 //! [`read()`] builds the result from whichever responses have arrived. After the last request, the
 //! engine stores the rows of patterns and field differences, so that a citation never moves.
@@ -22,20 +24,24 @@
 //! record's message, level and service from `crates/analysis/src/logs/record.rs`.
 
 mod annotation;
+mod clause;
 mod counts;
 pub(crate) mod differences;
 mod field_use;
 mod file;
 mod filter;
+mod history;
+mod kinds;
 pub(crate) mod kubernetes;
-mod lead_in;
 mod levels;
 mod lines;
 mod members;
 mod offers;
 mod patterns;
 mod plan;
+mod rare;
 mod read;
+mod remainder;
 pub(crate) mod result_view;
 mod sample;
 mod schema;
@@ -54,12 +60,12 @@ pub use differences::compare_windows;
 pub use field_use::{FieldUse, RoleUse, describe_fields};
 pub use file::{FileExplorer, FileRequest, find_entry, find_span};
 pub use filter::{find_hint, passes};
-pub(crate) use lead_in::{LeadIn, load_lead_in};
 pub use lines::build_lines_view;
 pub(crate) use members::{Members, RECORD_MARK, describe_members};
 pub use offers::QueryWriter;
 pub use patterns::{PatternCount, find_patterns};
 pub use plan::{Plan, Planner, shrink_sample};
+pub(crate) use read::describe_missing;
 pub use read::read;
 pub use sample::Sample;
 pub use schema::Schema;

@@ -9,8 +9,8 @@ pub use request::{
 };
 pub use result::{
     Bar, Change, Content, Exploration, FieldDifference, FieldSummary, FieldValue, FieldsView,
-    LevelHistogram, LinesView, LogLine, PatternRow, PatternsView, SampleSize, Severity, Status,
-    Tally, ValueCount, ValuesView,
+    LevelHistogram, LinesView, LogLine, NEW_AFTER_SECS, PatternRow, PatternsView, SampleSize,
+    Severity, Status, Tally, ValueCount, ValuesView,
 };
 
 #[cfg(feature = "backend")]

@@ -152,6 +152,16 @@ pub trait Connector: Sync {
         None
     }
 
+    /// The longest window on a stressed source, for a query that is cheap over more than the usual hour.
+    fn find_stressed_window_secs(&self, _query: &QuerySpec) -> Option<u32> {
+        None
+    }
+
+    /// A sentence about those queries, for the hint of a refusal.
+    fn describe_stress_exception(&self) -> Option<String> {
+        None
+    }
+
     /// Suggests lighter queries for a stressed source. The caller shortens their window.
     fn rewrite_for_stress(&self, _source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
         vec![Rewrite { ask: query.clone(), changes: Vec::new() }]

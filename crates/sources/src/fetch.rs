@@ -375,7 +375,7 @@ impl Fetcher {
     }
 }
 
-fn encode_params(params: &[(String, String)]) -> String {
+pub(crate) fn encode_params(params: &[(String, String)]) -> String {
     Serializer::new(String::new()).extend_pairs(params).finish()
 }
 

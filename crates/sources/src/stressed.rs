@@ -36,8 +36,12 @@ pub(crate) fn check(
         (Err(rejection), _) => rejection,
         (Ok(()), Some(violation)) => {
             let what = format!("{} is stressed, and {violation}", source.name);
-            let hint = if find_for_query(&query.ask).uses_windows() {
-                format!("It accepts only aggregations over at most {MAX_HOURS} h, and no retries.")
+            let connector = find_for_query(&query.ask);
+            let hint = if connector.uses_windows() {
+                let rule =
+                    format!("It accepts aggregations over at most {MAX_HOURS} h, and no retries.");
+                Vec::from_iter([rule].into_iter().chain(connector.describe_stress_exception()))
+                    .join(" ")
             } else {
                 "It accepts no retries. Wait, or ask for less.".to_owned()
             };
@@ -55,13 +59,17 @@ pub(crate) fn check(
 
 fn find_violation(query: &Query, failed: &[Query]) -> Option<&'static str> {
     let secs = count_queried_secs(query);
-    if secs > i64::from(MAX_SECS) {
+    if secs > i64::from(find_max_secs(&query.ask)) {
         return Some("the window is too long");
     }
     if find_shortest_failure(&query.ask, failed).is_some_and(|shortest| secs >= shortest) {
         return Some("this query failed in the last few minutes");
     }
     find_for_query(&query.ask).find_stress_violation(&query.ask)
+}
+
+fn find_max_secs(spec: &QuerySpec) -> u32 {
+    find_for_query(spec).find_stressed_window_secs(spec).unwrap_or(MAX_SECS)
 }
 
 fn count_queried_secs(query: &Query) -> i64 {
@@ -88,7 +96,9 @@ fn find_shortest_failure(spec: &QuerySpec, failed: &[Query]) -> Option<i64> {
 fn narrow(source: &SourceConfig, rewrite: Rewrite, mut window: Window, failed: &[Query]) -> Offer {
     let Rewrite { ask: mut spec, mut changes } = rewrite;
     let half = find_shortest_failure(&spec, failed).and_then(|secs| u32::try_from(secs / 2).ok());
-    let max_secs = half.unwrap_or(MAX_SECS).clamp(1, MAX_SECS);
+    let configured = u32::try_from(policy::max_window_secs(source)).unwrap_or(u32::MAX);
+    let limit = find_max_secs(&spec).min(configured);
+    let max_secs = half.unwrap_or(limit).clamp(1, limit);
     if window.secs() > i64::from(max_secs) {
         window.start = window.end.plus_secs(-i64::from(max_secs));
         changes.push(format!("the last {} of the window", duration_text(max_secs)));

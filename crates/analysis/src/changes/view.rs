@@ -79,6 +79,7 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
             found.gaps.extend(lines.scope.describe_gap().map(|gap| (scan.source.clone(), gap)));
         }
     }
+    logs::add_gaps(state, &scans, &mut found.gaps);
     let traces = crate::traces::list_scans(context).await?;
     found.gaps.extend(traces.gaps);
     found.signals.extend(traces.signals);

@@ -49,9 +49,6 @@ pub(super) struct Annotation {
     /// Set for a scan's search for Kubernetes events, announced changes or first lines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_topic: Option<Topic>,
-    /// Set for a scan's search for the errors just before its window.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_lead_in: bool,
     /// Set for a result within the incident's scope. Its other parts need the room for their patterns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scope: Option<LogScope>,
@@ -68,16 +65,29 @@ pub(super) enum Part {
     WithoutLines,
     /// The sample of the baseline, or the lines after a line.
     Companion,
-    /// Samples the window again without its frequent patterns, to find the rare ones.
+    /// Samples the window of a recording again without its frequent patterns.
     Remainder,
+    /// A page of the warnings and errors that are of no known kind.
+    RareSevere,
+    /// The same for the other lines.
+    RareOthers,
+    /// A page of the baseline with only the kinds of line that its sample lacks.
+    Usual,
     /// Counts patterns, and finds their first and last lines.
     Counts,
+    /// Seeks the patterns that the baseline lacks in the days before it.
+    History,
 }
 
 impl Part {
     /// Whether the request is the evidence of its task.
     pub fn is_result(self) -> bool {
         matches!(self, Self::Main | Self::WithoutLines)
+    }
+
+    /// Whether the request asks for one page of random lines.
+    pub fn is_page(self) -> bool {
+        matches!(self, Self::RareSevere | Self::RareOthers | Self::Usual)
     }
 }
 
@@ -109,10 +119,6 @@ impl Annotation {
     pub fn for_settings(self, page: usize) -> Self {
         let title = "Logs about flags and settings".to_owned();
         Self { title, settings_page: Some(page), ..self }
-    }
-
-    pub fn for_lead_in(self) -> Self {
-        Self { title: "Errors just before the window".to_owned(), is_lead_in: true, ..self }
     }
 
     pub fn for_cluster(self, topic: Topic) -> Self {
@@ -161,7 +167,7 @@ pub fn find_search(query: &Query) -> Option<(LogSearch, Window)> {
 /// Whether the request quotes phrases from the samples of the result that it supports.
 pub fn counts_patterns(query: &Query) -> bool {
     Annotation::find(query).is_some_and(|Annotation { part, task, settings_page, .. }| {
-        matches!(part, Part::Counts | Part::Remainder)
+        !part.is_result() && part != Part::Companion
             || matches!(settings_page, Some(1..))
             || matches!(task, Task::PatternValues { .. })
     })

@@ -115,8 +115,11 @@ fn match_anywhere(phrase: &str, schema: &Schema) -> Value {
 }
 
 fn match_substring(field: &str, text: &str) -> Value {
-    let escaped = text.replace('\\', r"\\").replace('*', r"\*").replace('?', r"\?");
-    json!({ "wildcard": { field: { "value": format!("*{escaped}*") } } })
+    json!({ "wildcard": { field: { "value": format!("*{}*", escape_wildcard(text)) } } })
+}
+
+pub(super) fn escape_wildcard(text: &str) -> String {
+    text.replace('\\', r"\\").replace('*', r"\*").replace('?', r"\?")
 }
 
 /// Names the format of a time in RFC 3339, because the field may have another.
@@ -128,7 +131,7 @@ fn match_range(field: &str, operator: &str, value: &str, schema: &Schema) -> Val
     json!({ "range": { field: { operator: value } } })
 }
 
-fn build_clause(filter: &Filter, schema: &Schema) -> Value {
+pub(super) fn build_clause(filter: &Filter, schema: &Schema) -> Value {
     let field = filter.field.as_str();
     let value = filter.value.as_str();
     let clause = match filter.condition {

@@ -6,9 +6,9 @@ mod parts;
 pub(crate) use error_text::RECORD_MARK;
 
 use super::annotation::Part;
-use super::sample::Sample;
+use super::sample::{Sample, is_early};
 use super::selector::{Matcher, Matching};
-use super::stored::{find_annotation, find_part, load_whole_groups};
+use super::stored::{find_annotation, find_part, load_known_lines};
 use crate::framework::membership::LOGGED_SERVICE;
 use crate::framework::registry::EvidenceStore;
 use crate::logs::patterns::{Entry, strip_code};
@@ -51,7 +51,7 @@ pub(crate) struct Cause {
     pub message: String,
 }
 
-/// Returns one `Members` for each row. It reads the first samples of the window and the baseline,
+/// Returns one `Members` for each row. It reads the samples of the window and the baseline,
 /// and only if a row needs its hosts or may have an error.
 pub(crate) async fn describe_members(
     store: &dyn EvidenceStore,
@@ -75,8 +75,8 @@ pub(crate) async fn describe_members(
         }
         let roles = annotation.roles.clone();
         // The rows are complete without this, so a sample that was redacted is passed over.
-        let Ok(groups) = load_whole_groups(store, id).await else { continue };
-        let found = store.compute(move || describe_each(&wanted, groups.as_slice(), &roles));
+        let Some(sample) = load_known_lines(store, result, id).await else { continue };
+        let found = store.compute(move || describe_each(&wanted, &sample, &roles));
         for (position, mut members) in found.await.unwrap_or_default() {
             let Some((slot, row)) = described.get_mut(position).zip(rows.get(position)) else {
                 continue;
@@ -99,14 +99,13 @@ fn may_have_error(row: &PatternRow) -> bool {
     !row.exception.is_empty() || matches!(row.severity, Severity::Error | Severity::Warn)
 }
 
-pub(super) fn describe_each(
+fn describe_each(
     rows: &BTreeMap<usize, PatternRow>,
-    groups: &[Sample],
+    sample: &Sample,
     roles: &Roles,
 ) -> BTreeMap<usize, Members> {
-    let weighted = groups.iter().flat_map(|group| &group.lines);
     let (lines, weights): (Vec<&LogLine>, Vec<f64>) =
-        weighted.map(|(line, weight)| (line, *weight)).unzip();
+        sample.lines.iter().map(|(line, weight)| (line, *weight)).unzip();
     let mut matcher = Matcher::new(lines.clone(), Matching::Words);
     let mut described = BTreeMap::new();
     for (position, row) in rows {
@@ -119,6 +118,12 @@ pub(super) fn describe_each(
         let mut kept = matcher.keep_all(&row.filters, (0..lines.len()).collect());
         if row.filters.is_empty() {
             kept.retain(|index| lines.get(*index).copied().is_some_and(is_like));
+        }
+        // A row counts lines from before the window only if it has no others.
+        if !is_early(row.current.last, sample.window) {
+            kept.retain(|index| {
+                lines.get(*index).is_some_and(|line| !is_early(line.at, sample.window))
+            });
         }
         let members: Vec<&LogLine> =
             kept.iter().filter_map(|index| lines.get(*index).copied()).collect();

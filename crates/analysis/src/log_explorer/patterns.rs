@@ -22,13 +22,13 @@ mod coverage;
 pub use confirm::PatternCount;
 pub(super) use coverage::find_early_end;
 
-use super::sample::Sample;
+use super::sample::{Sample, is_early};
 use super::selector::{Matching, Member, PatternFilters, Selector};
 use crate::logs::patterns::{
     self, Comparison, Entry, Grouping, Miner, Pattern, Patterns, Period, SourceCount,
 };
 use crate::logs::record::to_severity;
-use api::explore::{Change, Condition, Filter, LogLine, PatternRow, PatternsView, Tally};
+use api::explore::{Change, Condition, Filter, LogLine, PatternRow, PatternsView, Severity, Tally};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
 use std::cmp::Reverse;
@@ -62,8 +62,11 @@ pub(super) fn find_patterns_with_roles(
     for pattern in &mined.patterns {
         let PatternFilters { filters, is_exact } = selector.select(pattern);
         let mut row = to_row(pattern, filters);
+        if is_early(row.current.last, current.window) {
+            row.trend.clear();
+        }
         if let Some(count) = counts.iter().find(|count| count.id == row.id) {
-            confirmed.extend(count.apply(pattern, &mut row, is_exact));
+            confirmed.extend(count.apply(pattern, &mut row, is_exact, current.window));
         }
         rows.insert(pattern.id, row);
     }
@@ -89,8 +92,35 @@ pub(super) fn find_patterns_with_roles(
     }
 }
 
+/// Those errors of `early` whose pattern is in none of the other samples.
+pub(super) fn keep_unknown_errors(early: Sample, others: &[&Sample]) -> Sample {
+    if early.lines.is_empty() {
+        return early;
+    }
+    let mut miner = Miner::default();
+    for (line, weight) in others.iter().flat_map(|sample| &sample.lines) {
+        miner.add(&to_entry(line, *weight, Period::Baseline));
+    }
+    let mut slots = HashMap::new();
+    for (line, weight) in &early.lines {
+        slots.insert(
+            (line.id.evidence, line.id.index),
+            miner.add(&to_entry(line, *weight, Period::Current)),
+        );
+    }
+    let mined = miner.finish();
+    let is_unknown_error = |pattern: &&Pattern| {
+        pattern.baseline.sampled == 0 && to_severity(pattern.level) == Severity::Error
+    };
+    let kept = Vec::from_iter(mined.patterns.iter().filter(is_unknown_error).map(|it| it.id));
+    early.select(&|line| {
+        let slot = slots.get(&(line.id.evidence, line.id.index));
+        slot.is_some_and(|slot| kept.contains(&mined.find_id(*slot)))
+    })
+}
+
 /// The patterns of both samples, and each line with its pattern.
-fn group_lines<'a>(
+pub(super) fn group_lines<'a>(
     current: &'a Sample,
     baseline: Option<&'a Sample>,
     grouping: Grouping,

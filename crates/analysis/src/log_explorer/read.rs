@@ -17,11 +17,12 @@ use crate::framework::registry::EvidenceStore;
 use crate::framework::views::read_stored;
 use api::error::ApiError;
 use api::explore::{Content, Exploration, Status, Task};
+use evidence::display::capitalize;
 use evidence::responses::elasticsearch::fields::describe_unknown;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::model::linked_runs::RunLink;
-use ledger::model::state::{Progress, State};
+use ledger::model::state::State;
 
 /// Reads the result that a request of the explorer belongs to.
 ///
@@ -43,6 +44,18 @@ pub async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Explorati
         None => reader.read_content(&supporting).await,
     };
     Ok(reader.finish(content, supporting))
+}
+
+/// A sentence about what the samples of a result do not cover, such as shards that failed.
+pub(crate) fn describe_missing(state: &State, result: EvidenceId) -> Option<String> {
+    let mut samples = [result].into_iter().chain(find_part(state, result, Part::Companion));
+    let gap = samples.find_map(|id| list_missing(state, id).first())?;
+    Some(format!("{}.", capitalize(gap)))
+}
+
+fn list_missing(state: &State, id: EvidenceId) -> &[String] {
+    let summary = state.evidence.get(&id).and_then(|record| record.summary());
+    summary.map(|summary| summary.missing.as_slice()).unwrap_or_default()
 }
 
 /// The result of which `id` is a part, or else `id` itself.
@@ -149,14 +162,19 @@ impl<'a> Reader<'a> {
 
     /// Adds a notice for each way in which a response is incomplete.
     fn note_gaps(&mut self, id: EvidenceId) {
-        let progress = self.store.state().find_run(id).map(|run| &run.progress);
-        let Some(Progress::Answered(answered)) = progress else { return };
-        let mut gaps: Vec<_> = answered.summary.missing.iter().collect();
+        self.note_missing(id);
+        let summary = self.store.state().evidence.get(&id).and_then(|record| record.summary());
         // A list of values says itself how many it omits.
-        if !matches!(self.annotation.task, Task::TopValues { .. } | Task::Complete { .. }) {
-            gaps.extend(&answered.summary.truncated);
+        if !matches!(self.annotation.task, Task::TopValues { .. } | Task::Complete { .. })
+            && let Some(gap) = summary.and_then(|summary| summary.truncated.as_ref())
+        {
+            self.note(&format!("Incomplete result: {gap}."));
         }
-        for gap in gaps {
+    }
+
+    /// Adds a notice for each part of the source that a response does not cover.
+    fn note_missing(&mut self, id: EvidenceId) {
+        for gap in list_missing(self.store.state(), id) {
             self.note(&format!("Incomplete result: {gap}."));
         }
     }

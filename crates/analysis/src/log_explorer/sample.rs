@@ -7,8 +7,9 @@ use crate::logs::record::{identify_fragments, is_trace_fragment, read_document};
 use api::explore::{LogLine, SampleSize};
 use evidence::responses::elasticsearch::sample::Slice;
 use evidence::telemetry::Roles;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
+use std::collections::HashMap;
 
 #[derive(Clone, Debug)]
 pub struct Sample {
@@ -38,7 +39,7 @@ impl Sample {
 
     /// Removes the lines of stack traces that were shipped one by one, so that an error counts once.
     /// The groups are judged together, because a trace may be in one and its error in the other.
-    pub(super) fn drop_fragments(groups: [Self; 2], roles: &Roles) -> [Self; 2] {
+    pub(super) fn drop_fragments<const N: usize>(groups: [Self; N], roles: &Roles) -> [Self; N] {
         let lines: Vec<_> =
             groups.iter().flat_map(|group| &group.lines).map(|(line, _)| line).collect();
         if !lines.iter().any(|line| is_trace_fragment(&line.message)) {
@@ -53,6 +54,42 @@ impl Sample {
         self.total = self.total.saturating_add(other.total);
         self.lines.extend(other.lines);
         self
+    }
+
+    /// Adds a page of random lines from a part of the same lines, such as those of rare kinds.
+    ///
+    /// Every request shuffles the lines alike, so a denser sample repeats the lines of a thinner one. A
+    /// line in both therefore counts once, with its lower weight.
+    pub(super) fn add_page(mut self, page: Self) -> Self {
+        let mut known: HashMap<_, Vec<usize>> = HashMap::new();
+        for (position, (line, _)) in self.lines.iter().enumerate() {
+            known.entry((line.at, &line.message, &line.fields)).or_default().push(position);
+        }
+        let mut positions = Vec::new();
+        for (line, _) in &page.lines {
+            positions
+                .push(known.get_mut(&(line.at, &line.message, &line.fields)).and_then(Vec::pop));
+        }
+        for ((line, weight), position) in page.lines.into_iter().zip(positions) {
+            match position.and_then(|position| self.lines.get_mut(position)) {
+                Some((_, known_weight)) => *known_weight = weight.min(*known_weight),
+                None => self.lines.push((line, weight)),
+            }
+        }
+        self
+    }
+
+    /// Whether it has every line.
+    pub(super) fn is_whole(&self) -> bool {
+        self.lines.len() as u64 >= self.total
+    }
+
+    /// Moves the lines from before the window, which a scan's pages may have, into a sample of their own.
+    pub(super) fn take_early_lines(&mut self) -> Self {
+        let window = self.window;
+        let early = self.select(&|line| is_early(line.at, window));
+        self.lines.retain(|(line, _)| !is_early(line.at, window));
+        early
     }
 
     /// The lines that `keep` accepts.
@@ -80,4 +117,9 @@ impl Sample {
     pub(super) fn size(&self) -> SampleSize {
         SampleSize { sampled: self.lines.len() as u64, total: self.total }
     }
+}
+
+/// Whether the time is before the window. A source compares whole milliseconds.
+pub(super) fn is_early(at: Option<Micros>, window: Window) -> bool {
+    at.is_some_and(|at| at.millis() < window.start.millis())
 }

@@ -45,6 +45,20 @@ pub(super) struct PatternFilters {
     pub is_exact: bool,
 }
 
+/// Filters that all lines of a pattern pass. Lines of other patterns may pass them too.
+pub(super) struct Description<'a> {
+    /// Its phrases, the longest first, and its code.
+    pub filters: Vec<Filter>,
+    pub lines: Vec<&'a LogLine>,
+}
+
+/// The filters for the phrases that all lines of a pattern have, the longest first.
+struct Phrases<'a> {
+    example: &'a LogLine,
+    message_field: Option<&'a str>,
+    filters: Vec<Filter>,
+}
+
 /// Finds filters for the patterns of some lines. A set of lines is a list of indices into `members`.
 pub(super) struct Selector<'a> {
     members: Vec<Member<'a>>,
@@ -66,22 +80,13 @@ impl<'a> Selector<'a> {
     }
 
     pub fn select(&mut self, pattern: &Pattern) -> PatternFilters {
-        // The overflow holds whatever the miner could not tell apart, so nothing describes it.
-        if pattern.id == PatternId::OVERFLOW {
-            return PatternFilters::default();
-        }
-        let (own, others): (Vec<_>, Vec<_>) = (0..self.members.len()).partition(|index| {
-            self.members.get(*index).is_some_and(|member| member.pattern == pattern.id)
-        });
-        let Some(example) = self.list_members(&own).next().map(|member| member.line) else {
+        let (own, others): (Vec<_>, Vec<_>) =
+            (0..self.members.len()).partition(|index| self.is_member(*index, pattern));
+        let Some(Phrases { example, message_field, mut filters }) =
+            self.find_phrases(pattern, &own)
+        else {
             return PatternFilters::default();
         };
-        let message_field = self.choose_message_field(pattern, example, &own);
-        let mut filters = list_phrase_filters(pattern, example, message_field);
-        filters.retain(|filter| self.matcher.keeps_every(filter, &own));
-        if filters.is_empty() {
-            return PatternFilters::default();
-        }
         let mut candidates = filters.split_off(filters.len().min(MAX_PHRASES));
         if let Some(level) = self.match_role(example, FieldRole::Level)
             && self.is_shared(&level, &own)
@@ -108,6 +113,35 @@ impl<'a> Selector<'a> {
             return PatternFilters::default();
         }
         PatternFilters { filters, is_exact: excess.is_empty() }
+    }
+
+    /// `None` if no search finds the pattern's lines.
+    pub fn describe(&mut self, pattern: &Pattern) -> Option<Description<'a>> {
+        let own =
+            Vec::from_iter((0..self.members.len()).filter(|index| self.is_member(*index, pattern)));
+        let Phrases { example, message_field, mut filters } = self.find_phrases(pattern, &own)?;
+        filters.truncate(MAX_FILTERS);
+        let mut by_code = self.list_code_filters(pattern, example, message_field).into_iter();
+        filters.extend(by_code.find(|filter| self.is_shared(filter, &own)));
+        let lines = self.list_members(&own).map(|member| member.line).collect();
+        Some(Description { filters, lines })
+    }
+
+    fn is_member(&self, index: usize, pattern: &Pattern) -> bool {
+        self.members.get(index).is_some_and(|member| member.pattern == pattern.id)
+    }
+
+    /// `None` if the pattern has no phrase that a search finds.
+    fn find_phrases(&mut self, pattern: &Pattern, own: &[usize]) -> Option<Phrases<'a>> {
+        // The overflow holds whatever the miner could not tell apart, so nothing describes it.
+        if pattern.id == PatternId::OVERFLOW {
+            return None;
+        }
+        let example = self.list_members(own).next()?.line;
+        let message_field = self.choose_message_field(pattern, example, own);
+        let mut filters = list_phrase_filters(pattern, example, message_field);
+        filters.retain(|filter| self.matcher.keeps_every(filter, own));
+        (!filters.is_empty()).then_some(Phrases { example, message_field, filters })
     }
 
     /// Adds the candidate that removes most of `excess`, for as long as one helps. Returns what is left.

@@ -161,8 +161,13 @@ pub(super) async fn load_whole_groups(
     id: EvidenceId,
 ) -> Result<Arc<[Sample; 2]>, ApiError> {
     // Patterns read their samples in every round, and other tasks only once.
-    let groups = match find_annotation(store.state(), id).map(|annotation| annotation.task) {
-        Some(Task::Patterns { .. }) => store.parse_shared(id, "sample", parse_groups).await?,
+    let groups = match find_annotation(store.state(), id) {
+        Some(Annotation { part, .. }) if part.is_page() => {
+            store.parse_shared(id, "page", parse_page).await?
+        }
+        Some(Annotation { task: Task::Patterns { .. }, .. }) => {
+            store.parse_shared(id, "sample", parse_groups).await?
+        }
         _ => store.parse(id, parse_groups).await?.0,
     };
     groups.downcast().map_err(|_| ApiError::Missing)
@@ -176,6 +181,58 @@ fn parse_groups(blob: BlobContent<'_>) -> Option<(Shared, usize)> {
         groups.map(|slices| Sample::from_slices(blob.record.id, query.window, slices, &roles));
     let bytes = groups.iter().map(Sample::count_bytes).sum();
     Some((Arc::new(groups) as Shared, bytes))
+}
+
+/// A page has the first group to itself.
+fn parse_page(blob: BlobContent<'_>) -> Option<(Shared, usize)> {
+    let (id, bytes) = (blob.record.id, blob.bytes);
+    let (query, reading) = blob.response()?;
+    let (Data::Lines { total, .. } | Data::Total(total)) = reading.data else { return None };
+    let (Total::Exact(total) | Total::AtLeast(total)) = total else { return None };
+    let (window, roles) = (query.window, query.ask.roles());
+    let documents = read_documents(bytes, query.ask.time_field()?);
+    let weight = (total as f64 / documents.len() as f64).max(1.0);
+    let lines = documents.into_iter().map(|line| (read_document(id, line, &roles), weight));
+    let page = Sample { window, total, lines: lines.collect() };
+    let bytes = page.count_bytes();
+    Some((Arc::new([page, Sample { window, total: 0, lines: Vec::new() }]) as Shared, bytes))
+}
+
+/// All lines of a request for a sample or a page, with those of stack traces.
+pub(super) async fn load_whole_sample(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Sample> {
+    check_complete(store.state(), id)?;
+    let groups = load_whole_groups(store, id).await.map_err(|error| explain_unread(id, error))?;
+    let [selected, others] = Arc::unwrap_or_clone(groups);
+    Ok(selected.join(others))
+}
+
+/// The pages with this role in a result of patterns, oldest first.
+pub(super) async fn load_pages(
+    store: &dyn EvidenceStore,
+    result: EvidenceId,
+    part: Part,
+) -> Vec<Loaded<Sample>> {
+    let mut pages = Vec::new();
+    for (id, _) in list_parts(store.state(), result, part) {
+        pages.push(load_whole_sample(store, id).await);
+    }
+    pages
+}
+
+/// The first sample of the result's window or baseline, with those of its pages that can be read.
+pub(super) async fn load_known_lines(
+    store: &dyn EvidenceStore,
+    result: EvidenceId,
+    first: EvidenceId,
+) -> Option<Sample> {
+    let sample = load_whole_sample(store, first).await.ok()?;
+    let parts: &[Part] =
+        if first == result { &[Part::RareSevere, Part::RareOthers] } else { &[Part::Usual] };
+    let mut pages = Vec::new();
+    for part in parts {
+        pages.extend(load_pages(store, result, *part).await.into_iter().flatten());
+    }
+    store.compute(move || pages.into_iter().fold(sample, Sample::add_page)).await.ok()
 }
 
 /// Both of [`load_groups`] as one sample.

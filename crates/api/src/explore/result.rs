@@ -1,10 +1,14 @@
 //! What the explorer shows.
 
 use super::{Filter, LineRef, LogSearch, Task};
+use evidence::display::format_duration;
 use evidence::reading::{Table, Total};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
+
+/// A pattern is new if this long a time before the baseline lacks it. A week includes the weekly jobs.
+pub const NEW_AFTER_SECS: i64 = 7 * 86_400;
 
 /// The result of a task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -165,6 +169,8 @@ pub struct PatternRow {
     pub exception: String,
     pub frame: String,
     pub current: Tally,
+    /// If the count is zero, `first` says from when on the pattern was sought, and `last` is the time of
+    /// its latest line before the baseline.
     pub baseline: Tally,
     /// `None` without a baseline.
     pub change: Option<Change>,
@@ -178,9 +184,30 @@ pub struct PatternRow {
 }
 
 impl PatternRow {
-    /// Whether the baseline has no such line, but there are too few to call the change significant.
+    /// Whether no earlier line is known, but there are too few to call the change significant.
     pub fn is_rare_and_new(&self) -> bool {
-        self.change == Some(Change::Rare) && self.baseline.count == 0 && !self.baseline.is_estimate
+        self.change == Some(Change::Rare) && self.is_absent_from_baseline() && !self.has_returned()
+    }
+
+    /// Whether it is certain that the baseline has no such line.
+    pub fn is_absent_from_baseline(&self) -> bool {
+        self.change.is_some() && self.baseline.count == 0 && !self.baseline.is_estimate
+    }
+
+    /// Whether the baseline lacks it, but the days before have it.
+    pub fn has_returned(&self) -> bool {
+        self.is_absent_from_baseline() && self.baseline.last.is_some()
+    }
+
+    /// Qualifies a pattern that the baseline lacks, unless the [week](NEW_AFTER_SECS) before lacks it too.
+    pub fn describe_history(&self) -> Option<String> {
+        let began = self.current.first.filter(|_| self.is_absent_from_baseline())?;
+        let format_since = |at: Micros| format_duration(began.0.saturating_sub(at.0));
+        if let Some(last) = self.baseline.last {
+            return Some(format!("also logged {} earlier", format_since(last)));
+        }
+        let since = self.baseline.first.filter(|since| since.plus_secs(NEW_AFTER_SECS) > began)?;
+        Some(format!("compared with only the {} before", format_since(since)))
     }
 }
 

@@ -3,8 +3,10 @@
 mod allow_list;
 mod client;
 mod esql;
+mod few_lines;
 mod field_list;
 mod form;
+mod index_groups;
 mod msearch;
 mod stressed;
 mod time_field;
@@ -34,6 +36,9 @@ const SECURITY_WARNING: &str = "Elasticsearch built-in security features are not
 
 /// Words in the errors that an aggregation causes, in lower case.
 const AGGREGATION_ERRORS: [&str; 4] = ["aggregation", "histogram", "fielddata", "too_many_buckets"];
+
+/// What a shard reports if it has an aggregated field as text.
+const TEXT_FIELD_ERROR: &str = "fielddata=true";
 
 /// The parts of a response that report failures.
 #[derive(Default, Deserialize)]
@@ -133,7 +138,20 @@ impl Connector for SearchConnector {
     }
 
     fn rewrite_for_stress(&self, source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
-        Vec::from_iter(stressed::rewrite(query, &source.time_field))
+        let count = stressed::rewrite(query, &source.time_field);
+        Vec::from_iter(count.into_iter().chain(stressed::offer_few_lines(query)))
+    }
+
+    fn find_stressed_window_secs(&self, query: &QuerySpec) -> Option<u32> {
+        few_lines::is_search_for_few_lines(query).then_some(few_lines::MAX_DAYS * 86_400)
+    }
+
+    fn describe_stress_exception(&self) -> Option<String> {
+        Some(format!(
+            "It also accepts the first or last {} lines that match a term or phrase, within {} days.",
+            few_lines::MAX_LINES,
+            few_lines::MAX_DAYS
+        ))
     }
 
     fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {

@@ -54,6 +54,57 @@ fn narrow_aggregations_are_accepted() {
     }
 }
 
+fn lucene(text: &str, size: u32) -> QuerySpec {
+    QuerySpec::lucene("logs", text, "at", size)
+}
+
+#[test]
+fn ten_lines_with_a_term_are_accepted_over_fourteen_days() {
+    let both =
+        json!({"bool": {"must": [{"term": {"dc": "fra"}}, {"match_phrase": {"message": "a b"}}]}});
+    for spec in [
+        lucene(r#"message:"token triggered?" AND (dc:fra OR dc:ams)"#, 10),
+        dsl(&json!({"query": both, "size": 1, "sort": [{"at": "desc"}]})),
+    ] {
+        assert_eq!(first_offer(&over(14 * 86_400, spec.clone()), &[]), None);
+        assert!(first_offer(&over(14 * 86_400 + 1, spec.clone()), &[]).is_some());
+        let limited = configure(&spec, "max_window_hours = 24");
+        assert!(check(&limited, &over(2 * 86_400, spec), &[]).is_err());
+    }
+}
+
+#[test]
+fn other_searches_for_lines_are_refused() {
+    let search = |query: Value| dsl(&json!({"query": query, "size": 1, "sort": "at"}));
+    let term = json!({"term": {"a": 1}});
+    let texts =
+        ["", "*", "time*", "a:b?", "/a.+/", "a~2", "NOT a", "a:[1 TO 2]", "a:>1", "_exists_:a"];
+    let others = [
+        lucene("timeout", 11),
+        search(json!({"match_all": {}})),
+        search(json!({"bool": {}})),
+        search(json!({"bool": {"must_not": term}})),
+        search(json!({"bool": {"should": [term, {"wildcard": {"a": "*b"}}]}})),
+        search(json!({"match": {"a": {"query": "b", "fuzziness": 2}}})),
+        search(json!({"multi_match": {"query": "b", "type": "phrase_prefix"}})),
+        dsl(&json!({"query": term, "size": 1, "sort": "bytes"})),
+        dsl(&json!({"query": term, "size": 1, "sort": "at", "from": 9_000})),
+        dsl(
+            &json!({"query": term, "size": 1, "sort": "at", "aggs": {"a": {"terms": {"field": "a"}}}}),
+        ),
+    ];
+    for spec in texts.map(|text| lucene(text, 1)).into_iter().chain(others) {
+        assert!(first_offer(&over(600, spec.clone()), &[]).is_some(), "{spec:?}");
+    }
+}
+
+#[test]
+fn a_longer_list_is_offered_with_ten_lines_over_its_whole_window() {
+    let query = over(11 * 86_400, lucene("timeout", 20));
+    let offers = check(&configure(&query.ask, ""), &query, &[]).unwrap_err().offers;
+    assert_eq!(offers[1].query, over(11 * 86_400, lucene("timeout", 10)));
+}
+
 #[test]
 fn other_queries_are_rewritten() {
     for (refused, offered) in [
@@ -178,7 +229,9 @@ proptest! {
             prop_assert!(!rejection.offers.is_empty(), "{:?}", rejection);
             for offer in rejection.offers {
                 prop_assert_eq!(check(&source, &offer.query, &failed), Ok(()));
-                prop_assert!(offer.query.window.secs() <= 3_600 && !offer.words.is_empty());
+                let lists_lines = matches!(offer.query.ask, QuerySpec::QueryString { size: 1.., .. });
+                let max_secs = if lists_lines { 14 * 86_400 } else { 3_600 };
+                prop_assert!(offer.query.window.secs() <= max_secs && !offer.words.is_empty());
             }
         }
     }

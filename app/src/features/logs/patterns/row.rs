@@ -23,7 +23,13 @@ pub(super) fn render(rows: RowContext, number: u32, pattern: &PatternRow) -> Any
     // A pattern that is gone has lines only in the baseline.
     let (window, tally) = match rows.baseline {
         Some(baseline) if pattern.current.count == 0 => (baseline, pattern.baseline),
-        _ => (rows.window, pattern.current),
+        // A scan also finds the errors that ended just before its window.
+        _ => match pattern.current.first.zip(pattern.current.last) {
+            Some((start, last)) if last < rows.window.start => {
+                (Window { start, ..rows.window }, pattern.current)
+            }
+            _ => (rows.window, pattern.current),
+        },
     };
     let can_search = rows.context.can_query.get() && !pattern.filters.is_empty();
     let link = Link::new(rows, window, pattern);
@@ -167,6 +173,7 @@ pub(crate) fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
     };
     let quiet = |text: &'static str| view! { <span class="meta">{text}</span> }.into_any();
     match change {
+        Change::New if pattern.has_returned() => badge(tone, Icon::Up, "Returned"),
         Change::New => badge(tone, Icon::Dot, "New"),
         Change::PossiblyNew => badge(tone, Icon::Ring, "Possibly new"),
         Change::Grown => badge(tone, Icon::Up, &by("Rate up", pattern.ratio)),
@@ -198,7 +205,7 @@ fn render_placeholder() -> AnyView {
     view! { <var>{PLACEHOLDER}</var> }.into_any()
 }
 
-/// The level, the services, the exception with its frame, and the first and last time.
+/// The level, the services, the exception with its frame, the first and last time, and the history.
 fn render_details(pattern: &PatternRow, tally: Tally, reference: Window) -> AnyView {
     let (tone, level) = severity_style(pattern.severity);
     let seen = tally.first.zip(tally.last).map(|(start, end)| Window { start, end });
@@ -206,7 +213,8 @@ fn render_details(pattern: &PatternRow, tally: Tally, reference: Window) -> AnyV
     let mark = if tally.is_estimate && !seen.is_empty() { "~" } else { "" };
     let trace = [pattern.exception.as_str(), pattern.frame.as_str()].into_iter();
     let trace = trace.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" at ");
-    let facts = [pattern.services.join(", "), trace, format!("{mark}{seen}")].into_iter();
+    let history = pattern.describe_history().unwrap_or_default();
+    let facts = [pattern.services.join(", "), trace, format!("{mark}{seen}"), history].into_iter();
     let facts: String =
         facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
     view! { <p class="meta"><span class=format!("level {tone}")>{level}</span> {facts}</p> }

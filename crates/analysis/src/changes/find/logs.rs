@@ -16,12 +16,12 @@ use crate::framework::registry::Context;
 use crate::log_explorer::kubernetes::ClusterLines;
 use crate::log_explorer::settings::{load_setting_lines, mask_message};
 use crate::log_explorer::{
-    LeadIn, Members, describe_members, find_comparison, load_gap_counts, load_lead_in, read,
+    Members, describe_members, describe_missing, find_comparison, load_gap_counts, read,
 };
 use crate::logs::http::is_method;
 use api::changes::{
-    ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
-    Windows,
+    ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanKind, ScanStatus,
+    UNHEALTHY_BASELINE, Windows,
 };
 use api::error::ApiError;
 use api::explore::{
@@ -35,7 +35,7 @@ use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use totals::Counted;
 
 /// The page lists them all, and the explorer has the rest.
@@ -135,18 +135,15 @@ pub(in crate::changes) async fn add_leads(
         let chosen = Vec::from_iter(rows.iter().map(|row| row.id.clone()));
         let mut others = patterns.patterns;
         others.retain(|row| is_new(row) && !chosen.contains(&row.id));
-        others.sort_by_key(|row| row.current.first);
+        // A start logs dozens of new lines once each, which must not crowd out an error or a flood.
+        let is_minor = |row: &PatternRow| row.is_rare_and_new() && row.severity != Severity::Error;
+        others.sort_by_key(|row| (is_minor(row), row.current.first));
         rows.extend(others.into_iter().take(MAX_UNLISTED_PATTERNS));
         for row in &mut rows {
             clear_cut_trend(row, scan.windows.incident.start, data_end);
         }
         let members = describe_members(context.evidence(), evidence, &rows).await;
-        let mut leads = to_leads(context, evidence, rows, members, scan.windows, instances).await;
-        if let Some(LeadIn { evidence, rows, members }) =
-            load_lead_in(context.evidence(), evidence).await
-        {
-            leads.extend(to_leads(context, evidence, rows, members, scan.windows, instances).await);
-        }
+        let leads = to_leads(context, evidence, rows, members, scan.windows, instances).await;
         let (inside, unplaced): (Vec<_>, Vec<_>) = (leads.into_iter())
             .partition(|counted| scope.admits(&find_service(&counted.lead).unwrap_or_default()));
         messages.add(inside, &chosen, view);
@@ -188,6 +185,20 @@ pub(in crate::changes) async fn add_leads(
         scan.skipped = skipped;
     }
     Ok(events)
+}
+
+/// Adds what each scan of logs could not read, such as shards that failed, to the gap of its source.
+pub(in crate::changes) fn add_gaps(
+    state: &State,
+    scans: &[Scan],
+    gaps: &mut BTreeMap<String, String>,
+) {
+    for scan in scans.iter().filter(|scan| scan.kind == ScanKind::Logs) {
+        if let Some(missing) = describe_missing(state, scan.evidence) {
+            let sentences = Vec::from_iter(gaps.remove(&scan.source).into_iter().chain([missing]));
+            gaps.insert(scan.source.clone(), sentences.join(" "));
+        }
+    }
 }
 
 /// The name of the row that a pattern counts for: that of its most frequent service.
@@ -292,11 +303,17 @@ async fn to_leads(
             pattern.exception.clone_from(&cause.exception);
         }
         let whole = pattern.current.count;
-        let earlier = gap_counts.get(&pattern.id).map_or(0, |tally| tally.count);
+        // The row of a pattern that ended before the window already counts those lines.
+        let is_in_window = pattern.current.last >= Some(window.start);
+        let earlier = gap_counts.get(&pattern.id).filter(|_| is_in_window).map_or(0, |it| it.count);
         let parts =
             if is_declining(&pattern) { vec![pattern] } else { members.split(pattern, window) };
         for (position, mut pattern) in parts.into_iter().enumerate() {
             mask_pattern(&mut pattern);
+            // A part of a known pattern was sought only in the baseline.
+            if pattern.is_absent_from_baseline() && windows.baseline.start < window.start {
+                pattern.baseline.first.get_or_insert(windows.baseline.start);
+            }
             let service = pattern.services.first().filter(|_| position > 0);
             let key = to_key(&format!("{} {key}", service.map_or("", String::as_str)));
             for service in &mut pattern.services {

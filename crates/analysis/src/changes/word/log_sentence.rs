@@ -21,6 +21,10 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     };
     let count = pattern.current.format_count();
     let lines = format!("{count} line{}", if pattern.current.count == 1 { "" } else { "s" });
+    let with_history = |lines: &str| match pattern.describe_history() {
+        Some(history) => format!("{lines}, {history}"),
+        None => lines.to_owned(),
+    };
     let before = pattern.baseline.format_count();
     let compared = format!("{lines} (baseline: {before})");
     let (start, detail) = match (pattern.change, pattern.current.last) {
@@ -33,7 +37,8 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
         }
         (Some(Change::Shrunk), _) => (format!("Less frequent {noun}"), compared),
         (Some(Change::PossiblyNew), _) => (format!("Possibly new {noun}"), lines),
-        _ if pattern.baseline.count == 0 => (format!("New {noun}"), lines),
+        _ if pattern.has_returned() => (format!("Returning {noun}"), with_history(&lines)),
+        _ if pattern.baseline.count == 0 => (format!("New {noun}"), with_history(&lines)),
         _ => (format!("Spike in {noun}s:"), compared),
     };
     let name = name_pattern(pattern);

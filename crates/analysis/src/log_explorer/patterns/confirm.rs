@@ -7,9 +7,10 @@
 //! 340 in the window shows that the filters work, so a count of 0 in the baseline is believed. A count
 //! of 5 in the window would show that they miss lines, and neither count would be used.
 
+use crate::log_explorer::sample::is_early;
 use crate::logs::patterns::{Pattern, Period, SourceCount};
 use api::explore::{PatternRow, Tally};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 
 /// The lines that pass a pattern's filters, according to the source.
 #[derive(Clone, Debug, Default)]
@@ -30,14 +31,22 @@ impl PatternCount {
         pattern: &Pattern,
         row: &mut PatternRow,
         is_exact: bool,
+        window: Window,
     ) -> Vec<SourceCount> {
-        let counted = self.list_counted_periods(pattern);
+        let mut counted = self.list_counted_periods(pattern);
+        // A pattern that ended just before the window keeps the count of those lines.
+        let has_ended = is_early(pattern.current.last, window)
+            && self.current.is_none_or(|tally| tally.count == 0);
+        if has_ended {
+            counted.retain(|counted| counted.period == Period::Baseline);
+        }
         // Filters that miss lines of the sample are of no use, and their zero proves nothing.
         if counted.iter().any(|period| period.tally.count < period.sampled) {
             row.filters.clear();
             return Vec::new();
         }
-        let has_control = counted.iter().any(|period| period.sampled > 0);
+        let has_control =
+            counted.iter().any(|period| period.sampled > 0) || has_ended && self.earlier.is_some();
         let mut used = Vec::new();
         for CountedPeriod { period, sampled, tally } in counted {
             let is_reliable = if sampled == 0 {
@@ -63,7 +72,7 @@ impl PatternCount {
             }
         }
         // A new pattern may have begun between the baseline and the window.
-        if row.baseline.count == 0 && is_exact {
+        if row.baseline.count == 0 && is_exact && !has_ended {
             row.current.first = self.earlier.or(row.current.first);
         }
         used

@@ -87,13 +87,18 @@ impl Planner<'_> {
         window: Window,
     ) -> Value {
         let mut body = sample::build_request(query, selected, &self.search.time_field, window);
-        // The original text repeats the whole record, so it is left out unless it is the only message.
-        if self.schema.find_type(ORIGINAL_FIELD).is_some()
-            && !self.schema.list(FieldRole::Message).is_empty()
-        {
-            sample::edit_hits(&mut body, "_source", &json!({ "excludes": [ORIGINAL_FIELD] }));
+        if let Some(fields) = self.choose_sampled_fields() {
+            sample::edit_hits(&mut body, "_source", &fields);
         }
         body
+    }
+
+    /// The `_source` of sampled lines. The original text repeats the whole record, so it is left out
+    /// unless it is the only message.
+    pub(in crate::log_explorer) fn choose_sampled_fields(&self) -> Option<Value> {
+        let is_repeated = self.schema.find_type(ORIGINAL_FIELD).is_some()
+            && !self.schema.list(FieldRole::Message).is_empty();
+        is_repeated.then(|| json!({ "excludes": [ORIGINAL_FIELD] }))
     }
 
     /// `to_task` gives the task to record, with an automatic baseline replaced by its window.

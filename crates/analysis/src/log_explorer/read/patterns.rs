@@ -4,18 +4,26 @@ use super::Reader;
 use crate::log_explorer::annotation::{Annotation, Part};
 use crate::log_explorer::counts::{find_gap, read_counts};
 use crate::log_explorer::filter::is_whole_index;
-use crate::log_explorer::patterns::{PatternCount, find_early_end, find_patterns_with_roles};
-use crate::log_explorer::sample::Sample;
-use crate::log_explorer::selector::{Matcher, Matching};
+use crate::log_explorer::history::read_history;
+use crate::log_explorer::patterns::{
+    PatternCount, find_early_end, find_patterns_with_roles, keep_unknown_errors,
+};
+use crate::log_explorer::remainder::merge_remainder;
+use crate::log_explorer::sample::{Sample, is_early};
 use crate::log_explorer::stored::{
-    Loaded, compute, find_annotation, find_part, list_parts, load, load_page, load_sample,
+    Loaded, compute, find_annotation, find_part, list_parts, load, load_page, load_pages,
+    load_sample, load_whole_groups, load_whole_sample,
 };
 use crate::log_explorer::values::WildcardValues;
-use api::explore::{Baseline, Change, Filter, PatternsView, Status, ValuesView};
+use api::explore::{Baseline, Change, PatternsView, Status, Tally, ValuesView};
 use evidence::display::format_grouped;
 use evidence::reading::Total;
 use evidence::time::Window;
-use std::collections::{BTreeMap, HashSet};
+use ledger::id::EvidenceId;
+use std::collections::BTreeMap;
+
+/// Lines by the ID of their pattern.
+type Tallies = BTreeMap<String, Tally>;
 
 /// What the source has counted.
 #[derive(Default)]
@@ -27,11 +35,13 @@ struct Counts {
 
 impl Reader<'_> {
     pub(super) async fn read_patterns(&mut self, baseline: Baseline) -> Loaded<PatternsView> {
-        let current = self.load_window_sample().await?;
+        let mut current = self.load_window_sample().await?;
+        let has_lead_in = self.has_lead_in();
+        let early = has_lead_in.then(|| current.take_early_lines());
         let baseline = if baseline == Baseline::Omitted {
             None
         } else {
-            let loaded = self.load_baseline().await;
+            let loaded = self.load_baseline_sample().await;
             self.accept_optional(loaded, "The baseline")
         };
         let baseline_window = baseline.as_ref().map(|baseline| baseline.window);
@@ -48,10 +58,23 @@ impl Reader<'_> {
         let roles = self.annotation.roles.clone();
         let grouping = self.annotation.choose_grouping();
         let find = move || {
-            find_patterns_with_roles(&current, baseline.as_ref(), &counts, &roles, grouping)
+            let sample = current.size();
+            if let Some((early, baseline)) = early.zip(baseline.as_ref()) {
+                let errors = keep_unknown_errors(early, &[&current, baseline]);
+                current = current.join(errors);
+            }
+            let view =
+                find_patterns_with_roles(&current, baseline.as_ref(), &counts, &roles, grouping);
+            PatternsView { sample, ..view }
         };
         let mut view = compute(self.store, find).await?;
         self.clear_changes_without_history(&mut view);
+        self.add_history(&mut view).await;
+        // An error from before the window is worth a row only if it is new.
+        view.patterns.retain(|row| {
+            !(has_lead_in && is_early(row.current.last, self.window))
+                || row.baseline.count == 0 && row.baseline.last.is_none()
+        });
         if self.status == Status::Complete {
             let gap = baseline_window.and_then(|baseline| find_gap(baseline, self.window));
             let is_gap_unsearched = gap.is_some_and(|gap| !windows.contains(&gap));
@@ -79,12 +102,67 @@ impl Reader<'_> {
         Ok(values.finish(total))
     }
 
-    /// The sample of the window, with the denser one of its rare lines if that was taken.
+    fn has_lead_in(&self) -> bool {
+        let pages = list_parts(self.store.state(), self.id, Part::RareSevere);
+        pages.iter().any(|(_, run)| run.query.window.start < self.window.start)
+    }
+
+    /// The first sample of the window, with the rare lines that further requests have found.
     async fn load_window_sample(&mut self) -> Loaded<Sample> {
-        let state = self.store.state();
         let first = load_sample(self.store, self.id).await?;
-        let Some(id) = find_part(state, self.id, Part::Remainder) else { return Ok(first) };
-        let Some(Annotation { excluded, roles, .. }) = find_annotation(state, id) else {
+        if let Some(id) = find_part(self.store.state(), self.id, Part::Remainder) {
+            return self.add_remainder(first, id).await;
+        }
+        let groups = load_whole_groups(self.store, self.id).await.ok();
+        let mut pages = Vec::new();
+        let mut unread_lines = 0;
+        for (position, part) in [Part::RareSevere, Part::RareOthers].into_iter().enumerate() {
+            let own = self.load_optional_pages(part).await;
+            let densest = own.last().or(groups.as_ref().and_then(|groups| groups.get(position)));
+            unread_lines += densest.map_or(0, |it| it.total.saturating_sub(it.lines.len() as u64));
+            pages.extend(own);
+        }
+        if unread_lines > 0 && self.status == Status::Complete {
+            let unread = format_grouped(unread_lines);
+            self.note(&format!("Rare patterns may be missing among {unread} lines that were not read. Narrow the search to find them."));
+        }
+        self.add_pages(self.id, first, pages).await
+    }
+
+    async fn load_baseline_sample(&mut self) -> Loaded<Sample> {
+        let first = self.load_baseline().await?;
+        let pages = self.load_optional_pages(Part::Usual).await;
+        let id = self.find_companion()?;
+        self.add_pages(id, first, pages).await
+    }
+
+    async fn load_optional_pages(&mut self, part: Part) -> Vec<Sample> {
+        for (id, _) in list_parts(self.store.state(), self.id, part) {
+            self.note_missing(id);
+        }
+        let pages = load_pages(self.store, self.id, part).await.into_iter();
+        pages.filter_map(|page| self.accept_optional(page, "A sample of rare lines")).collect()
+    }
+
+    /// `first` is the sample of the request `id`. That has lost its lines of stack traces, which the
+    /// pages may repeat, so it is loaded again with them.
+    async fn add_pages(&self, id: EvidenceId, first: Sample, pages: Vec<Sample>) -> Loaded<Sample> {
+        if pages.is_empty() {
+            return Ok(first);
+        }
+        let whole = load_whole_sample(self.store, id).await?;
+        let roles = self.annotation.roles.clone();
+        let add = move || {
+            let all = pages.into_iter().fold(whole, Sample::add_page);
+            let [all] = Sample::drop_fragments([all], &roles);
+            Sample { total: first.total, ..all }
+        };
+        compute(self.store, add).await
+    }
+
+    async fn add_remainder(&mut self, first: Sample, id: EvidenceId) -> Loaded<Sample> {
+        let Some(Annotation { excluded, roles, .. }) = find_annotation(self.store.state(), id)
+        else {
             return Ok(first);
         };
         self.note_gaps(id);
@@ -101,19 +179,45 @@ impl Reader<'_> {
     }
 
     /// A partial response is not used, because its zero would pass for proof that a pattern is absent.
+    async fn load_tallies(
+        &mut self,
+        id: EvidenceId,
+        read: fn(&[u8]) -> Option<Tallies>,
+    ) -> Option<Tallies> {
+        let loaded = load(self.store, id, move |_, reading, body| {
+            let is_partial = reading.partial() || reading.truncated.is_some();
+            if is_partial { Some(None) } else { read(body).map(Some) }
+        });
+        let tallies = self.accept_optional(loaded.await, "The counts of patterns")?;
+        if tallies.is_none() {
+            self.note("Some counts of patterns were incomplete, and are not used.");
+        }
+        tallies
+    }
+
+    /// Tells each row that the baseline lacks how far back it was sought, and when it was last logged.
+    async fn add_history(&mut self, view: &mut PatternsView) {
+        let Some((baseline, _)) = view.baseline else { return };
+        let mut rows =
+            Vec::from_iter(view.patterns.iter_mut().filter(|row| row.is_absent_from_baseline()));
+        if baseline.start < self.window.start {
+            rows.iter_mut().for_each(|row| row.baseline.first = Some(baseline.start));
+        }
+        for (id, run) in list_parts(self.store.state(), self.id, Part::History) {
+            let tallies = self.load_tallies(id, read_history).await.unwrap_or_default();
+            for row in &mut rows {
+                if let Some(earlier) = tallies.get(&row.id) {
+                    row.baseline.first = Some(run.query.window.start);
+                    row.baseline.last = earlier.last;
+                }
+            }
+        }
+    }
+
     async fn load_counts(&mut self, baseline: Option<Window>) -> Counts {
         let mut counts = Counts::default();
         for (id, run) in list_parts(self.store.state(), self.id, Part::Counts) {
-            let loaded = load(self.store, id, |_, reading, body| {
-                if reading.partial() || reading.truncated.is_some() {
-                    return None;
-                }
-                read_counts(body)
-            });
-            let loaded = loaded.await;
-            let Some(tallies) = self.accept_optional(loaded, "The counts of patterns") else {
-                continue;
-            };
+            let Some(tallies) = self.load_tallies(id, read_counts).await else { continue };
             let window = run.query.window;
             counts.windows.push(window);
             for (pattern, tally) in tallies {
@@ -152,18 +256,4 @@ impl Reader<'_> {
             self.note("Patterns that are possibly new or gone are missing from one sample, but no count at the source confirms it.");
         }
     }
-}
-
-/// Takes the lines of the frequent patterns from the first sample, and all others from the
-/// remainder, so that no line is represented twice. `frequent` has the filters of each such pattern.
-fn merge_remainder(first: Sample, frequent: &[Vec<Filter>], remainder: Sample) -> Sample {
-    let lines = first.lines.iter().map(|(line, _)| line).collect();
-    let mut matcher = Matcher::new(lines, Matching::Words);
-    let mut kept = HashSet::new();
-    for filters in frequent {
-        kept.extend(matcher.keep_all(filters, (0..first.lines.len()).collect()));
-    }
-    let numbered = first.lines.into_iter().enumerate();
-    let frequent_lines = numbered.filter(|(index, _)| kept.contains(index)).map(|(_, line)| line);
-    Sample { lines: frequent_lines.chain(remainder.lines).collect(), ..first }
 }

@@ -53,6 +53,8 @@ pub(in crate::operations) struct LogPattern {
     change: Option<Change>,
     count: u64,
     baseline_count: Option<u64>,
+    /// If the baseline lacks it: when it was logged before, or that less than seven days were searched.
+    history: Option<String>,
     /// Set if a count is estimated. `first` and `last` are then estimates too.
     is_estimate: Option<bool>,
     services: Option<Vec<String>>,
@@ -314,6 +316,7 @@ impl LogPattern {
             change: row.change,
             count: row.current.count,
             baseline_count: has_baseline.then_some(row.baseline.count),
+            history: row.describe_history(),
             is_estimate: (row.current.is_estimate || row.baseline.is_estimate).then_some(true),
             services: Some(row.services).filter(|services| !services.is_empty()),
             first: row.current.first.map(Micros::rfc3339),

@@ -1,10 +1,11 @@
 //! Carries out one task of the explorer: sends its main request, and then its other parts in rounds.
 //!
-//! Each round waits for its responses, because the next is planned from them. Patterns take all three:
+//! Each round waits for its responses, because the next is planned from them. Patterns take all four:
 //!
 //! 1. The companion, which samples the baseline.
-//! 2. A sample of the rare lines. If a response was too large, smaller samples are taken instead.
+//! 2. Pages of the rare lines, in as many rounds as they need. If a response was too large, smaller samples are taken instead.
 //! 3. The counts of the patterns.
+//! 4. The search for the new ones in the week before the baseline.
 //!
 //! Each request's command ID is derived from the task's, so repeating a command sends nothing twice.
 
@@ -12,6 +13,7 @@ use crate::Engine;
 use crate::analyses::IncidentContext;
 use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis::log_explorer::{self, LogScope, Plan, Planner, Schema};
 use api::error::ApiError;
@@ -120,6 +122,8 @@ impl Job {
 
         let state = self.send_round(result, Vec::from_iter(companion.clone()), "part").await?;
 
+        // A recording has responses only to the requests of the release that made it.
+        let is_live = self.engine.sources.is_live_source(&self.source);
         let next_sample = if is_too_large(&state, result)
             && !self.has_new_redactions(&state)
             && let Some(smaller) = log_explorer::shrink_sample(&query)
@@ -129,13 +133,24 @@ impl Job {
             let RunStarted::InLine { evidence, .. } = main else { return Ok(main) };
             result = evidence;
             companion.as_ref().and_then(log_explorer::shrink_sample)
+        } else if is_live {
+            self.send_pages(&planner, result, state).await?;
+            None
         } else {
             hold_memory(planner.plan_remainder(&self.open(&state), result)).await
         };
         let state = self.send_round(result, Vec::from_iter(next_sample), "sample").await?;
 
         let counts = hold_memory(planner.plan_counts(&self.open(&state), result)).await;
-        self.send_round(result, counts, "count").await?;
+        let state = self.send_round(result, counts, "count").await?;
+
+        if is_live && !self.should_stop(&state, result) {
+            let source = self.engine.sources.find(&self.source);
+            let max_hours = source.and_then(|source| source.config().policy.max_window_hours);
+            let history =
+                hold_memory(planner.plan_history(&self.open(&state), result, max_hours)).await;
+            self.send_round(result, history, "history").await?;
+        }
 
         // A reused result from an earlier release may be cited by that release's row numbers.
         // Storing the rows as they are computed now would point those citations at different rows.
@@ -143,6 +158,28 @@ impl Job {
             self.engine.store_view(&self.ledger, result, None).await;
         }
         Ok(main)
+    }
+
+    /// Sends the pages of rare lines. A request that is planned again has failed or found nothing new.
+    async fn send_pages(
+        &self,
+        planner: &Planner<'_>,
+        result: EvidenceId,
+        mut state: Arc<State>,
+    ) -> Result<(), ApiError> {
+        let mut sent = Vec::new();
+        while !self.should_stop(&state, result) {
+            let mut pages =
+                hold_memory(Box::pin(planner.plan_pages(&self.open(&state), result))).await;
+            pages.retain(|page| !sent.contains(page));
+            if pages.is_empty() {
+                break;
+            }
+            let round = format!("page-{}", sent.len());
+            sent.extend(pages.iter().cloned());
+            state = self.send_round(result, pages, &round).await?;
+        }
+        Ok(())
     }
 
     /// Sends the pages of a scan's search for settings, each of which is planned from those before.
@@ -181,7 +218,6 @@ impl Job {
         // A recording has no response to these.
         if sources.find(&self.source).is_some_and(|source| source.recorded_until().is_none()) {
             searches.extend(planner.plan_announcements(sources.find_changes_query(&self.source)));
-            searches.extend(planner.plan_lead_in().map(|query| vec![query]));
         }
         let mut queries = Vec::new();
         for alternatives in searches {

@@ -1,10 +1,11 @@
 //! The requests to a search source.
 
 use super::allow_list::AllowList;
+use super::index_groups::{self, search_matching_shards};
 use super::time_field::VerifiedFields;
 use super::{
-    AGGREGATION_ERRORS, field_caps_path, field_list, msearch, parse, reports_error, search_path,
-    unknown_fields,
+    AGGREGATION_ERRORS, TEXT_FIELD_ERROR, few_lines, field_caps_path, field_list, msearch, parse,
+    reports_error, search_path, unknown_fields,
 };
 use crate::completion::unsupported;
 use crate::connectors::{Client, Request, Response, async_trait};
@@ -14,14 +15,12 @@ use evidence::reading::Reason;
 use evidence::responses::elasticsearch::{self, Endpoint, sample};
 use evidence::time::Window;
 use futures::future::BoxFuture;
+use ledger::model::event::SourceMode;
 use serde_json::{Value, json};
 use std::sync::OnceLock;
 
 /// A pattern that matches nothing, because restricted credentials may not search all indices.
 const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
-
-/// What a shard reports if it has an aggregated field as text.
-const TEXT_FIELD_ERROR: &str = "fielddata=true";
 
 #[derive(Debug)]
 pub(super) struct SearchClient {
@@ -41,10 +40,15 @@ impl Client for SearchClient {
     /// search is then sent again without it. The same goes for the seed of a sample, which fails on an
     /// index without sequence numbers.
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let Ok((path, mut body)) = dsl::build_search(&query.ask, query.window) else {
+        let Some((path, mut body)) = build_request(source, query) else {
             return Response::invalid_request();
         };
-        elasticsearch::histogram::add_to_request(&mut body, query);
+        // A gateway that takes only `_msearch` neither lists mappings nor passes on parameters.
+        if !self.msearch
+            && let Some(sum) = Box::pin(index_groups::fetch(source, query, &path, &body)).await
+        {
+            return sum;
+        }
         let mut response = self.post(source, &path, body.clone()).await;
         let mut unseeded = body.clone();
         if sample::remove_seed(&mut unseeded)
@@ -59,7 +63,9 @@ impl Client for SearchClient {
         }
         let may_be_partial = response.status == Some(200) && body.get("aggs").is_some();
         if may_be_partial && !self.msearch && reports_error(&response.body, &[TEXT_FIELD_ERROR]) {
-            return search_matching_shards(source, &path, body).await.unwrap_or(response);
+            // An old index with another mapping then no longer makes the result seem partial.
+            let repeated = search_matching_shards(source, &path, body).await;
+            return if repeated.status == Some(200) { repeated } else { response };
         }
         response
     }
@@ -89,8 +95,7 @@ impl Client for SearchClient {
     }
 
     fn preview(&self, source: &Source, query: &Query) -> Option<RequestPreview> {
-        let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
-        elasticsearch::histogram::add_to_request(&mut body, query);
+        let (path, body) = build_request(source, query)?;
         source.preview_requests(query, &[self.build_post(source, &path, body)], None)
     }
 
@@ -149,18 +154,20 @@ impl Client for SearchClient {
             list.check_index(index).map_err(|refused| refused.reason)?;
         }
         let path = field_caps_path(if index.is_empty() { "_all" } else { index })?;
-        Ok(Box::pin(field_list::fetch(source, path, window)))
+        let params = vec![("fields".to_owned(), "*".to_owned())];
+        Ok(Box::pin(field_list::fetch(source, path, params, window)))
     }
 }
 
-/// Repeats a search without the shards that have no document in its window. An old index with another
-/// mapping then no longer makes the result seem partial.
-async fn search_matching_shards(source: &Source, path: &str, body: Value) -> Option<Response> {
-    let path = source.append_params(path);
-    let separator = if path.contains('?') { '&' } else { '?' };
-    let path = format!("{path}{separator}pre_filter_shard_size=1");
-    Some(source.send(&Request::PostJson { path, body }).await)
-        .filter(|response| response.status == Some(200))
+/// The path and the body. On a stressed source, a search for lines gets a timeout instead of a histogram.
+fn build_request(source: &Source, query: &Query) -> Option<(String, Value)> {
+    let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
+    if source.mode() == SourceMode::Stressed && few_lines::is_search_for_few_lines(&query.ask) {
+        body.as_object_mut()?.insert("timeout".to_owned(), few_lines::TIMEOUT.into());
+    } else {
+        elasticsearch::histogram::add_to_request(&mut body, query);
+    }
+    Some((path, body))
 }
 
 impl SearchClient {

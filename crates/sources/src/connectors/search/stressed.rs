@@ -1,6 +1,7 @@
-//! Limits searches to counts and aggregations within their window.
+//! Limits searches to counts and aggregations within their window, and to a few lines with a term.
 
 use super::esql::split_commands;
+use super::few_lines::{self, is_search_for_few_lines};
 use crate::stressed::Rewrite;
 use evidence::query::{DslQuery, QueryKind, QuerySpec};
 use serde_json::{Map, Value};
@@ -18,7 +19,14 @@ pub(super) fn find_violation(spec: &QuerySpec) -> Option<&'static str> {
     if spec.time_field() == Some("") {
         return Some("the search has no time filter");
     }
-    (!is_aggregation(spec)).then_some("the search is not just a count or aggregation of its window")
+    let is_light = is_aggregation(spec) || is_search_for_few_lines(spec);
+    (!is_light).then_some("the search is not just a count or aggregation of its window")
+}
+
+pub(super) fn offer_few_lines(spec: &QuerySpec) -> Option<Rewrite> {
+    let shorter = few_lines::shorten(spec)?;
+    let change = (shorter != *spec).then(|| format!("only {} lines", few_lines::MAX_LINES));
+    Some(Rewrite { ask: shorter, changes: Vec::from_iter(change) })
 }
 
 pub(super) fn rewrite(spec: &QuerySpec, default_time_field: &str) -> Option<Rewrite> {

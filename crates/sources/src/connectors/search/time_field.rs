@@ -40,6 +40,15 @@ pub(super) struct Capability {
 }
 
 impl FieldCaps {
+    /// The type of a field in one index, as its mapping names it.
+    pub fn find_type(&self, field: &str, index: &str) -> Option<&str> {
+        let has_index = |indices: &Vec<String>| indices.iter().any(|name| name == index);
+        let mut types = self.fields.get(field)?.iter();
+        types
+            .find(|(_, it)| it.indices.as_ref().is_none_or(has_index))
+            .map(|(name, _)| name.as_str())
+    }
+
     fn list_unmapped(&self, field: &str) -> &[String] {
         match self.fields.get(field).map(|types| types.get("unmapped")) {
             Some(None) => &[],
