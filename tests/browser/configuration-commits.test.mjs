@@ -2,17 +2,14 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
-import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
+import { describeCode, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-const REPOSITORY = fileURLToPath(new URL("../samples/rides/repo.bundle", import.meta.url));
-
-test("a service's row lists the commits to its configuration until the end of the scan", async (context) => {
+test("a service's row lists the commits to its files until the end of the scan", async (context) => {
   const [metrics, browser] = await Promise.all([serveMetrics("rides"), launchBrowser()]);
   context.after(() => Promise.all([metrics.stop(), browser.close()]));
   const drain = (await listIncidents("rides")).at(-1);
-  const server = await openFromAlert(drain, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
+  const server = await openFromAlert(drain, describeMetrics(metrics) + describeCode("rides"));
   context.after(() => server.stop());
   const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
 
@@ -28,8 +25,7 @@ test("a service that no file is named after lists all recent commits", async (co
   const [metrics, browser] = await Promise.all([serveMetrics("kafka-strimzi"), launchBrowser()]);
   context.after(() => Promise.all([metrics.stop(), browser.close()]));
   const [fullDisk] = await listIncidents("kafka-strimzi");
-  const repository = fileURLToPath(new URL("../samples/kafka-strimzi/repo.bundle", import.meta.url));
-  const server = await openFromAlert(fullDisk, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${repository}"\n`);
+  const server = await openFromAlert(fullDisk, describeMetrics(metrics) + describeCode("kafka-strimzi"));
   context.after(() => server.stop());
   const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
 

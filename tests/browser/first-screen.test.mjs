@@ -25,7 +25,7 @@ before(async () => {
 after(() => Promise.all([browser?.close(), server?.stop(), metrics?.stop()]));
 
 const region = (name, scope = page) => scope.getByRole("region", { name, exact: true });
-const listAnswers = (question) => region("Leads").getByRole("list", { name: question, exact: true });
+const listAnswers = (group) => region("Leads").getByRole("list", { name: group, exact: true });
 const listCards = (scope) => scope.locator("main .card:visible").evaluateAll((cards) => cards.map((card) => card.ariaLabel ?? "Chart"));
 
 /** The texts of the parts that end below the screen. Parts that a reading has just replaced are measured again. */
@@ -36,9 +36,9 @@ async function listBelowFold(parts) {
 }
 
 test("the faulty service and its deploy are on the first screen, beside no empty card", async () => {
-  assert.match(await listAnswers("What changed").innerText(), /rating-service.*2\.8\.0/);
-  assert.match(await listAnswers("Where it fails").innerText(), /rating-service/);
-  assert.match(await region("Leads").innerText(), /Order of events.*Leads, not causes.*As of .*rating-02/s);
+  assert.match(await listAnswers("Latest changes").innerText(), /rating-service.*2\.8\.0/);
+  assert.match(await listAnswers("Metrics that moved").innerText(), /rating-service/);
+  assert.match(await region("Leads").innerText(), /Leads.*To check, not causes.*As of .*rating-02/s);
   assert.equal(await region("Alert").getByText("2.8.0").count(), 0);
   assert.deepEqual(await listBelowFold(page.locator(".answer")), []);
   assert.deepEqual(await listCards(page), ["Alert", "Leads", "Summary", "Note and actions"]);
@@ -46,16 +46,8 @@ test("the faulty service and its deploy are on the first screen, beside no empty
 });
 
 test("each lead has one line, and no label covers another", async () => {
-  assert.match(await listAnswers("What moved first").getByRole("heading").first().innerText(), /^rating\S+: (Heap|Garbage).*% → .*%/);
+  assert.match(await listAnswers("Metrics that moved").getByRole("heading").first().innerText(), /^rating\S+: (Heap|Garbage).*% → .*%/);
   assert.deepEqual(await listOverlaps(page), []);
-});
-
-test("the services that pass the failure on unfold by keyboard", async () => {
-  const fold = region("Leads").getByRole("group");
-  assert.equal(await fold.getByRole("listitem").count(), 0);
-  await fold.getByText("Also affected:").press("Enter");
-  await fold.getByRole("listitem").first().waitFor();
-  assert.deepEqual(await findBarriers(page), []);
 });
 
 test("it has no sideways scrolling on a phone", async (context) => {
@@ -67,7 +59,7 @@ test("it has no sideways scrolling on a phone", async (context) => {
 test("one click on a lead shows its result and starts solo mode, which can be undone", async () => {
   const isQuery = /\/rpc\/run-query$/;
   const held = new Promise((resolve) => page.route(isQuery, resolve, { times: 1 }));
-  await listAnswers("Where it fails").getByRole("heading").getByRole("link").last().click();
+  await listAnswers("Metrics that moved").getByRole("heading").getByRole("link").last().click();
   await page.waitForURL(`**/s/${METRICS}?*`);
   // Until the query is on record, no earlier result can be taken for its own.
   const query = await held;
@@ -84,7 +76,7 @@ test("one click on a lead shows its result and starts solo mode, which can be un
 });
 
 test("with a hypothesis, the alert stays on top and the leads move to the end", async () => {
-  const title = await listAnswers("Where it fails").getByRole("heading").first().innerText();
+  const title = await listAnswers("Metrics that moved").getByRole("heading").first().innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
   await dialog(page).getByLabel("Wrong if").fill("Its heap is flat");

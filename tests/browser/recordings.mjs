@@ -25,6 +25,11 @@ export function serveMetrics(recording) {
 
 export const describeMetrics = ({ url }) => `[[source]]\nname = "${METRICS}"\nkind = "prometheus"\nurl = "${url}"\n`;
 
+/** A git source with a recording's history, which goes on past its incidents. */
+export function describeCode(recording) {
+  return `[[source]]\nname = "code"\nkind = "git"\nurl = "${fileURLToPath(new URL(`../samples/${recording}/repo.bundle`, import.meta.url))}"\n`;
+}
+
 /** The environment of a server whose clock stands still at `time`. It needs libfaketime. */
 export function freezeClock(time) {
   return {

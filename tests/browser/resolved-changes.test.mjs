@@ -45,7 +45,7 @@ after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop(), r
 test("a resolved incident's deploy and rollback are folded, and a later deploy is not", async () => {
   for (const path of ["", "/changes"]) {
     const { page, context } = await server.open(browser, server.ben, `/i/${later}${path}`);
-    const listed = await page.getByRole("list", { name: "What changed" }).innerText();
+    const listed = await page.getByRole("list", { name: "Latest changes" }).innerText();
     assert.match(listed, /route-optimizer/);
     assert.doesNotMatch(listed, /shipment-api/);
     await page.getByText("From resolved incidents").press("Enter");
@@ -65,9 +65,9 @@ test("REST lists those changes with their incident", async () => {
 
 test("a deploy without a tag opens the commits around its time", async () => {
   const { page, context } = await server.open(browser, server.ada, `/i/${later}`);
-  await page.getByRole("list", { name: "What changed" }).getByRole("link", { name: /route-optimizer/ }).click();
+  await page.getByRole("list", { name: "Latest changes" }).getByRole("link", { name: /route-optimizer/ }).click();
   await page.locator("#service-route-optimizer .commit-list").getByRole("link", { name: /0\.43\.0/ }).waitFor();
-  await page.getByRole("list", { name: "What changed" }).getByRole("listitem").filter({ hasText: "1.19.1" }).locator("summary").click();
+  await page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "1.19.1" }).locator("summary").click();
   await page.getByRole("link", { name: "Show commits" }).first().click();
   const drawer = page.getByRole("dialog");
   await drawer.getByText(/1\.19\.1/).first().waitFor();

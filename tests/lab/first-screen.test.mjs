@@ -1,4 +1,4 @@
-// The order of events of the recorded incidents, from their alerts alone. Metrics and logs are on real servers, and traces on a stand-in.
+// The list of leads of the recorded incidents, from their alerts alone. Metrics and logs are on real servers, and traces on a stand-in.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -6,7 +6,7 @@ import process from "node:process";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { serveSamples } from "../browser/prometheus.mjs";
-import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+import { describeCode, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
 import { launchBrowser } from "../browser/support.mjs";
 import { imitateJaeger, readOtlp } from "../support/jaeger.mjs";
@@ -56,7 +56,8 @@ test("the first screens have the trigger and the mechanism, and little else", as
   t.after(() => browser.close());
   const outcomes = [];
   for (const [recording, chains] of Object.entries(CHAINS)) {
-    await withSources(recording, await serveMetrics(recording), String, async (sources) => {
+    await withSources(recording, await serveMetrics(recording), String, async (telemetry) => {
+      const sources = telemetry + describeCode(recording);
       for (const [index, incident] of (await listIncidents(recording)).entries()) {
         const { events, hidden, overlaps } = await lookAtOverview(browser, incident, sources);
         outcomes.push({ name: `${recording} ${index + 1}`, hidden, overlaps, titles: events.map(({ title }) => title), ...judgeEvents(events, incident, chains[index]) });
@@ -141,8 +142,8 @@ test("other names, other times and a noisy exporter leave the events the same", 
       for (const incident of alerts) {
         const server = await openFromAlert(incident, sources);
         const { order } = await loadServices(server).finally(() => server.stop());
-        assert.ok(order.changed.length > 0 && order.moved.length > 0 && order.failing.length > 0, incident.title);
-        events.push(...listEvents(order).map(({ question, service, change, chart, at }) => ({ question, service, kind: (change ?? chart)?.kind, at })));
+        assert.ok(order.changed.length > 0 && order.moved.length > 0, incident.title);
+        events.push(...listEvents(order).map(({ service, change, chart, at }) => ({ service, kind: (change ?? chart)?.kind, at })));
       }
       return events;
     });

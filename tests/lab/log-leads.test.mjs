@@ -38,7 +38,7 @@ test("the lines of a source's changes query replace the guessed ones, and a miss
   assert.deepEqual(result.warnings, ["The changes query names servise, which the index lacks."]);
 });
 
-test("the earliest new line is a lead if the failing service goes on logging it", async (t) => {
+test("each service's largest new line is a lead at any level, the earliest first", async (t) => {
   const order = await loadOrder(
     await scan(t, [
       line(601, "listening on port 25"),
@@ -49,7 +49,7 @@ test("the earliest new line is a lead if the failing service goes on logging it"
       ...repeat(60, (n) => line(630 + 9 * n, "sending failed", { level: "error" })),
     ]),
   );
-  assert.deepEqual(order.moved.map(({ service, sentences }) => [service, sentences[0].emphasis]), [["mail", "“relay quota is used up”"]]);
+  assert.deepEqual(order.moved.map(({ service, sentences }) => [service, sentences[0].emphasis]), [["photos", "“thumbnail cache is cold”"], ["mail", "“sending failed”"]]);
 });
 
 test("an error is counted from its first line, in all the messages that have it", async (t) => {
@@ -57,12 +57,14 @@ test("an error is counted from its first line, in all the messages that have it"
   const order = await loadOrder(
     await scan(t, [...repeat(60, (n) => line(582 + 9 * n, "Could not list the letters", fields)), ...repeat(30, (n) => line(580 + 9 * n, "Upload failed", fields))]),
   );
-  const [{ at, sentences }] = order.failing;
+  const [{ at, sentences }] = order.moved;
   assert.deepEqual([new Date(at / 1000).toISOString(), sentences[0].detail], ["2026-09-10T13:09:40.000Z", "90 lines"]);
 });
 
-test("an error that began long before the onset is counted from the onset", async (t) => {
+test("an error that began long before the onset is counted and dated from the onset", async (t) => {
   const fail = (secs) => line(secs, "Upload failed", { level: "error" });
   const order = await loadOrder(await scan(t, [fail(500), ...repeat(60, (n) => fail(601 + 9 * n))]));
-  assert.equal(order.failing[0].sentences[0].detail, "60 lines");
+  const [{ at, sentences }] = order.moved;
+  assert.equal(sentences[0].detail, "60 lines");
+  assert.match(new Date(at / 1000).toISOString(), /T13:10:[0-3]/);
 });

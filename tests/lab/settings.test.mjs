@@ -89,7 +89,7 @@ test("Kafka's administrative changes are listed once with their subject, and unc
   ]);
 });
 
-test("the order of events has a single error from just before the window, and the more telling of two equally frequent ones", async (t) => {
+test("the list of leads has a single error from just before the window, and the more telling of two equally frequent ones", async (t) => {
   const fail = (seconds, message, trace) => line(seconds, message, { level: "error", stack_trace: trace && `${trace}\n\tat com.shop.Store.read(Store.java:1)` });
   const unreadable = "com.shop.ReadException: Failed for partition letters-3 at offset 7.\n\tat com.shop.Api.get(Api.java:1)\nCaused by: java.io.EOFException: cut";
   const { result } = await scan(t, [
@@ -97,7 +97,7 @@ test("the order of events has a single error from just before the window, and th
     fail(598, "Could not append", "java.io.IOException: No space left on device"),
     ...repeat(60, (n) => [fail(601 + 9 * n, "A decoder has a problem"), fail(601.1 + 9 * n, "Backing off", unreadable)]).flat(),
   ]);
-  const [[first], [failure]] = [result.order.moved[0].facts, result.order.failing[0].facts];
+  const [[first], [failure]] = result.order.moved.map(({ facts }) => facts);
   assert.match(first.text, /No space left on device/);
   assert.equal(first.detail, "1 line");
   assert.match(failure.text, /letters-3 at offset 7: EOFException: cut/);

@@ -1,4 +1,4 @@
-// Restarts of pods that keep their names, and the members of two Kafka clusters in one namespace, through a real Prometheus.
+// Restarts of pods that keep their names, and volumes that fill up, through a real Prometheus.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -65,35 +65,16 @@ test("a pod that returns has restarted, and one that does not is named", async (
   ]);
 });
 
-/** The clusters `red` and `blue`. The volume of the pod `owner` fills up, and then the broker of `red` goes down. */
-function listClusters(owner, label) {
-  const roles = { broker: "kafka_server_replicamanager_partitioncount", controller: "kafka_controller_kafkacontroller_globaltopiccount" };
-  const members = ["red", "blue"].flatMap((cluster) =>
-    Object.entries(roles).flatMap(([role, name]) => {
-      const pod = `${cluster}-${role}-0`;
-      const labels = `job="pods",pod="${pod}",instance="${pod}:80",${label}="${cluster}"`;
-      return [{ name, labels, value: () => 9 }, { name: "up", labels, value: (now) => Number(pod !== "red-broker-0" || now < 26) }];
-    }),
-  );
-  const labels = `job="kubelet",persistentvolumeclaim="data-${owner}"`;
-  return [
-    ...members,
+test("a volume that fills up is listed before the pod that then goes down", async (context) => {
+  const labels = 'job="kubelet",persistentvolumeclaim="data-db-0"';
+  const series = [
+    { name: "up", labels: 'job="pods",pod="db-0",instance="db-0:80"', value: (now) => Number(now < 26) },
     { name: "kubelet_volume_stats_capacity_bytes", labels, value: () => 1e9 },
     { name: "kubelet_volume_stats_available_bytes", labels, value: (now) => (now < 25 ? 6e8 : 0) },
   ];
-}
-
-for (const { owner, label, isLinked } of [
-  { owner: "red-controller-0", label: "strimzi_io_cluster", isLinked: true },
-  { owner: "blue-controller-0", label: "strimzi_io_cluster", isLinked: false },
-  { owner: "blue-controller-0", label: "colour", isLinked: false },
-]) {
-  test(`with the label ${label}, the volume of ${owner} is ${isLinked ? "" : "not "}linked to the broker of red`, async (context) => {
-    const { order } = await look(context, listClusters(owner, label), { pod: "red-broker-0" });
-    const { sentences } = order.moved.find(({ service }) => service === `volume data-${owner}`);
-    assert.equal(sentences.some(({ text }) => text === "Linked only by timing"), !isLinked);
-  });
-}
+  const { order } = await look(context, series, { pod: "db-0" });
+  assert.deepEqual(order.moved.map(({ service }) => service), ["volume data-db-0", "db"]);
+});
 
 test("a volume that filled up and was then emptied fell from its ceiling", async (context) => {
   const value = (now) => (now < 20 ? Math.min(100, 82 + now) : 10);

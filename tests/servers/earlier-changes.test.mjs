@@ -53,8 +53,8 @@ async function scan(endpoint) {
 
 test("the list has a changed limit and a new job, but neither a regular job nor a limit that adapts", async () => {
   const { changed, other_changes } = await loadOrder();
-  assert.deepEqual(changed.map(({ title }) => title), [LIMIT, "<i>mail 1.1 deployed", "Job export started", "login 1.1 deployed", "web 1.1 deployed"]);
-  assert.deepEqual([changed[0].timing, changed[4].timing, other_changes], ["9 h before the first episode", "3 h before this episode", 2]);
+  assert.deepEqual(changed.map(({ title }) => title), [LIMIT, "<i>mail 1.1 deployed", "Job export started", "ads 1.1 deployed", "login 1.1 deployed", "web 1.1 deployed"]);
+  assert.deepEqual([changed[0].timing, changed[5].timing, other_changes], ["9 h before the first episode", "3 h before this episode", 1]);
   assertNear(changed[0].at, RESIZED, changed[0].uncertainty_secs, "the change of the limit");
 });
 

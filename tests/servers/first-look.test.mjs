@@ -144,7 +144,7 @@ async function runPass(context) {
 
 test("the overview shows the leads without reading any response", async (context) => {
   const { server, slug, alert } = await runPass(context);
-  assert.match(await server.chat.waitForReport(slug), /first look, with leads to check\n.*Where it fails:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
+  assert.match(await server.chat.waitForReport(slug), /first look, with leads to check\n.*Metrics that moved:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
   runSql(server.data, "delete from small_blobs");
   await rm(join(server.data, "bodies"), { recursive: true });
   await server.restart("SIGKILL");
@@ -163,12 +163,12 @@ test("a dismissed answer leaves the overview and the briefing", async (context) 
   const { server, slug } = await runPass(context);
   const loadScreen = async () => (await (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).leads;
   const loadOrder = async () => (await server.api.call(`/incidents/${slug}/briefing`)).leads.order;
-  assert.match(await loadScreen(), /Where it fails/);
-  assert.equal((await loadOrder()).failing[0].service, "orders-metrics");
+  assert.match(await loadScreen(), /Metrics that moved/);
+  assert.equal((await loadOrder()).moved[0].service, "orders-metrics");
   const { view: { order } } = JSON.parse((await server.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
-  for (const { key } of order.failing) await server.ada.send("dismiss-lead", { slug, key });
-  assert.doesNotMatch(await loadScreen(), /Where it fails/);
-  assert.equal((await loadOrder())?.failing, undefined);
+  for (const { key } of order.moved) await server.ada.send("dismiss-lead", { slug, key });
+  assert.doesNotMatch(await loadScreen(), /Metrics that moved/);
+  assert.equal((await loadOrder())?.moved, undefined);
 });
 
 test("a later scan outdates the leads", async (context) => {

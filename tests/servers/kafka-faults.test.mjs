@@ -98,7 +98,7 @@ test("four recorded faults", async (context) => {
     assert.match(readLeadership(wall).headline, /even.* 9 of 27/);
     assert.deepEqual(["Partitions led", "Key chart"].map((name) => findSection(wall, name).includes("<svg")), [false, true]);
     assert.match(findSection(wall, "Status"), /1\smin ago/);
-    assert.ok(findSection(wall, "Order of events") && findSection(wall, "Running note"));
+    assert.ok(findSection(wall, "Leads") && findSection(wall, "Running note"));
     const overview = await (await replay.server.ada.get(`/i/${quota.slug}`)).text();
     const cards = [...overview.matchAll(/<section[^>]* aria-label="(Alert|Leads|Leadership per broker)"/g)].map(([, name]) => name);
     assert.deepEqual(cards, ["Alert", "Leads", "Leadership per broker"]);

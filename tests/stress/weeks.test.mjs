@@ -45,8 +45,8 @@ for (const { name, notification, page, expr, onsets, normal, cause, recurs, fixe
       assert.match(screen, new RegExp(pattern));
     });
     if (name === "episodes") {
-      await context.test("the mirror moved first, and the publisher fails", () => {
-        assert.match(screen, /What moved first((?!kafka).)*mirror((?!kafka).)*Where it fails.*publisher/);
+      await context.test("the mirror moved before the publisher", () => {
+        assert.match(screen, /Metrics that moved((?!kafka).)*mirror.*publisher/);
       });
     }
     for (const [position, fix] of [...fixes.entries()].filter(([, { real }]) => !real)) {

@@ -67,18 +67,18 @@ export async function serveCompany(recording, searchUrl, flags) {
   return Object.assign(about, { sources: sources.join(""), counter, prometheusPid: prometheus.pid, stop });
 }
 
-/** Judges the whole order of events of the company's incident at `index`, including what the overview folds away. */
+/** Judges the whole list of leads of the company's incident at `index`, including what the overview folds away. */
 export async function judgeLeads(server, company, index) {
   const { trigger = RIDES_TRIGGERS[index], mechanism } = CHAINS[company.recording][index];
   const teams = (company.services ?? []).map((service) => `${service.split("-")[0]}-`);
   const isForeign = ({ text }) => NEIGHBOURS.test(text) || teams.some((team) => text.includes(team));
   const leads = listEvents((await loadServices(server)).order)
     .filter(({ page }) => !page?.includes("playbook"))
-    .map(({ question, service, title, sentences }) => ({ question, text: [service, title, ...sentences.map(({ text }) => text)].join(" | ") }));
+    .map(({ change, service, title, sentences }) => ({ change, text: [service, title, ...sentences.map(({ text }) => text)].join(" | ") }));
   const own = leads.filter((lead) => !isForeign(lead));
   return {
     hasTrigger: own.some(({ text }) => trigger.test(text)),
-    hasMechanism: own.some(({ question, text }) => question !== "changed" && mechanism.test(text)),
+    hasMechanism: own.some(({ change, text }) => !change && mechanism.test(text)),
     foreign: leads.filter(isForeign).map(({ text }) => text),
     texts: leads.map(({ text }) => text),
   };

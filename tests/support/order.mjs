@@ -1,6 +1,6 @@
-// Judges the order of events on the overview against the truth of a recorded incident.
+// Judges the list of leads on the overview against the truth of a recorded incident.
 //
-// The first screen is what fits 1440 × 900 pixels without scrolling or unfolding. An event is an answer to one of the three questions, and only
+// The first screen is what fits 1440 × 900 pixels without scrolling or unfolding. An event is a line of the list, and only
 // the text that it shows there counts. A suggested playbook is no event.
 
 import { openFromAlert } from "../browser/recordings.mjs";
@@ -8,10 +8,12 @@ import { openPage } from "../browser/support.mjs";
 import { listOverlaps } from "./overlaps.mjs";
 
 const VIEWPORT = { width: 1440, height: 900 };
-const QUESTIONS = ["changed", "moved", "failing"];
-const MAX_CHANGES = 5;
-/** Two that moved, the earliest new log line, and one that fails. */
-const MAX_MEASUREMENTS = 4;
+const FIELDS = ["changed", "moved", "failing"];
+/** Three before the onset, and three before the first episode. */
+const MAX_CHANGES = 6;
+const BASELINE_CHANGES = 5;
+/** Three log patterns and three metrics. */
+const MAX_MEASUREMENTS = 6;
 const BASELINE_PATTERNS = 3;
 const BROKERS = ["kafka-1", "kafka-2", "kafka-3"];
 /** The truth gives the start of a step, such as a drain, that a cluster reports piece by piece. */
@@ -53,6 +55,10 @@ export const CHAINS = {
     { trigger: /certificate.expired/i, mechanism: /handshake|TLS|reconnect/i, through: [] },
     { trigger: /warehouse-sync.*config|config.*warehouse-sync/i, mechanism: /space|disk ?full|\/srv\/data/i, through: ["node db-01", "postgres"] },
   ],
+  homeserver: [
+    { trigger: /^\S+ Commit/, at: "2027-01-04T19:03:27Z", mechanism: /Too Many Requests/, through: [] },
+    { trigger: /oldest transaction/, mechanism: /waiting for \w+Lock/, through: ["postgresql"] },
+  ],
   "kafka-live": [
     { trigger: /kafka-2.*(kill|down|unavailable|lost|dropped out)|status=9\/KILL/i, mechanism: /min.{0,6}ISR|in-sync|NOT_ENOUGH_REPLICAS|refuse/i, through: [...BROKERS, "systemd", "audit-events"] },
     { trigger: /fraud-scorer.*1\.5\.0/i, mechanism: /poll|rebalanc|failed commits|commit.*fail/i, through: ["kafka"] },
@@ -69,9 +75,9 @@ export const CHAINS = {
   ],
 };
 
-/** The answers of an order of events in one list, each with its `question`. */
+/** The lines of all groups in one list. */
 export function listEvents(order) {
-  return QUESTIONS.flatMap((question) => order[question].map((answer) => ({ ...answer, question })));
+  return FIELDS.flatMap((field) => order[field]);
 }
 
 /** What the page What changed gets. */
@@ -79,7 +85,7 @@ async function loadChanges(server) {
   return (await (await server.ada.get(`/rpc/changes?slug=${server.slug}`)).json()).view;
 }
 
-/** The rows and the order of events. */
+/** The rows and the list of leads. */
 export async function loadServices(server) {
   return (await loadChanges(server)).services;
 }
@@ -94,7 +100,7 @@ function readVisible() {
 /** The simple alternative, as events: the five latest changes that the scans found, and the three largest new log patterns in full. */
 export function listBaseline({ services, view }) {
   const changes = [...services.services.flatMap(({ events }) => events), ...services.events].filter(({ kind }) => kind !== "alert");
-  const latest = changes.sort((one, other) => other.at - one.at).slice(0, MAX_CHANGES);
+  const latest = changes.sort((one, other) => other.at - one.at).slice(0, BASELINE_CHANGES);
   const patterns = view.patterns.map(({ pattern }) => pattern).filter(({ baseline }) => baseline.count === 0);
   const largest = patterns.sort((one, other) => other.current.count - one.current.count).slice(0, BASELINE_PATTERNS);
   return [

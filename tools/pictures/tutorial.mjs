@@ -17,9 +17,9 @@ export const TUTORIAL = {
     await you.page.waitForURL("**/i/slow-seat-maps");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
     const leads = you.main.getByRole("region", { name: "Leads" });
-    await leads.getByRole("list", { name: "Where it fails" }).getByRole("heading", { name: /pricing/ }).waitFor({ timeout: 180_000 });
+    await leads.getByRole("list", { name: "Metrics that moved" }).getByRole("heading", { name: /pricing/ }).first().waitFor({ timeout: 180_000 });
     await you.main.getByText("First look running").waitFor({ state: "detached", timeout: 180_000 });
-    await you.see("Order of events");
+    await you.see("Latest changes");
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
     await you.takePicture("tutorial-start", you.page.locator("body"), leads);
     await you.click("Open What changed");

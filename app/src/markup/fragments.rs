@@ -22,7 +22,7 @@ pub struct AlertScreen {
     pub(crate) caption: Html,
     /// The chart and the changes beneath it.
     pub(crate) plot: Html,
-    /// The order of events, or else the headline and the ranked leads, and what was left out.
+    /// The list of leads, or else the headline and the ranked leads, and what was left out.
     pub(crate) leads: Html,
     /// The style that aligns the charts in `leads` with `plot`.
     #[serde(default)]

@@ -52,6 +52,7 @@ pub use interpret::catalog::{
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};
+pub use view::write_commit_search;
 
 pub(crate) use fetch::departure::{Concern, Departure};
 #[cfg(test)]

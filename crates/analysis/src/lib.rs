@@ -73,7 +73,7 @@ fn list_built_in_views() -> Vec<Entry> {
     ]
 }
 
-/// Lets the analyses that know one kind of system add to the order of events. The scan itself knows none.
+/// Lets the analyses that know one kind of system add to the list of leads. The scan itself knows none.
 async fn add_specialist_answers(
     context: &dyn framework::registry::Context,
     view: &mut ServicesView,

@@ -175,7 +175,7 @@ pub struct AlertView {
     /// The end of the time that the leads describe.
     #[serde(default)]
     pub scanned_until: Option<Micros>,
-    /// The order of events, as the lines that the chat gets in place of `headline` and `leads`.
+    /// The list of leads, as the lines that the chat gets in place of `headline` and `leads`.
     /// Empty if no question has an answer, and once there is a hypothesis.
     #[serde(default)]
     pub order: Vec<String>,
@@ -228,8 +228,8 @@ pub struct FirstLeads {
     pub second_line: String,
     /// `None` if the leads are outdated, or were recorded without their windows.
     pub windows: Option<Windows>,
-    /// The order of events, and the rows that are listed. A row has the sentences that the overview
-    /// shows, and one chart unless the order of events replaces the rows there. The view's events are
+    /// The list of leads, and the rows that are listed. A row has the sentences that the overview
+    /// shows, and one chart unless the list of leads replaces the rows there. The view's events are
     /// those of all services. It is empty if the leads are outdated.
     pub view: ServicesView,
     /// How many other services show no clear change.

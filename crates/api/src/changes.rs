@@ -4,23 +4,24 @@ mod commits;
 mod drafts;
 mod event;
 mod first_screen;
+mod groups;
 mod interpretation;
 mod order;
-mod questions;
 mod services;
 mod signal;
 mod start;
 mod target;
 
+pub use crate::compat::question::Question;
 pub use commits::{keep_own_commits, write_configuration_query};
 pub use drafts::{quote_name, quote_text};
 pub use event::{Event, EventKind};
 pub use first_screen::FIRST_ROWS;
+pub use groups::Group;
 pub use interpretation::{
     CustomEntry, GuessedMetric, Interpretation, InterpretationSummary, NamedService,
 };
 pub use order::{Answer, OrderOfEvents, ResolvedIncident};
-pub use questions::Question;
 pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };

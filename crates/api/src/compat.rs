@@ -2,6 +2,7 @@
 
 #[cfg(feature = "backend")]
 mod facade;
+pub(crate) mod question;
 mod source_card;
 
 pub const QUERY_MARKER: &str = ledger::model::linked_runs::PlaybookCheck::OLD_MARKER;

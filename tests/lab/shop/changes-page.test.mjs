@@ -30,7 +30,7 @@ const step = (name, run) => test(name, () => run().catch((error) => failWithPage
 const list = (name, scope = page) => scope.getByRole("list", { name, exact: true });
 const seriesRows = (scope = page) => list("Single series", scope).locator("> li > .single-lead");
 const faultyRow = () => list("Services").locator(`#service-${leak.cause_service}`);
-const findDeploy = () => list("What changed").getByRole("listitem").filter({ hasText: `${leak.cause_service} 1.3.0 deployed` });
+const findDeploy = () => list("Latest changes").getByRole("listitem").filter({ hasText: `${leak.cause_service} 1.3.0 deployed` });
 
 async function waitForLeads() {
   await faultyRow().waitFor({ timeout: 180_000 });

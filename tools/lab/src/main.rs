@@ -35,8 +35,8 @@ fn main() -> ExitCode {
     }
     let Some(options) = parse_options(&arguments) else {
         eprintln!(
-            "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic | kafka-live | \
-             kafka-strimzi | missed-completion | twins] [--no-traces]"
+            "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic | homeserver | \
+             kafka-live | kafka-strimzi | missed-completion | twins] [--no-traces]"
         );
         return ExitCode::from(2);
     };

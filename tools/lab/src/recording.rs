@@ -26,13 +26,14 @@ pub struct Recording {
 impl Recording {
     pub const SHOP: Self = Self { name: "shop", has_traces: false };
     pub const TICKETS: Self = Self { name: "tickets", has_traces: true };
-    const ALL: [Self; 9] = [
+    const ALL: [Self; 10] = [
         Self::SHOP,
         Self { name: "shop-2", has_traces: false },
         Self::TICKETS,
         Self { name: "parcels", has_traces: true },
         Self { name: "rides", has_traces: true },
         Self { name: "clinic", has_traces: false },
+        Self { name: "homeserver", has_traces: false },
         Self { name: "kafka-live", has_traces: false },
         Self { name: "kafka-strimzi", has_traces: false },
         Self { name: "missed-completion", has_traces: false },

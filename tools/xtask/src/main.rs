@@ -81,7 +81,7 @@ fn main() -> ExitCode {
         [
             "lab",
             recording @ ("shop" | "shop-2" | "tickets" | "parcels" | "rides" | "clinic"
-            | "kafka-live" | "kafka-strimzi" | "missed-completion"),
+            | "homeserver" | "kafka-live" | "kafka-strimzi" | "missed-completion"),
         ] => lab::run(&mut steps, Some(recording)),
         ["lab", "record"] => lab::record(&mut steps),
         ["matrix", servers @ ..] => matrix::run(&mut steps, servers),

@@ -50,11 +50,11 @@ impl Choice {
 
     /// `None` for a change that is usually an effect, was dismissed or cannot be cited.
     fn from_scan(state: &State, change: &Event) -> Option<Self> {
-        use EventKind::{Cordon, Drain, JobStart, JobUnfinished, Reload, Scaling, Setting};
+        use EventKind::{Commit, Cordon, Drain, JobStart, JobUnfinished, Reload, Scaling, Setting};
         let is_deliberate = change.is_release()
             || matches!(
                 change.kind,
-                Setting | Reload | Scaling | JobStart | JobUnfinished | Drain | Cordon
+                Setting | Reload | Scaling | JobStart | JobUnfinished | Drain | Cordon | Commit
             );
         let key = change.to_key();
         let evidence = change.evidence?;

@@ -1,5 +1,5 @@
 //! The commits between the two versions of a deploy, those around a changed setting, and those to a
-//! service's configuration.
+//! service's files.
 
 use super::page::Leads;
 use crate::features::code::links::{
@@ -87,7 +87,7 @@ impl CommitQuery {
         Self { text: LOG_QUERY.to_owned(), scope, window, ..self.clone() }
     }
 
-    /// The commits to a service's configuration in the days before `end`.
+    /// The commits to a service's files, such as its configuration, in the days before `end`.
     pub fn of_configuration(leads: Leads, service: &str, end: Micros) -> Option<Self> {
         if has_replayed_code(leads) {
             return None;
@@ -96,7 +96,7 @@ impl CommitQuery {
             stream: choose_stream(leads, service)?,
             text: write_configuration_query(service)?,
             service: service.to_owned(),
-            scope: format!("to configuration files with its name, in {CONFIGURATION_DAYS} days"),
+            scope: format!("to files with its name, in {CONFIGURATION_DAYS} days"),
             window: Some(Window { start: end.plus_secs(-CONFIGURATION_DAYS * 86_400), end }),
             around: None,
         })

@@ -1,5 +1,5 @@
-//! The changes beneath the large chart, each with a menu. A change that appears in the order of
-//! events is listed there instead.
+//! The changes beneath the large chart, each with a menu. A change that appears in the list of
+//! leads is listed there instead.
 
 use super::actions::{Link, render_dismiss, render_record, render_undo};
 use super::commits::CommitQuery;
@@ -40,7 +40,7 @@ pub(super) fn render_changes(leads: Leads) -> AnyView {
             && services.services.iter().all(|service| service.events.is_empty())
     };
     view! {
-        <ol class="change-lines" aria-label="Changes">
+        <ol id="other-changes" class="change-lines" aria-label="Changes">
             {render_lines(leads, shown, true)}
             <Show when=move || !folded.read().is_empty()>
                 <li class="older">{shows_all.render_switch("link", label.into_any())}</li>
@@ -110,6 +110,9 @@ pub(super) fn render_chip(change: &Event) -> Option<AnyView> {
 }
 
 fn find_scan(leads: Leads, change: &Event) -> Option<Scan> {
+    if change.kind == EventKind::Commit {
+        return None;
+    }
     let kind = if change.is_logged() { ScanKind::Logs } else { ScanKind::Metrics };
     leads.find_scan(change.evidence?, kind)
 }

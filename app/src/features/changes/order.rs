@@ -1,17 +1,15 @@
-//! The order of events above the ranked rows. Each answer has a menu of what can be done with it.
+//! The list of leads that opens the page. Each answer has a menu of what can be done with it.
 
 use super::actions::{render_menu, render_record};
 use super::events::{render_chip, render_items};
 use super::page::Leads;
 use super::scene::open_linked_row;
 use crate::features::query::requested::request_linked_run;
-use crate::markup::changes::answers::{
-    draw_answer, draw_folded_changes, draw_passing_on, name_question,
-};
+use crate::markup::changes::answers::{draw_answer, draw_folded_changes, name_group};
 use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use api::changes::{Answer, Question, ScanKind, quote_text};
+use api::changes::{Answer, Group, ScanKind, quote_text};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
@@ -20,13 +18,13 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     let folds = Memo::new(move |_| {
         let (slug, order) = (leads.page.slug(), leads.order.read());
         let changes = leads.axis.get().map(|axis| draw_folded_changes(&slug, axis, &order));
-        (draw_passing_on(&slug, &order) + changes.unwrap_or_default()).into_string()
+        changes.unwrap_or_default().into_string()
     });
     let section = move || {
         (!is_empty.get()).then(|| {
-            let parts = Question::ALL.into_iter().map(|question| render_question(leads, question));
+            let parts = Group::ALL.into_iter().map(|group| render_group(leads, group));
             view! {
-                <header class="group-header svc-head"><h2>"Order of events"</h2></header>
+                <header class="group-header svc-head"><h2>"Leads"</h2></header>
                 <div class="order">
                     {parts.collect_view()}
                     <div inner_html=folds on:click=move |event| open_link(leads, &event)></div>
@@ -46,9 +44,9 @@ struct Row {
     revision: String,
 }
 
-fn render_question(leads: Leads, question: Question) -> AnyView {
+fn render_group(leads: Leads, group: Group) -> AnyView {
     let rows = Memo::new(move |_| {
-        leads.axis.get().map(|axis| list_rows(leads, axis, question)).unwrap_or_default()
+        leads.axis.get().map(|axis| list_rows(leads, axis, group)).unwrap_or_default()
     });
     // A row is rebuilt only if it would look different, so that it keeps the focus.
     let key = |Row { answer, html, revision }: &Row| {
@@ -58,22 +56,22 @@ fn render_question(leads: Leads, question: Question) -> AnyView {
     let render = move |row: Row| untrack(|| render_row(leads, row));
     let is_empty = move || rows.read().is_empty();
     view! {
-        <section class="order-part" data-question=name_question(question) hidden=is_empty>
-            <h3>{question.title()}</h3>
-            <ol aria-label=question.title()><For each=move || rows.get() key children=render/></ol>
+        <section class="order-part" data-group=name_group(group) hidden=is_empty>
+            <h3>{group.title()}</h3>
+            <ol aria-label=group.title()><For each=move || rows.get() key children=render/></ol>
         </section>
     }
     .into_any()
 }
 
-fn list_rows(leads: Leads, axis: Axis, question: Question) -> Vec<Row> {
+fn list_rows(leads: Leads, axis: Axis, group: Group) -> Vec<Row> {
     let (slug, revision, order) = (leads.page.slug(), leads.find_revision(), leads.order.get());
     let to_row = |answer: &Answer| Row {
         answer: answer.clone(),
-        html: draw_answer(&slug, axis, &order, question, answer).into_string(),
+        html: draw_answer(&slug, axis, &order, answer).into_string(),
         revision: revision.clone(),
     };
-    order.answers_to(question).iter().map(to_row).collect()
+    order.list_group(group).into_iter().map(to_row).collect()
 }
 
 fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {

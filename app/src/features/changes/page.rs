@@ -234,8 +234,8 @@ fn render_leads(leads: Leads, settings: Settings) -> AnyView {
             on:pointerup=move |_| cursor.release()
             on:pointerleave=move |_| cursor.hide()
         >
-            {render_scene(leads)}
             {order::render_section(leads)}
+            {render_scene(leads)}
             {services::render_section(leads)}
             {metrics::render_section(leads)}
             {logs::render_section(leads)}

@@ -38,16 +38,6 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
         first.map(|service| service.second_line.clone()).unwrap_or_default()
     });
-    // The top-ranked service must not be in the headline if the order of events names only other
-    // services as failing.
-    let is_beside_the_point = Memo::new(move |_| {
-        let (services, order) = (leads.services.read(), leads.order.read());
-        let mut answers = order.failing.iter();
-        let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
-        !order.failing.is_empty()
-            && order.list_answers().all(|answer| answer.page.is_none())
-            && first.is_some_and(|row| answers.all(|answer| answer.service != row.name))
-    });
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
     let caption = move || figure.get().caption.into_string();
     let chart = move || figure.get().chart.into_string();
@@ -60,7 +50,7 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
     let open_row = move |event: MouseEvent| open_linked_row(leads, &event);
     view! {
         <div class="scene">
-            <div hidden=move || is_beside_the_point.get()>
+            <div>
                 <h2 class="headline" aria-live="polite">{headline}</h2>
                 <p>{second_line}</p>
             </div>

@@ -1,4 +1,4 @@
-//! The parts of the order of events that the overview and "What changed" share.
+//! The parts of the list of leads that the overview and "What changed" share.
 //! Each sentence must already have its target.
 
 use super::axis::Axis;
@@ -8,42 +8,28 @@ use super::lead_link::LeadLink;
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
 use api::changes::{
-    Answer, OrderOfEvents, Question, ScanKind, Sentence, Target, write_configuration_query,
+    Answer, Group, OrderOfEvents, ScanKind, Sentence, Target, write_configuration_query,
 };
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::Slug;
 
-/// Names a question for the style sheet.
-pub(crate) fn name_question(question: Question) -> &'static str {
-    match question {
-        Question::Changed => "changed",
-        Question::Moved => "moved",
-        Question::Failing => "failing",
-    }
-}
-
-fn choose_tone(question: Question) -> &'static str {
-    match question {
-        Question::Changed => "unknown",
-        Question::Moved => "warning",
-        Question::Failing => "danger",
+/// Names a group for the style sheet.
+pub(crate) fn name_group(group: Group) -> &'static str {
+    match group {
+        Group::Changes => "changes",
+        Group::Logs => "logs",
+        _ => "metrics",
     }
 }
 
 /// Draws an answer's time, icon, title and sentences, and then its chart.
-pub(crate) fn draw_answer(
-    slug: &Slug,
-    axis: Axis,
-    order: &OrderOfEvents,
-    question: Question,
-    answer: &Answer,
-) -> Html {
+pub(crate) fn draw_answer(slug: &Slug, axis: Axis, order: &OrderOfEvents, answer: &Answer) -> Html {
     let change = answer.change.as_ref();
-    let symbol = match (change, question) {
-        (Some(change), _) => choose_icon(change.kind),
-        (None, Question::Failing) => Icon::Warn,
-        (None, _) => Icon::Bars,
+    let symbol = match change {
+        Some(change) => choose_icon(change.kind),
+        None if answer.is_from_logs => Icon::Doc,
+        None => Icon::Bars,
     };
     let doubt = match change {
         Some(change) => describe_uncertainty(change),
@@ -64,7 +50,7 @@ pub(crate) fn draw_answer(
         text += tag("p").class("answer-fact").wrap(draw_fact(slug, sentence));
     }
     text.extend(link_resolved(answer).map(|link| tag("p").class("answer-fact").wrap(link)));
-    let tone = choose_tone(question);
+    let tone = if change.is_some() { "unknown" } else { "warning" };
     let aside =
         draw_timing(order, answer).or_else(|| draw_chart(axis, tone, answer)).unwrap_or_default();
     let icon = tag("span").class(format!("change-icon {tone}")).wrap(draw_icon(symbol));
@@ -102,7 +88,7 @@ fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<Html> {
 }
 
 /// Draws an answer's title as a link to its service's row. The link also lists commits: a deploy's
-/// own, or for any other change the commits to the service's configuration.
+/// own, or for any other change the commits to the service's files.
 fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> Html {
     let change = answer.change.as_ref();
     let title = match change {
@@ -149,6 +135,9 @@ fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> Html {
         }
         None => (answer.service.as_str(), draw_fact(slug, own)),
     };
+    if subject.is_empty() {
+        return fact;
+    }
     link_service(slug, answer, tag("b").wrap(subject)) + ": " + fact
 }
 
@@ -179,7 +168,8 @@ fn draw_chart(axis: Axis, tone: &str, answer: &Answer) -> Option<Html> {
     Some(tag("div").class("chart").set("title", label).wrap(chart))
 }
 
-/// The services that pass the failure on, folded into one line. Empty if there are none.
+/// The services that pass the failure on, folded into one line. Only an earlier release stored any.
+#[cfg(feature = "ssr")]
 pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> Html {
     let Some(summary) = order.name_passing_on() else { return Html::default() };
     let mut items = Html::default();
@@ -244,7 +234,7 @@ mod tests {
         answer.chart = Some(Signal::new(name, SignalKind::Errors, shift));
         let mut order = OrderOfEvents::default();
         order.passing_on.push(answer.clone());
-        let of_answer = draw_answer(&slug, axis, &order, Question::Failing, &answer);
+        let of_answer = draw_answer(&slug, axis, &order, &answer);
         for html in [of_answer, draw_passing_on(&slug, &order)].map(Html::into_string) {
             assert!(html.contains("&lt;img") && !html.contains("<img"), "{html}");
         }

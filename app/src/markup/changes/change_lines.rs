@@ -107,6 +107,7 @@ pub(super) fn choose_icon(kind: EventKind) -> Icon {
         | EventKind::NodeFailure => Icon::Stop,
         EventKind::TargetAppeared | EventKind::FirstLog => Icon::Plus,
         EventKind::TargetVanished | EventKind::Drain | EventKind::Eviction => Icon::Minus,
+        EventKind::Commit => Icon::Diff,
         EventKind::Cordon => Icon::Lock,
         EventKind::Alert => Icon::Bell,
         _ => Icon::Clock,

@@ -120,7 +120,7 @@ impl Scene<'_> {
         screen
     }
 
-    /// The leads, if their order of events replaces the headline, the ranked rows and the map.
+    /// The leads, if their list replaces the headline, the ranked rows and the map.
     fn find_ordered(&self) -> Option<&FirstLeads> {
         self.leads.as_ref().filter(|leads| !leads.view.order.is_empty())
     }
@@ -203,7 +203,7 @@ impl Scene<'_> {
 
     fn draw_plot(&self) -> Option<Html> {
         let axis = self.choose_axis()?;
-        // The order of events has the changes that are linked to the incident, and counts the others.
+        // The list of leads has the latest changes, and counts the others.
         let is_above_order = is_first_screen(self.state) && self.find_ordered().is_some();
         let leads = self.leads.iter().filter(|_| is_first_screen(self.state) && !is_above_order);
         let detected = leads.flat_map(|leads| &leads.view.events);

@@ -1,14 +1,14 @@
-//! Draws the order of events that the first look recorded.
+//! Draws the list of leads that the first look recorded.
 //!
 //! Every answer is drawn. The analysis has already folded the changes for which there is no room.
 
 use crate::markup::changes::answers::{
-    draw_answer, draw_folded_changes, draw_passing_on, name_question,
+    draw_answer, draw_folded_changes, draw_passing_on, name_group,
 };
 use crate::markup::changes::axis::Axis;
 use crate::markup::html::{Html, html};
 use api::alerts::FirstLeads;
-use api::changes::{Answer, OrderOfEvents, Question, ScanKind, ServiceState, ServicesView, Target};
+use api::changes::{Answer, Group, OrderOfEvents, ScanKind, ServiceState, ServicesView, Target};
 use evidence::display::format_count;
 use ledger::id::Slug;
 
@@ -19,7 +19,7 @@ const MAX_MISALIGNMENT: f64 = 0.5;
 /// For a change within this time before the scanned window, its time says enough.
 const RECENT_SECS: i64 = 3_600;
 
-/// The order of events as the overview shows it. "What changed" says more about each answer.
+/// The list of leads as the overview shows it. "What changed" says more about each answer.
 pub(super) struct ShownOrder<'a> {
     order: &'a OrderOfEvents,
     headline: &'a str,
@@ -40,10 +40,10 @@ impl<'a> ShownOrder<'a> {
     pub fn draw(&self, slug: &Slug, notes: &Html, skipped: &[String]) -> Html {
         html! {
             header class="order-header" {
-                h2 { "Order of events" } " " p class="meta" { "Leads, not causes" } " " (notes)
+                h2 { "Leads" } " " p class="meta" { "To check, not causes" } " " (notes)
             }
             div class="order" {
-                @for question in Question::ALL { (self.draw_part(slug, question)) }
+                @for group in Group::ALL { (self.draw_part(slug, group)) }
                 @if self.order.has_only_changes() { p class="order-summary" { (self.headline) } }
                 (draw_passing_on(slug, self.order))
                 (draw_folded_changes(slug, self.axis, self.order))
@@ -52,23 +52,23 @@ impl<'a> ShownOrder<'a> {
         }
     }
 
-    fn draw_part(&self, slug: &Slug, question: Question) -> Html {
-        let answers = self.order.answers_to(question);
+    fn draw_part(&self, slug: &Slug, group: Group) -> Html {
+        let answers = self.order.list_group(group);
         if answers.is_empty() {
             return Html::default();
         }
         let more = self.order.other_changes;
         html! {
-            section class="order-part" data-question=(name_question(question)) {
-                h3 { (question.title()) }
-                @if question == Question::Changed && more > 0 {
-                    a class="link order-more" href={ "/i/" (slug) "/changes?all_changes=true" }
+            section class="order-part" data-group=(name_group(group)) {
+                h3 { (group.title()) }
+                @if group == Group::Changes && more > 0 {
+                    a class="link order-more" href={ "/i/" (slug) "/changes?all_changes=true#other-changes" }
                         aria-label=(format_count(more, "more change")) { (more) " more" }
                 }
-                ol aria-label=(question.title()) {
+                ol aria-label=(group.title()) {
                     @for answer in answers.iter().map(|answer| self.abridge(answer)) {
                         li class="answer" data-key=(answer.key) {
-                            (draw_answer(slug, self.axis, self.order, question, &answer))
+                            (draw_answer(slug, self.axis, self.order, &answer))
                         }
                     }
                 }
@@ -81,8 +81,7 @@ impl<'a> ShownOrder<'a> {
         let mut abridged = answer.clone();
         let has_old_change = self.order.changed.iter().any(|other| self.is_old(other));
         abridged.precedes = answer.precedes.filter(|_| has_old_change);
-        let is_playbook = answer.page.as_ref().is_some_and(|page| page.starts_with("playbooks"));
-        if answer.change.is_some() || is_playbook {
+        if answer.is_playbook() {
             abridged.sentences.clear();
         }
         for sentence in &mut abridged.sentences {

@@ -5,7 +5,7 @@ use crate::markup::changes::facts::{draw_meta, draw_sentence};
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::FirstLeads;
-use api::changes::{Answer, OrderOfEvents, Question, Sentence, ServiceState};
+use api::changes::{Answer, Group, OrderOfEvents, Sentence, ServiceState};
 use evidence::time::Micros;
 
 pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
@@ -14,7 +14,6 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
     if let Some(leads) = &scene.leads {
         let order = &leads.view.order;
         if !order.is_empty() {
-            list.title = "Order of events";
             list.rows = draw_answers(order, now);
             omitted = order.other_changes + order.folded.len() + order.passing_on.len();
         }
@@ -41,17 +40,16 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
 
 fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<Html> {
     let mut rows = Vec::new();
-    for question in Question::ALL {
-        for (index, answer) in order.answers_to(question).iter().enumerate() {
-            let priority = match (question, index) {
-                (Question::Changed, _) => rank_change(answer, &order.changed),
-                (Question::Failing, 0) => Priority::High,
+    for group in Group::ALL {
+        for (index, answer) in order.list_group(group).into_iter().enumerate() {
+            let priority = match (group, index) {
+                (Group::Changes, _) => rank_change(answer, &order.changed),
+                (Group::Metrics, 0) => Priority::High,
                 (_, 0) => Priority::Normal,
                 _ => Priority::Detail,
             };
             let time = answer.at.map(|at| format_time(at, now));
-            let place =
-                order.describe_timing(answer).unwrap_or_else(|| question.title().to_owned());
+            let place = order.describe_timing(answer).unwrap_or_else(|| group.title().to_owned());
             let label =
                 answer.resolved_incident.as_ref().map(|_| "From a resolved incident".to_owned());
             let caption = draw_meta(

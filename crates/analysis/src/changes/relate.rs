@@ -2,17 +2,19 @@
 //!
 //! It takes their signals, changes, log patterns and instances, and the times of the incident.
 //! `services` gives one row for each service, in the order of checking, and the calls and topics between
-//! the services. `order` gives the order of events: what changed, what moved first, and where it fails.
+//! the services. `order` gives the short list of leads: the latest changes, what is new in the logs, and
+//! the metrics that moved.
 
 mod order;
 pub(super) mod services;
 
-pub(super) use order::{Origin, Viewpoint};
+pub(super) use order::{CLOCK_SECS, Origin, Viewpoint, finish as finish_list};
 
 use api::changes::ServicesView;
 use services::row::Rows;
 use services::{Findings, Times};
 
+/// The list of leads is complete only after [`finish_list`].
 pub(super) fn build(
     mut findings: Findings,
     times: Times,
@@ -21,6 +23,6 @@ pub(super) fn build(
     services::complete_signals(&mut findings, times);
     let rows = Rows::gather(&findings, times);
     let mut view = services::describe_rows(&findings, &rows);
-    view.order = order::answer(&findings, &rows, times, viewpoint);
+    view.order = order::begin(&findings, &rows, &view.services, times, viewpoint);
     view
 }

@@ -1,9 +1,12 @@
 //! Combines the latest scan of each source with the timeline.
 
+mod commits;
 mod drafts;
 pub(super) mod health;
 mod origin;
 mod timeline;
+
+pub use commits::write_commit_search;
 
 use super::EarlierSearch;
 use super::fetch::report::Report;
@@ -22,7 +25,6 @@ use api::changes::{
 };
 use api::error::ApiError;
 use evidence::query::code::quote;
-use evidence::query::promql::metric_names;
 use evidence::secrets::mask_in_place;
 use ledger::model::state::{Evidence, Progress, State};
 use serde::Serialize;
@@ -95,10 +97,14 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
+            let commits = commits::load(context.evidence(), windows.incident).await?;
+            found.events.extend(commits.iter().map(|commit| commit.event.clone()));
             let mut services = build_rows(state, windows, found, &messages, &mut view);
             let patterns = [messages.listed.clone(), messages.list_unlisted()].concat();
             add_specialist_answers(context, &mut services, &abnormal, &patterns, windows.incident)
                 .await;
+            let is_dismissed = |key: &str| state.is_lead_dismissed(key);
+            relate::finish_list(&mut services, &patterns, windows.incident, &is_dismissed);
             let sentences = services.order.list_answers().flat_map(|answer| &answer.sentences);
             let quoted = BTreeSet::from_iter(sentences.map(|sentence| &sentence.key));
             view.patterns.extend(quoted.into_iter().filter_map(|key| messages.find_unlisted(key)));
@@ -107,6 +113,7 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
                 answer.target = quoted.and_then(|change| {
                     find_diff(context, change).or_else(|| Target::of_change(&view, change))
                 });
+                commits.iter().for_each(|commit| commit.annotate(answer));
             }
             services
         }
@@ -144,15 +151,11 @@ fn build_rows(
     let mut times = Times::new(windows, onset, state.find_fired_alert().map(|alert| alert.started));
     times.is_relapse = onset > ledger::view::timeline::onset(state);
     times.is_estimated = times.is_relapse || state.qualify_onset().is_some();
-    let new_lines = messages.list_unlisted();
-    let findings = Findings { signals, events, patterns, new_lines, instances, has_series };
+    let findings = Findings { signals, events, patterns, instances, has_series };
     let labels =
         state.incident.as_ref().map(|incident| incident.labels.clone()).unwrap_or_default();
-    let chart = state.find_alert_chart().and_then(|chart| state.find_run(chart));
-    let metrics = chart.map(|run| metric_names(run.query.ask.text())).unwrap_or_default();
     let viewpoint = Viewpoint {
         labels: &labels,
-        metrics: &metrics,
         is_dismissed: &|key| state.is_lead_dismissed(key),
         origin: origin.as_ref(),
     };

@@ -1,7 +1,7 @@
 //! Kafka's abnormal health signals, and the clear results of a first look's analyses, each as one line.
 //!
 //! An analysis that shows nothing new, or is still running, gives no line. `order` puts the lines into
-//! the order of events.
+//! the list of leads.
 
 mod alert;
 mod health;

@@ -1,4 +1,4 @@
-//! The commits between the two versions of a deploy, and those to a service's configuration.
+//! The commits between the two versions of a deploy, and those to a service's files.
 
 use super::Event;
 use evidence::query::code::{field, quote};
@@ -6,15 +6,11 @@ use evidence::reading::Line;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 
-/// The endings of manifests, Helm values, Terraform and settings. Most JSON files list dependencies.
-const CONFIGURATION_ENDINGS: [&str; 7] = ["yaml", "yml", "toml", "tf", "conf", "properties", "env"];
-
-/// The query for the commits to configuration files that have the service's name in their path. `None`
-/// for a name that no path would have, such as that of a machine.
+/// The query for the commits to files that have the service's name in their path. `None` for a name
+/// that no path would have, such as that of a machine.
 pub fn write_configuration_query(service: &str) -> Option<String> {
     let is_plain = |letter: char| letter.is_alphanumeric() || "-_.".contains(letter);
-    let paths = CONFIGURATION_ENDINGS.map(|ending| format!("*{service}*.{ending}")).join(" ");
-    (!service.is_empty() && service.chars().all(is_plain)).then(|| format!("log -- {paths}"))
+    (!service.is_empty() && service.chars().all(is_plain)).then(|| format!("log -- *{service}*"))
 }
 
 impl Event {

@@ -71,6 +71,9 @@ pub enum EventKind {
     Announcement,
     /// A log line, which the title quotes, says that a process crashed or was killed.
     ProcessExit,
+    /// A repository's last commit before the onset, which may not have been deployed. It has no
+    /// subject. The title quotes it, and `after` has its hash.
+    Commit,
 }
 
 const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
@@ -93,12 +96,13 @@ impl Event {
 
     /// Whether it cites a log line, and not a row in a scan of metrics.
     pub fn is_logged(&self) -> bool {
-        self.kind == EventKind::Setting || self.row.is_some() && self.query.is_empty()
+        let lacks_series = self.row.is_some() && self.query.is_empty();
+        self.kind == EventKind::Setting || lacks_series && self.kind != EventKind::Commit
     }
 
-    /// Whether its title quotes a log line, and so must stay out of the chat.
+    /// Whether its title quotes a log line or a commit, and so must stay out of the chat.
     pub fn is_quoted(&self) -> bool {
-        matches!(self.kind, EventKind::Announcement | EventKind::ProcessExit)
+        matches!(self.kind, EventKind::Announcement | EventKind::ProcessExit | EventKind::Commit)
     }
 
     /// Whether somebody shipped code or configuration.

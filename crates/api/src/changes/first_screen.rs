@@ -25,10 +25,10 @@ impl ServicesView {
         rows
     }
 
-    /// Lists all changes, the most relevant first. The order of events gives the first: those with a
-    /// measured link, in the failing service, or before the origin of the fault. Next come possible
-    /// triggers, and the last deploy of each leading service, which may be a rollback. Ties keep the
-    /// order of the services' rows.
+    /// Lists all changes, the most relevant first. The list of leads gives the first: those of a service
+    /// that has another line there, or before the origin of the fault. Next come possible triggers, and
+    /// the last deploy of each leading service, which may be a rollback. Ties keep the order of the
+    /// services' rows.
     pub fn rank_changes(&self, onset: Option<Micros>) -> Vec<&Event> {
         // Within a row, the latest change is the nearest to the incident.
         let of_services = self.services.iter().flat_map(|service| service.events.iter().rev());
@@ -40,9 +40,8 @@ impl ServicesView {
             .collect();
         let mut preferred = self.order.clone();
         preferred.changed.retain(|answer| {
-            let is_failing =
-                self.order.failing.iter().any(|failing| failing.service == answer.service);
-            is_failing || !answer.sentences.is_empty() || answer.precedes_origin()
+            let mut measured = self.order.moved.iter().chain(&self.order.failing);
+            measured.any(|other| other.service == answer.service) || answer.precedes_origin()
         });
         changes.sort_by_key(|change| {
             let earliest = change.at.plus_secs(-change.uncertainty_secs);

@@ -1,4 +1,4 @@
-//! The order of events: what changed, what moved first, and where it fails.
+//! The short list of leads: the latest changes, what is new in the logs, and the metrics that moved.
 
 use super::{Event, Sentence, Signal, Start, Target};
 use evidence::time::Micros;
@@ -8,22 +8,21 @@ use serde::{Deserialize, Serialize};
 /// More would not fit on one line.
 const MAX_HEADLINE_TITLES: usize = 2;
 
-/// The answers to three questions about an incident. Each list is in order of time, and is empty if
-/// the scans do not answer its question. Answers are leads to check, and never causes.
+/// The leads that a responder reads first. They are to be checked, and are never causes.
 ///
-/// Kafka's abnormal health signals come first in their lists, whatever their times.
+/// [`Self::list_group`] gives them as they are shown. The fields have the names of earlier releases,
+/// whose stored leads also fill `failing` and `passing_on` from the scans.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct OrderOfEvents {
-    /// Up to five changes before the onset, and before the first episode or the start of a climb.
+    /// The latest changes before the onset, and before the first episode or the start of a climb.
     pub changed: Vec<Answer>,
-    /// What left its baseline before or with the onset, in what fails or in something that it uses.
+    /// Lines of the Kafka analyses, and then new log patterns and metrics in order of time.
     pub moved: Vec<Answer>,
-    /// The deepest failing service on the path from the alert. If its calls are not measured, one
-    /// service that began to fail with it may follow, whichever of the two was earlier.
+    /// The lines of the Kafka analyses about the impact, such as a lag or refused writes.
     pub failing: Vec<Answer>,
-    /// The services that only pass the failure on, each with one sentence about its calls.
+    /// Empty, except in leads that an earlier release stored.
     pub passing_on: Vec<Answer>,
     /// How many changes that the scans found are not among the answers.
     pub other_changes: usize,
@@ -65,7 +64,10 @@ pub struct Answer {
     /// The end of the title, such as `60% → 100%`, if the title quotes a measurement.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub figures: String,
-    /// Its measured link to the next answer, and its figures. At most three.
+    /// Whether it is a log pattern, which its own sentence quotes.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_from_logs: bool,
+    /// Its figures, or for a change what became of it.
     pub sentences: Vec<Sentence>,
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
@@ -84,7 +86,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// The sentence of an answer that has no measured link to the failure.
+    /// The sentence of a Kafka line in an incident whose alert is not about Kafka.
     pub const TIMING_ONLY: &str = "Linked only by timing";
 
     /// The sentence about the signal or log pattern that the answer stands for.
@@ -95,6 +97,11 @@ impl Answer {
     /// The sentences that say more than the title does.
     pub fn list_additions(&self) -> impl Iterator<Item = &Sentence> {
         self.sentences.iter().filter(|sentence| self.figures.is_empty() || sentence.key != self.key)
+    }
+
+    /// Whether it suggests a playbook, and so reports no measurement.
+    pub fn is_playbook(&self) -> bool {
+        self.page.as_ref().is_some_and(|page| page.starts_with("playbooks"))
     }
 
     /// Whether it is a change before the first episode or the start of a climb.
@@ -120,7 +127,7 @@ impl OrderOfEvents {
         Some(start.describe(answer.change.as_ref()?))
     }
 
-    /// Whether it lists changes, but nothing that moved or fails.
+    /// Whether it lists changes, but no log pattern or metric.
     pub fn has_only_changes(&self) -> bool {
         !self.changed.is_empty() && self.moved.is_empty() && self.failing.is_empty()
     }
@@ -134,7 +141,7 @@ impl OrderOfEvents {
         (!titles.is_empty()).then(|| format!("{}.", titles.join(". ")))
     }
 
-    /// Whether no question has an answer.
+    /// Whether it has no line.
     pub fn is_empty(&self) -> bool {
         self.changed.is_empty() && self.moved.is_empty() && self.failing.is_empty()
     }

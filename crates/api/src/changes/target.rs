@@ -1,6 +1,8 @@
 //! The result that a lead opens: the query of its series or log lines, or the page of its traces.
 
-use super::{ChangesView, Event, PatternLead, Scan, ScanKind, Sentence, Service, Signal, Windows};
+use super::{
+    ChangesView, Event, EventKind, PatternLead, Scan, ScanKind, Sentence, Service, Signal, Windows,
+};
 use crate::explore::Filter;
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};
@@ -93,10 +95,10 @@ impl Target {
         Some(target)
     }
 
-    /// The log line or the series in which the change was found.
+    /// The log line, commit or series in which the change was found.
     pub fn of_change(view: &ChangesView, change: &Event) -> Option<Self> {
         let evidence = change.evidence?;
-        if change.is_logged() {
+        if change.is_logged() || change.kind == EventKind::Commit {
             return Some(Self::Page(format!("{evidence}#line-{}", change.row?)));
         }
         let scan = view.find_scan(evidence, ScanKind::Metrics)?;

@@ -38,7 +38,7 @@ fn list_typed_operations() -> Vec<Operation> {
             changes::analyze,
         )
         .describe(
-            "Show what changed, what moved first and where it fails, from the latest scans, then \
+            "Show the latest changes, new logs and moved metrics, from the latest scans, then \
              ranked services, series and logs. Leads are not causes.",
         )
         .with_page_fields(&["cursor", "max_bytes"]),

@@ -1,13 +1,13 @@
-//! Writes the order of events for the chat. No redaction can recall a message from there, so the
-//! lines quote no log line.
+//! Writes the list of leads for the chat. No redaction can recall a message from there, so the
+//! lines quote no log line or commit.
 
-use api::changes::{Answer, OrderOfEvents, Question};
+use api::changes::{Answer, EventKind, Group, OrderOfEvents};
 use evidence::time::Micros;
 
 /// Stands in for a sentence that quotes a log line.
 const LOGS_DIFFER: &str = "Its logs differ from the baseline";
 
-/// A heading for each answered question, and a line for each answer. `quotes` has the keys of the
+/// A heading for each group, and a line for each lead. `quotes` has the keys of the
 /// sentences that quote log lines. A time has its date unless it is on the day that was `scanned`.
 pub(super) fn write_order(
     order: &OrderOfEvents,
@@ -15,12 +15,12 @@ pub(super) fn write_order(
     scanned: Option<Micros>,
 ) -> Vec<String> {
     let mut lines = Vec::new();
-    for question in Question::ALL {
-        let answers = order.answers_to(question);
+    for group in Group::ALL {
+        let answers = order.list_group(group);
         if !answers.is_empty() {
-            lines.push(format!("{}:", question.title()));
+            lines.push(format!("{}:", group.title()));
             lines.extend(answers.iter().map(|answer| write_answer(order, answer, quotes, scanned)));
-            if question == Question::Changed && order.other_changes > 0 {
+            if group == Group::Changes && order.other_changes > 0 {
                 lines.push(format!("And {} more.", order.other_changes));
             }
         }
@@ -39,6 +39,7 @@ fn write_answer(
     scanned: Option<Micros>,
 ) -> String {
     let mut title = match answer.change.as_ref().filter(|change| change.is_quoted()) {
+        Some(change) if change.kind == EventKind::Commit => format!("Commit {}", change.after),
         Some(change) if change.subject.is_empty() => "The logs report a change".to_owned(),
         Some(change) => format!("The logs report a change in {}", change.subject),
         None => answer.title.clone(),

@@ -36,6 +36,8 @@ pub(super) struct Omissions {
     pub earlier_changes: Option<Skip>,
     pub kafka: Option<Skip>,
     /// By source.
+    pub commits: BTreeMap<String, Skip>,
+    /// By source.
     pub scans: BTreeMap<String, Skip>,
 }
 
@@ -186,6 +188,9 @@ impl Engine {
         }
         if let Some(skip) = &omissions.kafka {
             sentences.push(format!("The Kafka analyses are incomplete: {skip}."));
+        }
+        for (source, skip) in &omissions.commits {
+            sentences.push(format!("The commits of {source} were not read: {skip}."));
         }
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));

@@ -1,7 +1,7 @@
 //! Cuts the rows of "What changed" down to what the overview shows, so that they fit in one event.
 //!
 //! A row keeps its first sentence with that sentence's chart, its change and its new error. Parts are
-//! then added in the order of their importance, each if it still fits: the order of events, the first
+//! then added in the order of their importance, each if it still fits: the list of leads, the first
 //! rows, the changes, the map, and the rows that would move up after a dismissal.
 
 use api::changes::{
@@ -24,8 +24,6 @@ const ROWS_WITH_CHARTS: usize = FIRST_ROWS + 2;
 /// Far more than the overview has room for, so that dismissing some leaves enough.
 const MAX_CHANGES: usize = 30;
 const MAX_EDGES: usize = 60;
-/// A large system has many services that pass a failure on, and they must leave room for the rows.
-const MAX_PASSING_ON: usize = 12;
 
 /// The bytes that are left in the event.
 struct Budget(usize);
@@ -75,7 +73,7 @@ impl Budget {
 pub(super) fn excerpt_rows(rows: &ServicesView, onset: Option<Micros>) -> ServicesView {
     let mut budget = Budget(MAX_BYTES);
     let listed = rows.services.iter().filter(|row| row.state != ServiceState::Unchanged);
-    // The overview draws the order of events in place of the rows, which then need no chart.
+    // The overview draws the list of leads in place of the rows, which then need no chart.
     let charts = if rows.order.is_empty() { ROWS_WITH_CHARTS } else { 0 };
     let mut listed = listed.enumerate().map(|(rank, row)| {
         let mut excerpt = excerpt_row(row);
@@ -97,16 +95,10 @@ fn excerpt_order(order: &OrderOfEvents, budget: &mut Budget) -> OrderOfEvents {
     let mut admit = |answers: &[Answer]| -> Vec<Answer> {
         answers.iter().filter_map(|answer| budget.admit_answer(excerpt_answer(answer))).collect()
     };
-    let mut passing_on = order.passing_on.clone();
-    passing_on.truncate(MAX_PASSING_ON);
-    for answer in &mut passing_on {
-        answer.chart = None;
-    }
     let mut excerpt = OrderOfEvents::default();
     excerpt.failing = admit(&order.failing);
     excerpt.moved = admit(&order.moved);
     excerpt.changed = admit(&order.changed);
-    excerpt.passing_on = admit(&passing_on);
     excerpt.other_changes = order.other_changes;
     excerpt
 }
@@ -120,6 +112,7 @@ fn excerpt_answer(answer: &Answer) -> Answer {
     excerpt.page.clone_from(&answer.page);
     excerpt.target.clone_from(&answer.target);
     excerpt.is_sampled = answer.is_sampled;
+    excerpt.is_from_logs = answer.is_from_logs;
     excerpt.sentences = answer.sentences.iter().map(excerpt_sentence).collect();
     excerpt.chart = answer.chart.as_ref().map(excerpt_signal);
     excerpt.change = answer.change.as_ref().map(excerpt_change);
@@ -261,9 +254,6 @@ mod tests {
             service.headline.clone_from(&service.name);
             let title = service.name.clone();
             service.events.push(Event { kind: EventKind::Deploy, title, ..Event::default() });
-            let mut answer = Answer::default();
-            answer.service.clone_from(&service.name);
-            rows.order.passing_on.push(answer);
             rows.services.push(service);
         }
         let view = excerpt_rows(&rows, None);

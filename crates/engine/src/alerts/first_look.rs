@@ -9,11 +9,12 @@
 //! The scans read only the incident's `scope`, which is measured once the onset is known.
 //!
 //! After the scan of the rule's source, `lookback` reads the two weeks before the alert. For an
-//! alert about Kafka, `kafka` and `playbooks` do not wait for any scan.
+//! alert about Kafka, `kafka` and `playbooks` do not wait for any scan, and nor do `commits`.
 //!
 //! The ledger says whether a first look is running, and `may` limits how long it can query. Its
 //! server holds a lease from before it records the start until it has recorded the end.
 
+mod commits;
 mod kafka;
 mod playbooks;
 mod scope;
@@ -31,7 +32,7 @@ use api::changes::Windows;
 use api::error::ApiError;
 use evidence::import::paste::FiringAlert;
 use futures::FutureExt;
-use futures::future::{join, join_all, ready};
+use futures::future::{join, join_all, join3, ready};
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::event::Event;
 use ledger::model::state::State;
@@ -227,12 +228,13 @@ impl FirstLook {
         };
         let history = history.boxed().shared();
         let kafka = async { self.analyze_kafka(windows.clone().await).await };
+        let commits = async { self.list_commits(windows.clone().await).await };
         let all_scans = async {
             join_all(scans.clone()).await;
             self.follow_traced_calls(windows.clone().await).await;
         };
         tokio::select! {
-            _ = join(kafka.boxed(), all_scans.boxed()) => {}
+            _ = join3(kafka.boxed(), commits.boxed(), all_scans.boxed()) => {}
             _ = join(history.clone(), self.keep_publishing_leads()) => {}
         }
         let rest = async {

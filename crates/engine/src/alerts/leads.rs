@@ -36,9 +36,9 @@ pub(crate) struct Leads {
     /// Empty without a scan.
     headline: String,
     pub(super) windows: Option<Windows>,
-    /// The order of events, and the rows that are listed. Earlier versions recorded only the rows.
+    /// The list of leads, and the rows that are listed. Earlier versions recorded only the rows.
     view: ServicesView,
-    /// The keys of the sentences in the order of events that quote a log line.
+    /// The keys of the sentences in the list of leads that quote a log line.
     quotes: Vec<String>,
     /// How many other services there are.
     unchanged: usize,
@@ -88,6 +88,11 @@ impl Leads {
     pub fn parse(value: &str) -> Option<Self> {
         let mut leads: Self = serde_json::from_str(value).ok()?;
         leads.view.services.extend(leads.lines.drain(..).map(LeadLine::into_service));
+        // Releases up to 0.7.0 did not mark the log patterns.
+        let OrderOfEvents { moved, failing, .. } = &mut leads.view.order;
+        for answer in moved.iter_mut().chain(failing) {
+            answer.is_from_logs |= leads.quotes.contains(&answer.key);
+        }
         Some(leads)
     }
 
@@ -97,7 +102,7 @@ impl Leads {
         Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
     }
 
-    /// Adds the order of events, the headline, and a line for each of the first leads. They go to the
+    /// Adds the list of leads, the headline, and a line for each of the first leads. They go to the
     /// chat, from which no redaction can recall them, so they quote no log line.
     pub(super) fn describe(mut self, state: &State, view: &mut AlertView) {
         let quotes = std::mem::take(&mut self.quotes);
@@ -209,7 +214,7 @@ fn add_targets(changes: &ChangesView, rows: &ServicesView) -> ServicesView {
     linked
 }
 
-/// The evidence that the order of events copies from. A scan of logs consists of several results.
+/// The evidence that the list of leads copies from. A scan of logs consists of several results.
 fn list_evidence(changes: &ChangesView, order: &OrderOfEvents) -> Vec<EvidenceId> {
     let mut evidence = Vec::new();
     for answer in order.list_answers() {
@@ -241,10 +246,9 @@ fn update_answer(state: &State, mut answer: Answer) -> Option<Answer> {
     let Some(recorded) = answer.change.take_if(|change| change.kind == EventKind::Timeline) else {
         return Some(answer);
     };
-    let recorded_at = recorded.at;
     let change = add_entry(state, recorded)?;
-    if change.at != recorded_at {
-        // The sentences describe timing relative to the entry's old time, so they no longer hold.
+    if Some(change.at) != answer.at {
+        // The sentences of earlier releases describe timing relative to the entry's old time.
         answer.sentences.clear();
     }
     answer.key = change.to_key();
@@ -322,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn the_chat_gets_the_answered_questions_without_the_text_of_a_log_line() {
+    fn the_chat_gets_the_groups_without_the_text_of_a_log_line() {
         let at = |secs| json!(Micros::from_secs(secs));
         let error = json!({ "text": "New error: no account for ada@example.com", "key": "log 1" });
         let rows: ServicesView = serde_json::from_value(json!({
@@ -336,7 +340,6 @@ mod tests {
                     "at": at(90), "title": "api began to fail",
                     "sentences": [{ "text": "9% of requests fail", "key": "metric 1" }, error],
                 }],
-                "passing_on": [{ "service": "web" }],
             },
         }))
         .unwrap();
@@ -349,10 +352,29 @@ mod tests {
         let mut posted = AlertView::default();
         Leads::parse(&json!(leads).to_string()).unwrap().describe(&State::default(), &mut posted);
         let expected = [
-            "What changed:",
+            "Latest changes:",
             "• by 00:01:00 api 2.0 deployed.",
-            "Where it fails:",
+            "Metrics that moved:",
             "• 00:01:30 api began to fail. 9% of requests fail. Its logs differ from the baseline.",
+        ];
+        assert_eq!(posted.order, expected);
+    }
+
+    #[test]
+    fn the_leads_of_an_earlier_release_are_sorted_into_the_groups() {
+        let order = json!({
+            "moved": [{ "key": "log 1", "title": "db: Logs" }],
+            "failing": [{ "key": "metric 1", "title": "api: Errors 0% → 9%" }],
+            "passing_on": [{ "service": "web" }],
+        });
+        let stored = json!({ "headline": "api stands out.", "quotes": ["log 1"], "view": { "order": order } });
+        let mut posted = AlertView::default();
+        Leads::parse(&stored.to_string()).unwrap().describe(&State::default(), &mut posted);
+        let expected = [
+            "New in the logs:",
+            "• db: Logs.",
+            "Metrics that moved:",
+            "• api: Errors 0% → 9%.",
             "Also affected: web.",
         ];
         assert_eq!(posted.order, expected);

@@ -1,42 +1,39 @@
-//! Puts the findings in the order of events, as the answers to three questions.
+//! Chooses the few leads that a responder reads first, as a plain list in three groups.
 //!
-//! 1. `failing` follows the troubled calls from the alert to the deepest service that fails.
-//! 2. `moved` finds what left its baseline by then, in that service or in something that it uses.
-//!    `first_line` adds the earliest new log line.
-//! 3. `changed` lists the changes before that, each with the link to those that `links` has measured.
+//! 1. `changed` gives the latest changes up to the onset.
+//! 2. `logged` gives each service's largest new log pattern.
+//! 3. `moved` gives the first measurement of each service that stands out.
 //!
-//! All three use only what was measured, through `graph`. None of them names a cause, and each may
-//! have no answer.
+//! The list reads no calls between services, and says nothing about what led to what. Where it must
+//! choose, it prefers the earliest lead, because the largest is more often a victim's.
 //!
-//! For example, `web` pages, and its calls to `cart` fail. `cart` uses `cache`, whose memory filled up
-//! a minute earlier. `search` also uses `cache`, and was deployed just before that. The answers are
-//! the deploy of `search`, the memory of `cache`, and the errors of `cart`.
+//! The analyses of one kind of system add their lines between [`begin`] and [`finish`].
 
 mod changed;
-mod clusters;
-mod failing;
-mod first_line;
-mod graph;
 mod line;
-mod links;
+mod logged;
 mod moved;
 #[cfg(test)]
 mod tests;
 
-use super::services::row::{Row, Rows};
+pub(in crate::changes) use changed::CLOCK_SECS;
+
+use super::services::row::Rows;
 use super::services::{Findings, Times};
-use api::changes::{Event, OrderOfEvents, Signal, Start};
-use graph::Graph;
-use links::Scene;
+use api::changes::{Answer, Event, OrderOfEvents, PatternLead, Service, ServicesView, Start};
+use evidence::time::Window;
 use std::collections::BTreeMap;
+
+/// More would not fit on a laptop's screen beneath the alert. The changes before an origin are extra.
+const MAX_LINES: usize = 8;
+/// No group may crowd out the other two.
+const MAX_IN_GROUP: usize = 3;
 
 /// What the responders bring to the findings.
 #[derive(Clone, Copy)]
 pub(in crate::changes) struct Viewpoint<'a> {
     /// The labels of the alert; empty without one.
     pub labels: &'a BTreeMap<String, String>,
-    /// The names of the metrics in the alert's expression.
-    pub metrics: &'a [String],
     /// Whether the lead or row with this key is dismissed.
     pub is_dismissed: &'a dyn Fn(&str) -> bool,
     pub origin: Option<&'a Origin>,
@@ -53,45 +50,60 @@ impl Viewpoint<'_> {
     fn shows(self, key: &str) -> bool {
         !(self.is_dismissed)(key)
     }
-
-    fn shows_row(self, row: &Row<'_>) -> bool {
-        self.shows(&row.to_key())
-    }
 }
 
-pub(super) fn answer<'a>(
-    findings: &'a Findings,
-    rows: &'a Rows<'a>,
+/// Lists the changes, and a measurement of every service that stands out.
+pub(super) fn begin(
+    findings: &Findings,
+    rows: &Rows<'_>,
+    services: &[Service],
     times: Times,
     viewpoint: Viewpoint<'_>,
 ) -> OrderOfEvents {
     let mut order = OrderOfEvents::default();
-    let graph = Graph::new(rows, &findings.instances);
-    let focus = failing::find_focus(&graph, viewpoint);
-    let mut movements = Vec::new();
-    if let Some(focus) = &focus {
-        movements = moved::choose(&graph, focus, viewpoint);
-        let companion = failing::find_companion(&graph, focus, viewpoint);
-        let failures = [focus].into_iter().chain(&companion);
-        order.failing = failures.filter_map(|one| failing::describe(one, viewpoint)).collect();
-        order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
-        let failed = order.failing.first().and_then(|failure| failure.at);
-        order.moved = movements.iter().map(|one| moved::describe(one, failed)).collect();
-        order.moved.extend(first_line::find(findings, rows, focus, &order, viewpoint));
-        order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
-    } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
+    let leading = || rows.iter().filter(|row| row.stands_out() && viewpoint.shows(&row.to_key()));
+    if leading().next().is_none() && viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
         // Nothing stands out and no alert has fired, so there is nothing that a change could precede.
         return order;
     }
-    let scene = focus.as_ref().map(|focus| Scene { graph: &graph, focus, movements: &movements });
-    let changes = changed::list(&findings.events, rows, times, scene.as_ref(), viewpoint);
+    order.moved = moved::list(services, viewpoint);
+    let logged = leading().flat_map(|row| &row.patterns).filter_map(|one| one.began);
+    let first_lead = order.moved.iter().filter_map(|answer| answer.at).chain(logged).min();
+    let changes = changed::list(&findings.events, rows, times, first_lead, viewpoint);
     order.changed = changes.answers;
     order.changed.sort_by_key(|answer| answer.at);
     order.other_changes = changes.others;
-    line::remove_repeats(&mut order);
     order
 }
 
-fn has_risen(signal: &Signal) -> bool {
-    signal.shift.after > signal.shift.before
+/// Cuts the measurements to the places that other analyses have left, and gives the logs the rest.
+pub(in crate::changes) fn finish(
+    view: &mut ServicesView,
+    patterns: &[PatternLead],
+    scanned: Window,
+    is_dismissed: &dyn Fn(&str) -> bool,
+) {
+    let ServicesView { order, services, .. } = view;
+    let is_measured = |answer: &&Answer| answer.change.is_none() && !answer.is_playbook();
+    let of_analyses = order.list_answers().filter(is_measured).filter(|one| one.page.is_some());
+    let mut places = 0..MAX_IN_GROUP.saturating_sub(of_analyses.count());
+    order.moved.retain(|answer| answer.page.is_some() || places.next().is_some());
+    line::remove_measured_outages(order);
+
+    let changes = order.changed.iter().filter(|answer| !answer.precedes_origin()).count();
+    let taken = changes + order.list_answers().filter(is_measured).count();
+    let is_open = |lead: &&PatternLead| {
+        let mut quoted = order.list_answers().flat_map(|answer| &answer.sentences);
+        !is_dismissed(&lead.key) && quoted.all(|sentence| sentence.key != lead.key)
+    };
+    let mut logged = logged::list(patterns.iter().filter(is_open), scanned, !order.is_empty());
+    logged.retain(|answer| {
+        services.iter().all(|row| row.name != answer.service || !is_dismissed(&row.key))
+    });
+    logged.truncate(MAX_IN_GROUP.min(MAX_LINES.saturating_sub(taken)));
+    order.moved.extend(logged);
+    // The first lines of the other analyses give the headline, so they keep their places.
+    order
+        .moved
+        .sort_by_key(|answer| answer.page.is_none().then_some((answer.at.is_none(), answer.at)));
 }

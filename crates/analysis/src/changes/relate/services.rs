@@ -45,8 +45,6 @@ pub(in crate::changes) struct Findings {
     pub events: Vec<Event>,
     /// Without the dismissed ones.
     pub patterns: Vec<PatternLead>,
-    /// Further new patterns, which count for no row.
-    pub new_lines: Vec<PatternLead>,
     pub instances: Vec<Instance>,
     /// Whether a single series is a lead.
     pub has_series: bool,

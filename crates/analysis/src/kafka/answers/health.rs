@@ -9,7 +9,7 @@
 use super::{Fault, Line, Look, join_names};
 use crate::changes::{Concern, Departure, HealthLead};
 use crate::framework::membership::NAMING_LABELS;
-use api::changes::Sentence;
+use api::changes::{Answer, Sentence};
 use evidence::telemetry::LabelRole;
 use ledger::model::state::State;
 
@@ -129,7 +129,7 @@ fn describe(lead: &HealthLead, look: Look<'_>) -> Line {
     let mut sentences = vec![figure];
     if has_other_alert(look) {
         let mut doubt = Sentence::default();
-        "Linked only by timing".clone_into(&mut doubt.text);
+        Answer::TIMING_ONLY.clone_into(&mut doubt.text);
         sentences.push(doubt);
     }
     let mut names =

@@ -1,4 +1,4 @@
-//! Puts the results of the Kafka analyses into the order of events.
+//! Puts the results of the Kafka analyses into the list of leads.
 //!
 //! A scan sees a cluster as one service, whereas the analyses name a broker, a topic or a group. Their
 //! lines therefore replace the scan's answers about the same thing, and take over its charts and log
@@ -88,9 +88,7 @@ pub(crate) fn add_lines(
     let first_movement = view.order.moved.iter().filter_map(|answer| answer.at).min();
     for line in lines {
         let mut answer = to_answer(line);
-        let mut logs = describe_logs(line, patterns, scanned);
-        logs.retain(|log| view.order.list_answers().all(|other| other.key != log.key));
-        answer.sentences.extend(logs);
+        answer.sentences.extend(describe_logs(line, patterns, scanned));
         let mut signals = view.services.iter().flat_map(|row| &row.signals);
         answer.chart = signals.find(|signal| illustrates(signal, line)).cloned();
         let order = &mut view.order;
@@ -114,7 +112,7 @@ pub(crate) fn add_lines(
     }
 }
 
-/// Whether the line answers "What moved first?" rather than "Where does it fail?".
+/// Whether the line belongs in the released field `moved` rather than in `failing`.
 ///
 /// `first_movement` is the time of the scan's earliest answer. A broker that is only under strain,
 /// and only since well after that time, did not move first.
@@ -148,18 +146,7 @@ fn to_answer(line: &Line) -> Answer {
 fn remove_repeats(order: &mut OrderOfEvents, lines: &[Line]) {
     let is_reported = |answer: &Answer| lines.iter().any(|line| replaces(line, answer));
     order.moved.retain(|answer| !is_reported(answer));
-    order.failing.retain(|answer| !is_reported(answer));
     order.other_changes += order.changed.extract_if(.., |answer| is_reported(answer)).count();
-    // A phrase such as "kafka moved within 20 s" must not point at a line that is gone.
-    let charts =
-        order.moved.iter().chain(&order.failing).filter_map(|answer| answer.chart.as_ref());
-    let citations = Vec::from_iter(charts.map(Signal::cite));
-    for answer in &mut order.changed {
-        let own = answer.change.as_ref().and_then(|change| change.cite());
-        answer
-            .sentences
-            .retain(|phrase| phrase.citation == own || citations.contains(&phrase.citation));
-    }
 }
 
 /// Whether the line says the same as the scan's answer, or accounts for it.
@@ -196,13 +183,7 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
 
 /// Whether the scan's answer repeats a health line, or is a side effect within the cluster.
 fn follows_from(answer: &Answer, line: &Line) -> bool {
-    let Some(signal) = &answer.chart else {
-        // A log line that began well after the fault did not move first.
-        let is_later = |(at, began): (Micros, Micros)| at > began.plus_secs(SAME_TIME_SECS);
-        return line.fault.is_of_broker()
-            && line.subject.contains(&answer.service)
-            && answer.at.zip(line.began).is_some_and(is_later);
-    };
+    let Some(signal) = &answer.chart else { return false };
     let name = signal.shift.name.to_ascii_lowercase();
     let is_repeat = line.sentences.iter().any(|fact| fact.text.contains(&signal.shift.title));
     let is_effect = signal.is_guess
@@ -291,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn load_that_follows_another_lead_is_where_it_fails() {
+    fn load_that_follows_another_lead_is_among_the_failures() {
         let order = add_health_line(Concern::Load, 120);
         assert_eq!(list_services(&order.moved), ["mirror"]);
         assert_eq!(list_services(&order.failing), ["kafka-2"]);

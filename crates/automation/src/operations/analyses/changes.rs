@@ -41,7 +41,7 @@ pub(super) struct WhatChanged {
     summary: String,
     /// Such as a callee that was deployed just before the impact.
     second_line: Option<String>,
-    /// What changed, what moved first and where it fails. Start here.
+    /// Latest changes, new logs and moved metrics. Start here.
     order: Option<EventOrder>,
     /// Whether a scan or first look is running. If so, call again.
     pending: bool,

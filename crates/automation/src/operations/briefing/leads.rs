@@ -1,4 +1,4 @@
-//! The order of events, and the first ranked services with their facts in the order in which they began.
+//! The list of leads, and the first ranked services with their facts in the order in which they began.
 //!
 //! For example, `web` is the second lead and `db` the first. If `web` sent more calls from 10:00 and
 //! `db` slowed down at 10:02, the services are `db, web` and the signals `web, db`.
@@ -29,7 +29,7 @@ pub(super) struct Leads {
     /// Such as a callee that was deployed just before the impact.
     second_line: Option<String>,
     caution: Option<&'static str>,
-    /// What changed, what moved first and where it fails. Start here.
+    /// Latest changes, new logs and moved metrics. Start here.
     pub order: Option<EventOrder>,
     /// In the order in which to check them.
     services: Vec<LeadService>,

@@ -27,7 +27,7 @@ struct Size {
     earlier: usize,
 }
 
-/// How much of the order of events is given.
+/// How much of the list of leads is given.
 enum OrderDetail {
     Whole,
     Titles,

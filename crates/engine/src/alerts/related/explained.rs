@@ -43,7 +43,7 @@ struct Earlier {
     title: String,
     lasted: Window,
     triggers: Vec<Trigger>,
-    /// The names in its labels, its actions and its order of events.
+    /// The names in its labels, its actions and its list of leads.
     names: BTreeSet<String>,
 }
 
@@ -115,7 +115,7 @@ impl Engine {
         struct Ordered {
             order: OrderOfEvents,
         }
-        // The review of a scan has no order of events.
+        // The review of a scan has no list of leads.
         let Ok(Ordered { mut order }) = serde_json::from_str(details) else { return Ok(()) };
         if self.explain_changes(session, state, &mut order).await? {
             let mut fields: serde_json::Map<String, Value> =
@@ -199,7 +199,6 @@ fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
     let affected = list_affected(order, state);
     let is_settled = |answer: &mut Answer| {
         answer.resolved_incident.is_some()
-            && answer.sentences.is_empty()
             && !answer.precedes_origin()
             && answer.change.as_ref().is_some_and(|change| !touches(change, &affected))
     };

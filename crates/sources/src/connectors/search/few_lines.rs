@@ -40,10 +40,10 @@ pub(super) fn is_search_for_few_lines(spec: &QuerySpec) -> bool {
 pub(super) fn shorten(spec: &QuerySpec) -> Option<QuerySpec> {
     let shorter = match spec.kind() {
         _ if is_search_for_few_lines(spec) => spec.clone(),
-        QueryKind::Lucene { index, text, time_field, size: 1.. } => {
+        QueryKind::Lucene { index, text, time_field, size: 1.., .. } => {
             QuerySpec::lucene(index, text, time_field, MAX_LINES)
         }
-        QueryKind::Dsl(DslQuery { index, text, time_field }) => {
+        QueryKind::Dsl(DslQuery { index, text, time_field, .. }) => {
             let mut body: Map<String, Value> = serde_json::from_str(text).ok()?;
             body.insert("size".to_owned(), MAX_LINES.into());
             QuerySpec::dsl(index, Value::Object(body).to_string(), time_field)

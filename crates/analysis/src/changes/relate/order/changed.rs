@@ -1,27 +1,26 @@
-//! Answers "What changed?" with a list of up to five changes, and counts the rest.
+//! Lists the latest changes that may have preceded the onset, and counts the rest.
 //!
-//! The list has the latest changes that may have preceded the onset. If the fault recurs or creeps, three
-//! of its places go to those nearest to its origin. The failing service's own last release or setting
-//! always has a place, because it may do harm only hours later, at the next peak of load.
+//! If the fault recurs or creeps, the changes nearest to its origin are listed too. The alerted
+//! service's own last release or setting is always among those, because it may do harm only hours later,
+//! at the next peak of load.
 //!
 //! For example, `cart` has failed each evening since Monday. The list has its deploy of Monday morning,
-//! the last two other changes before Monday evening, and the last two before this evening.
+//! the last two other changes before Monday evening, and the last three before this evening.
 
-use super::Viewpoint;
-use super::links::{CLOCK_SECS, Scene, find_earliest};
+use super::{MAX_IN_GROUP, Viewpoint};
 use crate::changes::relate::services::Times;
 use crate::changes::relate::services::row::Rows;
-use api::changes::{Answer, Event, EventKind, Start, StartKind};
+use api::changes::{Answer, Event, EventKind, Sentence, Start, StartKind};
 use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
 
-/// More would not fit on a laptop's screen with the other answers.
-const MAX_LISTED: usize = 5;
 /// What began a fault is more often before its first episode than before a later one.
 const PLACES_OF_ORIGIN: usize = 3;
 /// The events of one step, such as the start of a job and its first log line, are within this time.
 const SAME_STEP_SECS: i64 = 120;
+/// Sources round their times, and their clocks differ a little.
+pub(in crate::changes) const CLOCK_SECS: i64 = 5;
 
 pub(super) struct Changes {
     pub answers: Vec<Answer>,
@@ -34,37 +33,12 @@ struct Candidate<'a> {
     start: Start,
 }
 
-/// The changes before one start, the nearest first.
-struct Group<'a> {
-    /// The failing service's last change of each deliberate kind. These are never folded.
-    own: Vec<Candidate<'a>>,
-    others: Vec<Candidate<'a>>,
-}
-
-impl<'a> Group<'a> {
-    fn iter(&self) -> impl Iterator<Item = &Candidate<'a>> {
-        self.own.iter().chain(&self.others)
-    }
-
-    fn len(&self) -> usize {
-        self.own.len() + self.others.len()
-    }
-
-    fn has_same_node_event(&self, event: &Event) -> bool {
-        self.iter().any(|other| is_same_node_event(event, other.event))
-    }
-
-    fn fold_to(&mut self, places: usize) {
-        self.others.truncate(places.saturating_sub(self.own.len()));
-    }
-}
-
-/// `scene` is `None` if nothing stands out.
+/// `first_lead` is when the earliest lead began, if that is known.
 pub(super) fn list(
     events: &[Event],
     rows: &Rows<'_>,
     times: Times,
-    scene: Option<&Scene<'_, '_>>,
+    first_lead: Option<Micros>,
     viewpoint: Viewpoint<'_>,
 ) -> Changes {
     let earlier = viewpoint.origin.iter().flat_map(|origin| &origin.events);
@@ -72,9 +46,9 @@ pub(super) fn list(
     shown.retain(|event| {
         event.kind != EventKind::Alert
             && viewpoint.shows(&event.to_key())
-            && rows.get(&event.subject).is_none_or(|row| viewpoint.shows_row(row))
+            && rows.get(&event.subject).is_none_or(|row| viewpoint.shows(&row.to_key()))
     });
-    let starts = Starts::new(times, scene, viewpoint.origin.map(|origin| origin.start));
+    let starts = Starts::new(times, first_lead, viewpoint.origin.map(|origin| origin.start));
     let candidates = shown.iter().copied().filter_map(|event| {
         let start = starts.find_next(event)?;
         let is_repeat = shown.iter().any(|other| is_part_of(event, other));
@@ -82,13 +56,10 @@ pub(super) fn list(
             .then_some(Candidate { event, start })
     });
     let (first, last) = candidates.partition(|candidate| candidate.start.kind.is_origin());
-    let failing = name_failing(scene, viewpoint);
-    let [mut first, mut last] = [first, last].map(|group| sort_nearest_first(group, &failing));
-    let places_of_origin = PLACES_OF_ORIGIN.max(MAX_LISTED.saturating_sub(last.len()));
-    first.fold_to(places_of_origin.min(MAX_LISTED.saturating_sub(last.own.len())));
-    last.fold_to(MAX_LISTED.saturating_sub(first.len()));
-    let answers =
-        Vec::from_iter(first.iter().chain(last.iter()).map(|listed| listed.to_answer(scene)));
+    let first = choose_nearest(first, &name_alerted(viewpoint), PLACES_OF_ORIGIN);
+    let last = choose_nearest(last, &BTreeSet::new(), MAX_IN_GROUP);
+    let describe = |listed: &Candidate<'_>| listed.to_answer(&shown, times.windows.incident);
+    let answers = Vec::from_iter(first.iter().chain(&last).map(describe));
     Changes { others: shown.len() - answers.len(), answers }
 }
 
@@ -102,8 +73,7 @@ struct Starts {
 }
 
 impl Starts {
-    fn new(times: Times, scene: Option<&Scene<'_, '_>>, origin: Option<Start>) -> Self {
-        let onset = scene.map_or(times.start(), |scene| scene.focus.find_onset());
+    fn new(times: Times, first_lead: Option<Micros>, origin: Option<Start>) -> Self {
         if let Some(scanned) = origin.filter(|origin| origin.is_scanned_in(times.windows.incident))
         {
             return Self {
@@ -115,12 +85,15 @@ impl Starts {
         let origin = origin.filter(|origin| origin.at < times.start());
         let recurs =
             times.is_relapse || origin.is_some_and(|origin| origin.kind == StartKind::FirstEpisode);
-        let scanned = match scene.and_then(|scene| scene.focus.began) {
+        let scanned = match first_lead {
             _ if times.has_onset() && recurs => Start::new(StartKind::LaterEpisode, times.start()),
             _ if times.has_onset() => Start::new(StartKind::Impact, times.start()),
-            Some(began) => Start::new(StartKind::Failure, began),
+            Some(began) => Start::new(StartKind::Failure, began.max(times.start())),
             None => Start::new(StartKind::Window, times.start()),
         };
+        // A time that a person chose may be well before anything happened.
+        let observed = first_lead.filter(|_| !times.is_estimated);
+        let onset = observed.map_or(times.start(), |began| began.max(times.start()));
         Self { origin, scanned, latest: onset.plus_secs(CLOCK_SECS) }
     }
 
@@ -130,59 +103,62 @@ impl Starts {
             let half_way_secs = (self.scanned.at.secs() - origin.at.secs()) / 2;
             event.at <= origin.at.plus_secs(origin.error_secs().min(half_way_secs))
         };
-        self.origin
-            .filter(may_precede)
-            .or((find_earliest(event) <= self.latest).then_some(self.scanned))
+        let earliest = event.at.plus_secs(-event.uncertainty_secs);
+        self.origin.filter(may_precede).or((earliest <= self.latest).then_some(self.scanned))
     }
 }
 
-/// The service that fails, and those that the alert names.
-fn name_failing(scene: Option<&Scene<'_, '_>>, viewpoint: Viewpoint<'_>) -> BTreeSet<String> {
+/// The services that the alert names.
+fn name_alerted(viewpoint: Viewpoint<'_>) -> BTreeSet<String> {
     let read =
         |role: LabelRole| role.names().iter().filter_map(move |label| viewpoint.labels.get(*label));
     let of_pods = read(LabelRole::Pod).map(|pod| workload_of_pod(pod));
-    let named = read(LabelRole::Workload).map(String::as_str).chain(of_pods).map(normalize_service);
-    named.chain(scene.map(|scene| scene.focus.row.name.clone())).collect()
+    read(LabelRole::Workload).map(String::as_str).chain(of_pods).map(normalize_service).collect()
 }
 
-/// Also sets the failing service's own apart, and leaves out those that repeat another.
-fn sort_nearest_first<'a>(mut group: Vec<Candidate<'a>>, failing: &BTreeSet<String>) -> Group<'a> {
+/// Fills the places with the changes nearest to their start, and leaves out those that repeat another.
+/// The last deliberate change of each kind to a `preferred` service comes first.
+fn choose_nearest<'a>(
+    mut group: Vec<Candidate<'a>>,
+    preferred: &BTreeSet<String>,
+    places: usize,
+) -> Vec<Candidate<'a>> {
     group.sort_by_key(|Candidate { event, start }| start.at.0.abs_diff(event.at.0));
     let mut seen = BTreeSet::new();
-    let (mut own, mut others) = (Vec::new(), Vec::new());
+    let (mut first, mut others) = (Vec::new(), Vec::new());
     for candidate in group {
         let event = candidate.event;
         let is_nearest = seen.insert((&event.subject, event.kind));
-        if is_nearest && is_deliberate(event) && failing.contains(&event.subject) {
-            own.push(candidate);
+        if is_nearest && is_deliberate(event) && preferred.contains(&event.subject) {
+            first.push(candidate);
         } else if is_nearest || is_deliberate(event) {
             others.push(candidate);
         }
     }
-    let mut kept = Group { own: Vec::new(), others: Vec::new() };
-    for candidate in own {
-        if !kept.has_same_node_event(candidate.event) {
-            kept.own.push(candidate);
+    let mut chosen: Vec<Candidate<'a>> = Vec::new();
+    for candidate in first.into_iter().chain(others) {
+        let is_new = chosen.iter().all(|other| !is_same_node_event(candidate.event, other.event));
+        if is_new && chosen.len() < places {
+            chosen.push(candidate);
         }
     }
-    for candidate in others {
-        if !kept.has_same_node_event(candidate.event) {
-            kept.others.push(candidate);
-        }
-    }
-    kept
+    chosen
 }
 
 /// Whether `other` describes the same step better.
 fn is_part_of(event: &Event, other: &Event) -> bool {
-    use EventKind::{
-        Deploy, Drain, FirstLog, JobStart, JobUnfinished, Limit, Rollout, TargetVanished,
+    use EventKind::{Deploy, Drain, FirstLog, JobStart, JobUnfinished, Limit, Restart, Rollout};
+    use EventKind::{Setting, TargetVanished};
+    let max_secs = match (event.kind, other.kind) {
+        (FirstLog, JobStart | JobUnfinished)
+        | (Rollout, Deploy | Limit)
+        | (TargetVanished, Drain) => SAME_STEP_SECS,
+        // A program prints its settings as it starts, whether or not they have changed.
+        (Setting, Restart) => CLOCK_SECS,
+        _ => return false,
     };
-    matches!(
-        (event.kind, other.kind),
-        (FirstLog, JobStart | JobUnfinished) | (Rollout, Deploy | Limit) | (TargetVanished, Drain)
-    ) && event.subject == other.subject
-        && (event.at.secs() - other.at.secs()).abs() <= SAME_STEP_SECS + event.uncertainty_secs
+    event.subject == other.subject
+        && (event.at.secs() - other.at.secs()).abs() <= max_secs + event.uncertainty_secs
 }
 
 /// What happens to a node is found once for each service that had pods there.
@@ -194,20 +170,32 @@ fn is_same_node_event(one: &Event, other: &Event) -> bool {
 
 /// Whether somebody decided on it, unlike a crash, automatic scaling or a job's run.
 fn is_deliberate(event: &Event) -> bool {
-    use EventKind::{Drain, Limit, Reload, Setting, Timeline};
-    event.is_release() || matches!(event.kind, Drain | Limit | Reload | Setting | Timeline)
+    use EventKind::{Commit, Drain, Limit, Reload, Setting, Timeline};
+    event.is_release() || matches!(event.kind, Commit | Drain | Limit | Reload | Setting | Timeline)
 }
 
 impl Candidate<'_> {
-    fn to_answer(&self, scene: Option<&Scene<'_, '_>>) -> Answer {
+    fn to_answer(&self, changes: &[&Event], scanned: Window) -> Answer {
+        let Event { subject, title, at, .. } = self.event;
         let mut answer = Answer::default();
         answer.key = self.event.to_key();
-        answer.service.clone_from(&self.event.subject);
-        answer.at = Some(self.event.at);
-        answer.title.clone_from(&self.event.title);
-        answer.sentences.extend(scene.and_then(|scene| scene.describe_link(self.event)));
+        answer.service.clone_from(subject);
+        answer.at = Some(*at);
+        answer.title =
+            if title.contains(subject) { title.clone() } else { format!("{subject}: {title}") };
+        let rollbacks = changes.iter().filter(|other| other.is_rollback([self.event]));
+        let rollback = rollbacks.min_by_key(|rollback| rollback.at);
+        answer.sentences.extend(rollback.map(|rollback| describe_rollback(rollback, scanned)));
         answer.change = Some(self.event.clone());
         answer.precedes = Some(self.start);
         answer
     }
+}
+
+fn describe_rollback(rollback: &Event, scanned: Window) -> Sentence {
+    let preposition = if rollback.uncertainty_secs > 0 { "by" } else { "at" };
+    let mut sentence = Sentence::default();
+    sentence.text = format!("Rolled back {preposition} {}", scanned.format_time(rollback.at));
+    sentence.citation = rollback.cite();
+    sentence
 }

@@ -3,12 +3,14 @@
 //! For example, `cache: Memory in use 60% → 100% of the limit`. The line has no verb, so it claims
 //! nothing beyond what was measured.
 
-use super::failing::SAME_TIME_SECS;
-use crate::changes::relate::services::row::Row;
+use crate::changes::find::logs::find_service;
 use crate::changes::relate::services::sentences::describe_signal;
 use crate::changes::word::log_sentence;
 use api::changes::{Answer, EventKind, OrderOfEvents, PatternLead, Signal, SignalKind};
-use evidence::time::Micros;
+use evidence::time::Window;
+
+/// Two metrics show one event within this time of each other.
+const SAME_TIME_SECS: i64 = 60;
 
 /// An answer that has the signal as its key, its time, its title, its sentence and its chart.
 pub(super) fn quote_signal(signal: &Signal, service: &str) -> Answer {
@@ -31,13 +33,14 @@ pub(super) fn quote_signal(signal: &Signal, service: &str) -> Answer {
 }
 
 /// Only the sentence quotes the log, because a title is also posted to the chat.
-pub(super) fn quote_pattern(lead: &PatternLead, began: Option<Micros>, row: &Row<'_>) -> Answer {
+pub(super) fn quote_pattern(lead: &PatternLead, scanned: Window) -> Answer {
+    let service = find_service(lead);
     let mut answer = Answer::default();
     answer.key.clone_from(&lead.key);
-    answer.service.clone_from(&row.name);
-    answer.at = began;
-    answer.title = format!("{}: Logs", row.name);
-    answer.sentences.push(log_sentence::describe(lead, row.times.windows.incident));
+    answer.title = service.as_ref().map_or("Logs".to_owned(), |name| format!("{name}: Logs"));
+    answer.service = service.unwrap_or_default();
+    answer.is_from_logs = true;
+    answer.sentences.push(log_sentence::describe(lead, scanned));
     answer
 }
 
@@ -76,25 +79,14 @@ fn write_figures(signal: &Signal) -> String {
     })
 }
 
-/// Leaves each lead in one place. A change that is removed is counted among the others.
-pub(super) fn remove_repeats(order: &mut OrderOfEvents) {
-    let OrderOfEvents { changed, moved, failing, other_changes, .. } = order;
-    moved.retain(|early| !failing.iter().any(|failure| is_same_lead(early, failure)));
-    for failure in failing.iter_mut() {
-        failure.sentences.retain(|sentence| moved.iter().all(|early| early.key != sentence.key));
-    }
-    let is_measured = |change: &mut Answer| {
-        moved.iter().chain(failing.iter()).any(|measured| is_same_outage(change, measured))
-    };
+/// Failed scrapes are found both as a change and as a signal. The change is counted among the others.
+pub(super) fn remove_measured_outages(order: &mut OrderOfEvents) {
+    let OrderOfEvents { changed, moved, other_changes, .. } = order;
+    let is_measured =
+        |change: &mut Answer| moved.iter().any(|measured| is_same_outage(change, measured));
     *other_changes += changed.extract_if(.., is_measured).count();
 }
 
-/// Two metrics can measure the same thing, such as a lag and its sum.
-fn is_same_lead(one: &Answer, other: &Answer) -> bool {
-    one.key == other.key || !one.figures.is_empty() && one.title == other.title
-}
-
-/// Failed scrapes are found both as a change and as a signal.
 fn is_same_outage(change: &Answer, measured: &Answer) -> bool {
     let apart = change.at.zip(measured.at).map(|(one, other)| (one.secs() - other.secs()).abs());
     change.service == measured.service
@@ -107,6 +99,7 @@ fn is_same_outage(change: &Answer, measured: &Answer) -> bool {
 mod tests {
     use super::*;
     use api::changes::{Event, MetricShift};
+    use evidence::time::Micros;
 
     fn measure(kind: SignalKind, title: &str) -> Signal {
         let shift = MetricShift {
@@ -133,15 +126,14 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_that_answers_all_three_questions_is_listed_once() {
+    fn an_outage_that_is_also_a_change_is_listed_once() {
         let outage = quote_signal(&measure(SignalKind::Down, "Failing scrapes"), "web");
         let mut change = outage.clone();
         change.change = Some(Event { kind: EventKind::TargetDown, ..Event::default() });
         let mut order = OrderOfEvents::default();
         order.changed.push(change);
         order.moved.push(outage.clone());
-        order.failing.push(outage.clone());
-        remove_repeats(&mut order);
+        remove_measured_outages(&mut order);
         assert_eq!(Vec::from_iter(order.list_answers()), [&outage]);
         assert_eq!(order.other_changes, 1);
     }

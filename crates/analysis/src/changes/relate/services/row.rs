@@ -163,15 +163,6 @@ impl<'a> Row<'a> {
         to_key(&format!("service {}", self.name))
     }
 
-    /// Whether one of its instances has this name or address.
-    pub fn has_host(&self, host: &str) -> bool {
-        let mut names = self
-            .instances
-            .iter()
-            .flat_map(|instance| instance.addresses.iter().chain([&instance.name]));
-        names.any(|name| name.eq_ignore_ascii_case(host))
-    }
-
     fn list_evidence(&self) -> Vec<Evidence> {
         let is_late = |began| self.times.is_after_alert(began, METRIC_DELAY_SECS);
         let have_calls_stopped = self.seen.iter().any(|signal| signal.kind == SignalKind::Stopped);

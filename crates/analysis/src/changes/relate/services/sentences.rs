@@ -154,7 +154,7 @@ fn put_own_symptom_first(facts: &mut [Fact<'_>], row: &Row<'_>) {
     }
 }
 
-pub(in crate::changes::relate) fn is_nearly_full(signal: &Signal) -> bool {
+fn is_nearly_full(signal: &Signal) -> bool {
     signal.kind == SignalKind::Saturation
         && has_moved(signal)
         && signal.is_share

@@ -78,7 +78,6 @@ fn find(signals: Vec<Signal>) -> Findings {
         signals,
         events: Vec::new(),
         patterns: Vec::new(),
-        new_lines: Vec::new(),
         instances: Vec::new(),
         has_series: false,
     }
@@ -87,12 +86,7 @@ fn find(signals: Vec<Signal>) -> Findings {
 fn view(findings: Findings) -> ServicesView {
     let baseline = Window { start: at(-420), end: at(-120) };
     let windows = Windows { baseline, incident: Window { start: at(0), end: at(300) } };
-    let viewpoint = Viewpoint {
-        labels: &BTreeMap::new(),
-        metrics: &[],
-        is_dismissed: &|_| false,
-        origin: None,
-    };
+    let viewpoint = Viewpoint { labels: &BTreeMap::new(), is_dismissed: &|_| false, origin: None };
     build(findings, Times::new(windows, Some(at(0)), Some(at(ALERT_SECS))), viewpoint)
 }
 

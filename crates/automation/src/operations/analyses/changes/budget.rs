@@ -2,7 +2,7 @@
 //!
 //! The summary and the sentences of the leading services come first, and only they can fill the result.
 //! The room that they leave is shared: the largest part loses its last entry until the whole fits. The
-//! order of events is the last part to be shortened.
+//! list of leads is the last part to be shortened.
 //!
 //! For example, of 8 kB, the summary and coverage take 1.5 and the sentences of four services 2. The
 //! signals of those services then get about 1.8, single series 1.2, and each other list 0.6.

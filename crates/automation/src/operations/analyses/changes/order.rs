@@ -1,4 +1,4 @@
-//! The order of events, as "What changed" and the briefing give it to an agent.
+//! The list of leads, as "What changed" and the briefing give it to an agent.
 
 use super::LatestScans;
 use crate::context::non_empty;
@@ -8,18 +8,18 @@ use ledger::model::state::State;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-/// Leads to check, not causes. Each list is in order of time, and left out if it is empty.
+/// Leads to check, not causes. An empty list is left out.
 #[derive(Serialize, ToSchema)]
 pub(in crate::operations) struct EventOrder {
-    /// Up to five changes before the onset, the first episode or a climb.
+    /// The latest changes and commit before the onset, the first episode or a climb.
     changed: Option<Vec<OrderedEvent>>,
     /// How many more changes were found.
     other_changes: Option<usize>,
-    /// What left its baseline before or with the onset.
+    /// Kafka's lines, then new log patterns and metrics by time.
     moved: Option<Vec<OrderedEvent>>,
-    /// The deepest failing service on the path from the alert.
+    /// Kafka's lines about the impact.
     failing: Option<Vec<OrderedEvent>>,
-    /// The services that only pass the failure on.
+    /// No longer set.
     passing_on: Option<Vec<String>>,
 }
 
@@ -52,7 +52,7 @@ struct EventFact {
 }
 
 impl EventOrder {
-    /// `None` if no question has an answer that was not dismissed.
+    /// `None` if every lead was dismissed, or there is none.
     pub fn new(state: &State, scans: &LatestScans) -> Option<Self> {
         let mut order = scans.by_service.select_order(&|key| !state.is_lead_dismissed(key));
         // A client cannot unfold a list, so it gets every change with its label.
@@ -61,13 +61,12 @@ impl EventOrder {
         let describe = |answers: &[Answer]| {
             list_unless_empty(answers.iter().map(|answer| OrderedEvent::new(scans, &order, answer)))
         };
-        let passing_on = order.passing_on.iter().map(|answer| answer.service.clone());
         (!order.is_empty()).then(|| Self {
             changed: describe(&order.changed),
             other_changes: Some(order.other_changes).filter(|count| *count > 0),
             moved: describe(&order.moved),
             failing: describe(&order.failing),
-            passing_on: list_unless_empty(passing_on),
+            passing_on: None,
         })
     }
 

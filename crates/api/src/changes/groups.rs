@@ -1,43 +1,47 @@
-//! Prepares the order of events for the pages, the briefing and the chat, so that all show the same.
+//! Prepares the list of leads for the pages, the briefing and the chat, so that all show the same.
 
 use super::{Answer, ChangesView, Event, OrderOfEvents, Sentence, Service, ServicesView, Target};
 
 /// More names would not fit on the one line that these services share.
 const MAX_NAMED_SERVICES: usize = 4;
 
-/// One of the three questions that the order of events answers.
+/// A part of the list of leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Question {
-    Changed,
-    Moved,
-    Failing,
+#[non_exhaustive]
+pub enum Group {
+    Changes,
+    Logs,
+    Metrics,
 }
 
-impl Question {
+impl Group {
     /// In the order in which they are shown.
-    pub const ALL: [Self; 3] = [Self::Changed, Self::Moved, Self::Failing];
+    pub const ALL: [Self; 3] = [Self::Changes, Self::Logs, Self::Metrics];
 
-    /// The heading above its answers.
+    /// The heading above its lines.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Changed => "What changed",
-            Self::Moved => "What moved first",
-            Self::Failing => "Where it fails",
+            Self::Changes => "Latest changes",
+            Self::Logs => "New in the logs",
+            Self::Metrics => "Metrics that moved",
         }
     }
 }
 
 impl OrderOfEvents {
-    /// Empty if the scans do not answer the question.
-    pub fn answers_to(&self, question: Question) -> &[Answer] {
-        match question {
-            Question::Changed => &self.changed,
-            Question::Moved => &self.moved,
-            Question::Failing => &self.failing,
-        }
+    /// The lines of a group in order of time. Undated lines come last, and a playbook after them.
+    pub fn list_group(&self, group: Group) -> Vec<&Answer> {
+        let measured = self.moved.iter().chain(&self.failing);
+        let mut answers: Vec<&Answer> = match group {
+            Group::Changes => self.changed.iter().collect(),
+            Group::Logs => measured.filter(|answer| answer.is_from_logs).collect(),
+            Group::Metrics => measured.filter(|answer| !answer.is_from_logs).collect(),
+        };
+        answers.sort_by_key(|answer| (answer.is_playbook(), answer.at.is_none(), answer.at));
+        answers
     }
 
-    /// The answers to all questions, and then the services that pass the failure on.
+    /// The lines of all fields, without the folded changes.
     pub fn list_answers(&self) -> impl Iterator<Item = &Answer> {
         self.changed.iter().chain(&self.moved).chain(&self.failing).chain(&self.passing_on)
     }
@@ -74,7 +78,7 @@ impl OrderOfEvents {
 }
 
 impl ServicesView {
-    /// The order of events with only the answers, sentences and charts whose key `is_shown`. An
+    /// The list of leads with only the answers, sentences and charts whose key `is_shown`. An
     /// answer is also left out with the row of its service.
     pub fn select_order(&self, is_shown: &dyn Fn(&str) -> bool) -> OrderOfEvents {
         let mut order = self.order.clone();
@@ -90,7 +94,7 @@ impl ServicesView {
         order
     }
 
-    /// Notes in each sentence of the order of events which query or log lines it opens.
+    /// Notes in each sentence of the list of leads which query or log lines it opens.
     pub fn link_order(&self, scans: &ChangesView, mut order: OrderOfEvents) -> OrderOfEvents {
         for answer in order.list_mut().into_iter().flatten() {
             let mut sentences = std::mem::take(&mut answer.sentences);
@@ -108,7 +112,7 @@ impl ServicesView {
         self.services.iter().find(|row| row.name == answer.service)
     }
 
-    /// A sentence may be about another service than its answer, such as the cache that it shares.
+    /// A sentence may be about another service than its answer, such as the client of a broker.
     fn find_target(
         &self,
         scans: &ChangesView,
@@ -125,7 +129,7 @@ impl ServicesView {
         };
         let mut rows = std::iter::once(&own).chain(self.find_row(answer)).chain(&self.services);
         rows.find_map(|row| {
-            // A sentence about what followed a change only cites its signal.
+            // A sentence without a key may cite a signal.
             let mut signals = row.signals.iter().chain(&row.charts);
             let cited = signals
                 .find(|signal| sentence.key.is_empty() && signal.cite() == sentence.citation);

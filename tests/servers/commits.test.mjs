@@ -1,0 +1,59 @@
+// Commits among the latest changes. The expected commits are those of tests/samples/homeserver/truth.json.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { describeCode, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+
+const [RATE_LIMIT] = await listIncidents("homeserver");
+const HASH = RATE_LIMIT.culprit_commit.slice(0, 12);
+
+const metrics = await serveMetrics("homeserver");
+after(() => metrics.stop());
+
+async function open(context, incident, code = describeCode("homeserver")) {
+  const server = await openFromAlert(incident, describeMetrics(metrics) + code);
+  context.after(() => server.stop());
+  const { changed } = (await server.rest.call("/briefing")).leads.order;
+  return { server, commits: changed.filter(({ title }) => title.startsWith("Commit")) };
+}
+
+test("the last commit before the onset is a change", async (context) => {
+  const { server, commits } = await open(context, RATE_LIMIT);
+
+  await context.test("it has its time, and cites its line", async () => {
+    assert.deepEqual(commits.map(({ at }) => at), [RATE_LIMIT.other_events[0].time]);
+    const { data } = await server.rest.call(`/evidence/${commits[0].cite}`);
+    assert.match(JSON.stringify(data), new RegExp(`${commits[0].cite.split(":")[1]}: commit ${HASH}`));
+  });
+  await context.test("it opens its diff, and the fix after the cutoff is unknown", async () => {
+    const { leads } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+    assert.match(leads, new RegExp(`data-run="show ${HASH}"`));
+    assert.doesNotMatch(leads, /Revert/);
+  });
+  await context.test("the chat gets only its hash", () => {
+    assert.match(server.alert.order.join("\n"), new RegExp(`Commit ${HASH}\\.`));
+    assert.doesNotMatch(JSON.stringify(server.alert), /Commit to/);
+  });
+  await context.test("a service's commits include a file with any ending", async () => {
+    const page = await (await server.ada.get(`/i/${server.slug}/changes`)).text();
+    assert.match(page, /log -- \*synapse\*"/);
+  });
+  await context.test("a second scan lists it once", async () => {
+    await server.ada.send("scan-again", { slug: server.slug });
+    const load = async () => (await server.ada.get(`/rpc/overview-alert?slug=${server.slug}`)).json();
+    const { order } = await until("the scan", () => load().then((alert) => !alert.is_running && alert), 120_000);
+    assert.equal(order.filter((line) => line.includes(HASH)).length, 1);
+  });
+});
+
+test("a commit that was reverted says so", async (context) => {
+  const { commits } = await open(context, { ...RATE_LIMIT, blind_cutoff: RATE_LIMIT.recovered_time });
+  assert.match(commits[0].facts[0].text, /^Reverted at 19:09:/);
+});
+
+test("a repository that cannot be read is reported", async (context) => {
+  const { server, commits } = await open(context, RATE_LIMIT, describeCode("absent"));
+  assert.deepEqual(commits, []);
+  assert.match(server.alert.skipped.join(" "), /The commits of code were not read: /);
+});
