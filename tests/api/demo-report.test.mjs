@@ -21,7 +21,7 @@ test("the report shows its charts, the stack and the code", () => {
 
 test("the migration is shown with the leaders of its own minute, and with no signal from another time", () => {
   const section = readSection("Why it began on 2 September");
-  assert.match(section, /2 Sep 17:43[^]*id 1: 905; .*id 4: 860/);
+  assert.match(section, /2 Sep 17:43[^]*broker-a: 905; broker-d: 860/);
   assert.doesNotMatch(section, /10 Sep|idle share|local time/i);
 });
 

@@ -162,13 +162,13 @@ test("a wrong answer resolves nothing, and an episode that goes on is not offere
   assert.deepEqual(await listBoxes("periods"), []);
 });
 
-test("a second root cause is offered the report's title, which then names neither cause", async () => {
+test("a title that is posted with two root causes is the report's, and names neither cause", async () => {
   const { call, send, read, loadReport } = await openIncident("Twice");
   const title = "Two faults stopped the mail";
   await addCause(call, "The queue is full.");
   await addCause(call, "The disk is slow.");
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The queue filled up.", title });
-  assert.ok((await read("?dialog=root-cause&item=H-2")).includes(`value="${title}"`));
+  assert.ok((await read("?dialog=root-cause&item=H-2")).includes('value="The disk is slow"'), "the dialog offers the second cause its own words");
   await send("mark-root-cause", { hypothesis: "H-2", conclusion: "The disk slowed down.", title });
   assert.ok((await loadReport()).startsWith(`# ${title}`));
   assert.ok(!JSON.stringify([await call("/items/H-1"), await call("/items/H-2")]).includes(title));

@@ -37,11 +37,11 @@ async function investigate(title) {
 const listDrafts = (html) => [...html.matchAll(/name="(?:impact|status|next_step)" value="([^"]*)"/g)].map(([, text]) => text);
 const stripTags = (html) => html.replaceAll(/<[^>]*>/g, "");
 
-test("a cause that is recorded later changes neither the title nor the drafted status", async () => {
+test("the title and the drafted status name the cause", async () => {
   const { readPage } = await investigate("Titled");
   const page = await readPage();
-  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${TRIGGER} (H-1).`);
-  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${TRIGGER}. H-1`));
+  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1).`);
+  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${CAUSE}. H-1`));
 });
 
 test("a draft that extends the status shows only what it adds", async () => {
@@ -84,12 +84,12 @@ test("a status whose hypothesis was ruled out says so, and its new draft ends th
   await send("write-stand", { text: listDrafts(await readSummary())[1] });
   await record("The volume is attached.", "rules_out", "H-1");
   const summary = await readSummary();
-  assert.match(stripTags(summary), new RegExp(`Out of date: “${TRIGGER}” was ruled out on `));
+  assert.match(stripTags(summary), new RegExp(`Out of date: “${CAUSE}” was ruled out on `));
   const { warnings, incident } = await call("/briefing");
   assert.match(warnings[0], /^`summary`: H-1 was ruled out on /);
   assert.match(incident.summary_warning, /^H-1 was ruled out on /);
   const draft = listDrafts(summary)[1];
-  assert.equal(draft, `H-1 was ruled out: “${TRIGGER}”. No hypothesis is leading.`);
+  assert.equal(draft, `H-1 was ruled out: “${CAUSE}”. No hypothesis is leading.`);
   await send("write-stand", { text: draft });
   assert.doesNotMatch(await readSummary(), /Out of date/);
 });

@@ -68,6 +68,7 @@ test("a hypothesis is edited, marked as the root cause and ruled out on its own 
   await main.locator("s", { hasText: "whole batches are re-sent" }).waitFor();
 
   await main.getByRole("link", { name: "Mark as root cause" }).click();
+  await dialog(page).getByLabel("A root cause together with H-5").check();
   await submitDialog(dialog(page), "Mark as root cause");
   await main.getByText("Root cause", { exact: true }).waitFor();
 
