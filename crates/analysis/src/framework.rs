@@ -7,6 +7,7 @@
 //!   and the windows to analyze. `places` finds the environment of a scope in logs and traces.
 
 pub(crate) mod baseline;
+pub(crate) mod derived;
 pub mod excerpts;
 pub(crate) mod membership;
 pub mod metric_lookup;

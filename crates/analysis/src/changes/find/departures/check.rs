@@ -118,8 +118,8 @@ impl<'a> Check<'a> {
 
     fn write_values(&self, filter: &str, grid: Grid) -> String {
         let selector = select(self.form.metric, &join_matchers(filter, &self.form.matchers));
-        if let Some(idle) = &self.form.handler_idle {
-            idle.write_share(&selector, &grid.sample(&selector), grid.figure_secs())
+        if let Some(derived) = &self.form.derived {
+            derived.write_figure(&selector, &grid.sample(&selector), grid.figure_secs())
         } else if self.normal.expect == Expectation::NoIncrease {
             format!("rate({selector}[{}s])", grid.figure_secs())
         } else {

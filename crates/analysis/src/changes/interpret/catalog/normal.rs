@@ -4,8 +4,8 @@ use super::{Limit, Unit};
 use crate::changes::fetch::departure::Concern;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::join_matchers;
+use crate::framework::derived::{Derivation, DerivedMetric};
 use evidence::display::format_value;
-use evidence::kafka::HandlerIdleMetric;
 use evidence::telemetry::spellings::list_spellings;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -16,10 +16,8 @@ pub(in crate::changes) struct Normal {
     /// Metrics or JMX beans, each with optional matchers in braces. Their case does not matter.
     #[serde(default)]
     names: Vec<Limit>,
-    /// Whether it is the idle share of Kafka's request handlers. That signal needs no `names`, because
-    /// the request path knows its forms.
-    #[serde(default)]
-    is_handler_idle: bool,
+    /// Replaces `names` for a figure whose forms an analysis of its own system knows.
+    derived: Option<Derivation>,
     pub concern: Concern,
     #[serde(default)]
     pub expect: Expectation,
@@ -73,7 +71,7 @@ pub(in crate::changes) enum Figure {
 pub(in crate::changes) struct Form<'a> {
     pub metric: &'a str,
     pub matchers: String,
-    pub handler_idle: Option<HandlerIdleMetric>,
+    pub derived: Option<DerivedMetric>,
 }
 
 /// The metrics of a source, by their names in lower case and without dots.
@@ -96,15 +94,15 @@ impl<'a> MetricNames<'a> {
 impl Normal {
     /// The best form that the source has.
     pub fn find_form<'a>(&self, available: &MetricNames<'a>) -> Option<Form<'a>> {
-        if self.is_handler_idle {
-            let idle = HandlerIdleMetric::choose(available.0.values().copied())?;
-            let metric = available.find(idle.name())?;
-            return Some(Form { metric, matchers: idle.write_matcher(), handler_idle: Some(idle) });
+        if let Some(derivation) = self.derived {
+            let derived = derivation.choose_metric(available.0.values().copied())?;
+            let metric = available.find(derived.name())?;
+            return Some(Form { metric, matchers: derived.write_matcher(), derived: Some(derived) });
         }
         self.names.iter().find_map(|Limit { metric, when }| {
             let matchers = String::from(when.clone());
             let find = |name: &str, matchers: String| {
-                Some(Form { metric: available.find(name)?, matchers, handler_idle: None })
+                Some(Form { metric: available.find(name)?, matchers, derived: None })
             };
             let spellings = list_spellings(metric);
             if spellings.is_empty() {
