@@ -169,8 +169,8 @@ pub struct PatternRow {
     pub exception: String,
     pub frame: String,
     pub current: Tally,
-    /// If the count is zero, `first` says from when on the pattern was sought, and `last` is the time of
-    /// its latest line before the baseline.
+    /// If the count is zero and the days before were searched, `first` is the start of that search, and
+    /// `last` is the time of the latest line that it found.
     pub baseline: Tally,
     /// `None` without a baseline.
     pub change: Option<Change>,
@@ -206,8 +206,11 @@ impl PatternRow {
         if let Some(last) = self.baseline.last {
             return Some(format!("also logged {} earlier", format_since(last)));
         }
-        let since = self.baseline.first.filter(|since| since.plus_secs(NEW_AFTER_SECS) > began)?;
-        Some(format!("compared with only the {} before", format_since(since)))
+        let Some(since) = self.baseline.first else {
+            return Some("earlier days not searched".to_owned());
+        };
+        (since.plus_secs(NEW_AFTER_SECS) > began)
+            .then(|| format!("compared with only the {} before", format_since(since)))
     }
 }
 

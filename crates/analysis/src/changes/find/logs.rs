@@ -310,10 +310,6 @@ async fn to_leads(
             if is_declining(&pattern) { vec![pattern] } else { members.split(pattern, window) };
         for (position, mut pattern) in parts.into_iter().enumerate() {
             mask_pattern(&mut pattern);
-            // A part of a known pattern was sought only in the baseline.
-            if pattern.is_absent_from_baseline() && windows.baseline.start < window.start {
-                pattern.baseline.first.get_or_insert(windows.baseline.start);
-            }
             let service = pattern.services.first().filter(|_| position > 0);
             let key = to_key(&format!("{} {key}", service.map_or("", String::as_str)));
             for service in &mut pattern.services {

@@ -97,7 +97,11 @@ impl Normal {
         if let Some(derivation) = self.derived {
             let derived = derivation.choose_metric(available.0.values().copied())?;
             let metric = available.find(derived.name())?;
-            return Some(Form { metric, matchers: derived.write_matcher(), derived: Some(derived) });
+            return Some(Form {
+                metric,
+                matchers: derived.write_matcher(),
+                derived: Some(derived),
+            });
         }
         self.names.iter().find_map(|Limit { metric, when }| {
             let matchers = String::from(when.clone());
