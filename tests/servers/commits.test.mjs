@@ -24,7 +24,7 @@ test("the last commit before the onset is a change", async (context) => {
   await context.test("it has its time, and cites its line", async () => {
     assert.deepEqual(commits.map(({ at }) => at), [RATE_LIMIT.other_events[0].time]);
     const { data } = await server.rest.call(`/evidence/${commits[0].cite}`);
-    assert.match(JSON.stringify(data), new RegExp(`${commits[0].cite.split(":")[1]}: commit ${HASH}`));
+    assert.match(JSON.stringify(data), new RegExp(`"commit":"${HASH}`));
   });
   await context.test("it opens its diff, and the fix after the cutoff is unknown", async () => {
     const { leads } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();

@@ -70,7 +70,7 @@ test("a Prometheus that others share", async (context) => {
     const { reading, problem } = await load(incident, "kafka-reading?analysis=leadership&moment=Now");
     return reading?.headline ?? (!problem?.includes("Still querying") && problem);
   });
-  const OWN_CLUSTER = /^orders-3\S* is missing.* 90 partitions/;
+  const OWN_CLUSTER = /^orders-3\S* has been missing.* 90 partitions/;
 
   for (const label of ["job", "cluster_name"]) {
     await context.test(`the label ${label} tells two Kafka clusters apart`, async () => {

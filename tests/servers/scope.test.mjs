@@ -134,9 +134,11 @@ for (const [part, text, remaining] of [
   ["place", "prod", ["billing", "data", "shop", "team-1"]],
 ]) {
   test(`a redacted ${part} is neither sent nor stored again, and a change of the scope drops it`, async () => {
-    const slug = await open("Hidden");
-    await change(ada, slug, { "members[]": select("billing") });
-    await ada.send("redact", { slug, text, why: "It is a code name." });
+    const opened = await open("Hidden");
+    await change(ada, opened, { "members[]": select("billing") });
+    await ada.send("redact", { slug: opened, text, why: "It is a code name." });
+    // The title names the place, so its redaction also changes the incident's address.
+    const slug = part === "place" ? "hidden-namespace-shop-env-redacted" : opened;
     const form = await (await ada.get(`/rpc/scope-form?slug=${slug}`)).text();
     const lines = await settle(slug);
     assert.equal(lines.elsewhere, "");

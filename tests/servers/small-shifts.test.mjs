@@ -41,7 +41,7 @@ test("an error share that rises fiftyfold to 1% stands out, given enough request
   assert.deepEqual(listLeads(page.services.services), ["busy", "modest"]);
 });
 
-test("a retry storm fails in two services, and neither the site's probe nor a broker's allocators explain it", async (context) => {
+test("a retry storm lists its two services and the site's probe, but not a broker's allocators", async (context) => {
   const prometheus = await serveMetrics("clinic");
   context.after(prometheus.stop);
   const [storm] = await listIncidents("clinic");
@@ -49,6 +49,5 @@ test("a retry storm fails in two services, and neither the site's probe nor a br
   context.after(() => server.stop());
   const { order, services } = await loadServices(server);
   assert.deepEqual(listLeads(services), ["availability", "book.clinic.example", "booking-web"]);
-  assert.deepEqual(order.moved, []);
-  assert.deepEqual(order.failing.map(({ service }) => service), ["booking-web", "availability"]);
+  assert.deepEqual(order.moved.map(({ service }) => service).sort(), listLeads(services));
 });

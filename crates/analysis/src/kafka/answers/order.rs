@@ -168,9 +168,8 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
         fault == Fault::LostBroker || fault == Fault::Skew && signal.ended.is_some();
     match signal.kind {
         _ if fault == Fault::Playbook => false,
-        SignalKind::Down if name == "up" => {
-            is_of_leaders && (answer.service.contains("kafka") || illustrates(signal, line))
-        }
+        _ if illustrates(signal, line) => true,
+        SignalKind::Down if name == "up" => is_of_leaders && answer.service.contains("kafka"),
         _ if !name.contains("kafka") => false,
         _ if signal.is_guess || is_own => true,
         SignalKind::Errors if fault == Fault::RefusedWrites => true,
