@@ -40,7 +40,7 @@ pub(crate) use course::QUERY_TIMEOUT;
 pub(crate) use kept_steps::KeptSteps;
 pub(crate) use ongoing::{is_ongoing, may_fail_until};
 pub(crate) use pace::ReadingPaces;
-pub(crate) use rules::{describe_rule, fit_event, write_survey};
+pub(crate) use rules::{ask_at, describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
 
 use crate::tasks::Tasks;

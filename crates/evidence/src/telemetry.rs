@@ -52,9 +52,9 @@ pub(crate) use spans::reading::{
     is_failed_response, is_name_key,
 };
 pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
+pub use subject::{describe_blind_alert, list_reported_services, name_subject};
 #[cfg(feature = "readers")]
 pub(crate) use subject::{find_subject, list_places};
-pub use subject::{list_reported_services, name_subject};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::VERSION_WORDS;

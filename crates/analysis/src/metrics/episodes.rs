@@ -3,10 +3,11 @@
 //! # Method
 //!
 //! 1. `survey` asks once which series a rule read when it fired. With `scope`, that narrows the rule
-//!    to the workload and cluster of its alerts.
+//!    to the workload and cluster of its alerts. The time before the fault shows which of its tests is
+//!    the `symptom`, and which `states` are healthy.
 //! 2. `query` writes one query for all rules. For each, it asks whether the alert fires, whether the
 //!    `comparison` holds without its guards, whether the newest samples fail, and whether the data and
-//!    the traffic go on. If the limit can move, `movement` adds the metric's level.
+//!    the traffic go on. `proof` says what else a recovery needs.
 //! 3. `steps` turns the result into one observation for each step.
 //! 4. `advance` carries the rule's history through those observations. A reading therefore needs only
 //!    the time since the last one, however old the incident is.
@@ -23,16 +24,19 @@ mod advance;
 mod comparison;
 mod joins;
 mod lookback;
-mod movement;
+mod proof;
 mod query;
 mod ranges;
 mod scope;
+mod states;
 mod steps;
 mod survey;
+mod symptom;
 
 pub use evidence::telemetry::is_place_label;
 pub use joins::tolerate_duplicates;
 pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
 pub use scope::{add_labels, identify_rule, is_exporter_label, widens_rule};
+pub use states::StateSurvey;
 pub use survey::{RuleMetric, Survey};

@@ -127,6 +127,11 @@ impl FirstLook {
         timing.hidden_secs = lookback_secs;
 
         let turn = self.wait_for_turn(&rule.target.source, Lane::Charts).await?;
+        if self.engine.sources.is_live_source(&rule.target.source)
+            && let Some(condition) = self.put_symptom_first(&rule).await
+        {
+            rule.condition = condition;
+        }
         let mut labels = self.find_own_labels(&turn, &rule).await?;
         if let Some(condition) = self.separate_clusters(&rule, &labels).await {
             rule.condition = condition;

@@ -7,7 +7,7 @@
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
 use crate::failed;
-use crate::following::{describe_rule, fit_event, write_survey};
+use crate::following::{ask_at, describe_rule, fit_event, write_survey};
 use crate::queries::peek::Reader;
 use crate::queries::targets::{SourceFacts, Target};
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels};
@@ -87,6 +87,17 @@ impl FirstLook {
         survey.separate_clusters(&result.ok()?).then(|| survey.write_condition())
     }
 
+    /// The condition with its symptom as the first test. `None` unless it has several.
+    pub(super) async fn put_symptom_first(&self, rule: &Rule) -> Option<String> {
+        let Target { stream, source, .. } = &rule.target;
+        let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?;
+        let earlier = survey.find_time_before_fault(self.firing.started, rule.hold_secs);
+        let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
+        let query = ask_at(survey.write_symptom_query()?, earlier);
+        survey.put_symptom_first(&self.engine.peek_series(reader, query).await.ok()?);
+        Some(survey.write_condition())
+    }
+
     pub(super) async fn find_rule(&self) -> Result<Rule, Skip> {
         let mut targets = self.list_targets().await;
         targets.retain(|target| self.may_have_rule(target));
@@ -121,7 +132,7 @@ impl FirstLook {
         let mut problem = Skip::because(match (&self.firing.expression, &self.firing.source) {
             (Some(_), None) => "it is not known which source the alert's expression is for",
             _ => {
-                "the alert's expression was not found on a source (VictoriaMetrics lists the rules of vmalert only with -vmalert.proxyURL)"
+                "the alert's expression was not found on a source, and it has no annotation “expression”"
             }
         });
         while let Some(listed) = lists.next().await {

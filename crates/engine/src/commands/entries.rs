@@ -337,6 +337,7 @@ impl Engine {
         let amend = |events: &mut Vec<Event>| {
             if let Some(notification) = &notification {
                 notification.keep_reported_starts(events);
+                notification.keep_end_reasons(events);
             }
         };
         for (index, commands) in writes.iter().enumerate() {

@@ -10,7 +10,9 @@ use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
-use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule, widens_rule};
+use analysis::metrics::episodes::{
+    RuleMetric, StateSurvey, Survey, add_labels, identify_rule, widens_rule,
+};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
@@ -136,6 +138,13 @@ impl AlertFollower {
         let mut survey =
             survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
         let reader = Reader { ledger, who, stream: &target.stream, source: &target.source };
+        let before_fault = survey.find_time_before_fault(rule.first_fired, rule.hold_secs);
+        // Without an answer, a first test that always held makes the rule ask for a confirmation.
+        if let Some(text) = survey.write_symptom_query()
+            && let Ok(earlier) = self.host.peek_series(reader, ask_at(text, before_fault)).await
+        {
+            survey.put_symptom_first(&earlier);
+        }
         let mut result =
             self.host.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         if survey.separate_clusters(&result) {
@@ -150,6 +159,14 @@ impl AlertFollower {
             let down = self.host.peek_series(reader, ask_at(text, rule.last_added)).await?;
             Survey::ignore_down_targets(query, &down);
             result.extend(down);
+        }
+        if let Some(query) = &mut query
+            && let Some(states) = StateSurvey::new(query)
+        {
+            let asked = ask_at(states.write_query(), before_fault);
+            let earlier = self.host.peek_series(reader, asked).await?;
+            query.other_state = states.conclude(&earlier);
+            result.extend(earlier);
         }
         rule.query = query.filter(|query| copies_safe_names(query, &result, &safe, &recorded));
         let Some(RuleQuery { own_labels, .. }) = &rule.query else { return Ok(rule) };
@@ -235,7 +252,7 @@ pub(crate) fn write_survey(survey: &Survey, fired: Micros) -> Query {
     ask_at(survey.write_query(), fired)
 }
 
-fn ask_at(text: String, at: Micros) -> Query {
+pub(crate) fn ask_at(text: String, at: Micros) -> Query {
     Query { ask: QuerySpec::promql_instant(text), window: Window { start: at, end: at } }
 }
 

@@ -20,6 +20,7 @@ pub(crate) struct Identity {
     pub fingerprint: String,
     /// Unparsed, because routing does not need them and they can fill a whole request.
     labels: Option<Box<RawValue>>,
+    annotations: Option<Box<RawValue>>,
     status: String,
     starts_at: String,
     #[serde(deserialize_with = "read_text")]
@@ -36,6 +37,18 @@ impl Identity {
     pub fn parse_labels(&self) -> BTreeMap<String, String> {
         let labels = self.labels.as_ref();
         labels.and_then(|labels| serde_json::from_str(labels.get()).ok()).unwrap_or_default()
+    }
+
+    /// Why Grafana resolved the alert, if that was not for its condition.
+    pub fn find_end_reason(&self) -> Option<String> {
+        #[derive(Deserialize)]
+        struct Annotations {
+            grafana_state_reason: String,
+        }
+        let annotations = self.annotations.as_ref().filter(|_| self.is_resolved())?;
+        let reason =
+            serde_json::from_str::<Annotations>(annotations.get()).ok()?.grafana_state_reason;
+        (!reason.is_empty()).then_some(reason)
     }
 
     pub fn is_firing(&self) -> bool {

@@ -155,6 +155,16 @@ pub(crate) fn list_places(labels: &[(String, String)]) -> impl Iterator<Item = S
     labels.iter().filter(is_place).map(|(label, value)| SubjectPart { noun: label, label, value })
 }
 
+/// What has happened, if the alert is one that Grafana sends when it cannot evaluate a rule. Such an alert
+/// has the annotations of that rule, although its fault may not exist.
+pub fn describe_blind_alert(name: &str) -> Option<&'static str> {
+    match name {
+        "DatasourceNoData" => Some("An alert rule has no data"),
+        "DatasourceError" => Some("An alert rule could not be evaluated"),
+        _ => None,
+    }
+}
+
 /// Whether the label names the exporter that reported a series, instead of what it measures.
 fn names_exporter(label: &str, value: &str) -> bool {
     TARGET_LABELS.contains(&label)

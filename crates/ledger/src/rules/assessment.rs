@@ -40,7 +40,7 @@ pub enum Judgement {
     NoData,
     /// Most of the traffic has gone, so fewer failures prove nothing.
     LostTraffic,
-    /// The alert cleared, and its metric does not show why.
+    /// The alert cleared or its metric improved, but that proves nothing about the fault.
     Inconclusive,
     /// The fault returned after a pause that was no longer than its earlier ones.
     UsualPause,
@@ -229,7 +229,9 @@ impl Assessment {
     /// recovery has not lasted.
     pub fn name_verdict(&self) -> String {
         use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
+        let has_cleared = self.rules.as_ref().is_none_or(|rules| rules.doubt.is_some());
         let ending = match self.judgement {
+            Judgement::Inconclusive if !has_cleared => return "Cannot tell".to_owned(),
             Recovered if self.find_quiet().is_some() => return "Quiet, not yet proven".to_owned(),
             Recovered if self.failed_again_at.is_some() => " for a time",
             Improved | NoEffect | StillFailing | Worse if !self.is_settled() => " so far",

@@ -10,6 +10,7 @@
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
 //! - `background` puts those two into words.
 //! - `level` records the level on a chart that stands in for a rule.
+//! - `notifications` gives the episodes of a rule that cannot be read.
 //! - `verdict` says what the rules did after an action.
 //!
 //! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
@@ -21,6 +22,7 @@ mod history;
 mod lanes;
 mod level;
 mod lookback;
+mod notifications;
 mod recurrence;
 mod rule;
 mod set_aside;
@@ -33,6 +35,7 @@ pub use history::{Episode, Histories, History, Progress, RuleStatus};
 pub use lanes::{Lane, Lanes};
 pub use level::{ChartLevel, Crossings, LevelChoice, Side};
 pub use lookback::{Lookback, Shortfall};
+pub use notifications::record_end_reason;
 pub use recurrence::{Quiet, Recurrence};
 pub use rule::{AlertRule, LabelValues, RuleQuery, Symptom, UnassignedAlert};
 pub use set_aside::SetAside;

@@ -8,6 +8,7 @@
 //! episode is over. It takes the pause that ends an episode from [`find_min_pause_us`], as that
 //! function's callers do.
 
+use super::proof::Proof;
 use super::query::Member;
 use super::steps::{Observation, Reading};
 use evidence::time::{Micros, find_min_pause_us};
@@ -47,6 +48,8 @@ pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading)
         let delay_secs = reading.measure_delay(&history.progress).unwrap_or(0);
         history.progress.delay_secs = history.progress.delay_secs.max(delay_secs);
     }
+    history.needs_confirmation =
+        member.proof == Proof::Confirmation || history.progress.is_comparison_usual;
     let interval_secs = reading.find_interval();
     let mut follower = Follower {
         history,
@@ -103,9 +106,14 @@ impl Follower<'_> {
         let mut doubt = None;
         if let Some(open) = self.history.episodes.pop_if(|last| last.cleared.is_none()) {
             self.note_alert(seen);
-            let is_unmoved = self.note_metric(seen, blindness.is_some());
-            let updated = self.update_episode(open, seen, is_unmoved);
-            doubt = self.find_doubt(seen, is_unmoved).filter(|_| updated.awaits_metric());
+            self.note_metric(seen, blindness.is_some());
+            let objection = self.find_objection(seen);
+            if objection.is_some() {
+                self.history.progress.unmoved_until = Some(seen.secs);
+            }
+            let updated = self.update_episode(open, seen, objection.is_some());
+            doubt = seen.is_beyond_limit.then_some(Doubt::StillFailing).or(objection);
+            doubt = doubt.filter(|_| updated.awaits_metric());
             self.history.episodes.push(updated);
         }
         self.conclude_step(seen, blindness, doubt);
@@ -252,7 +260,7 @@ impl Follower<'_> {
         if unconfirmed.is_none() {
             progress.traffic = self.reading.find_usual_traffic(progress.onset, secs);
             progress.first_traffic = progress.traffic;
-            (progress.failing_level, progress.failing_steps) = (None, 0);
+            progress.highest_reference = None;
         }
         progress.has_alerts = false;
         let earlier_end = unconfirmed.and_then(|earlier| earlier.alert_ended);
@@ -269,17 +277,12 @@ impl Follower<'_> {
         }
     }
 
-    /// Returns whether the metric is within its limit only because that has moved.
-    fn note_metric(&mut self, seen: Observation, is_blind: bool) -> bool {
+    fn note_metric(&mut self, seen: Observation, is_blind: bool) {
         let progress = &mut self.history.progress;
-        let level = self.reading.measure_level(seen.secs, self.confirming_secs);
         if seen.is_beyond_limit {
             progress.beyond_until = Some(seen.secs);
-            if let Some(level) = level {
-                progress.failing_steps = progress.failing_steps.saturating_add(1);
-                let mean = progress.failing_level.get_or_insert(level);
-                *mean += (level - *mean) / f64::from(progress.failing_steps);
-            }
+            progress.highest_reference =
+                progress.highest_reference.into_iter().chain(seen.reference).reduce(f64::max);
         }
         // Retries can raise the traffic of an outage, so the usual one never exceeds that at its start.
         if seen.is_failing && !is_blind {
@@ -289,28 +292,27 @@ impl Follower<'_> {
             progress.traffic =
                 (progress.traffic + weight * (current - progress.traffic)).min(highest);
         }
-        let Some(check) = &self.member.movement else { return false };
-        let better = self.member.rule.metrics.last().map(|metric| metric.direction);
-        let is_unmoved = match level {
-            Some(level) => check.objects(level, progress, better),
-            None => check.objects_to_absence(progress),
-        };
-        if is_unmoved {
-            let lag_secs = check.settling_secs + self.confirming_secs - self.step_secs;
-            progress.unmoved_until = Some(seen.secs - lag_secs);
-        }
-        is_unmoved
     }
 
-    fn find_doubt(&self, seen: Observation, is_unmoved: bool) -> Option<Doubt> {
-        let Progress { beyond_until, unmoved_until, .. } = self.history.progress;
-        if seen.is_beyond_limit {
-            return Some(Doubt::StillFailing);
+    /// Why it is no recovery if the metric is within its limit at this step.
+    fn find_objection(&self, seen: Observation) -> Option<Doubt> {
+        let progress = &self.history.progress;
+        if self.history.needs_confirmation {
+            return Some(Doubt::Unproven);
         }
-        (is_unmoved && unmoved_until > beyond_until).then_some(Doubt::Unchanged)
+        // A lack of data has a status of its own, and keeps a stop that was already seen.
+        seen.sampled?;
+        if seen.is_in_other_state {
+            return Some(Doubt::OtherState);
+        }
+        if self.member.follows_level && progress.is_level_usual && !seen.has_level {
+            return Some(Doubt::DataMissing);
+        }
+        let Proof::ClearingBeside(reference) = &self.member.proof else { return None };
+        reference.may_have_eased(seen.reference, progress).then_some(Doubt::Unproven)
     }
 
-    fn update_episode(&self, mut episode: Episode, seen: Observation, is_unmoved: bool) -> Episode {
+    fn update_episode(&self, mut episode: Episode, seen: Observation, is_doubted: bool) -> Episode {
         let progress = &self.history.progress;
         let Progress { failing_until, unknown_from, unknown_until, .. } = *progress;
         // Only samples that were scraped after a time can show that nothing has failed since.
@@ -325,10 +327,10 @@ impl Follower<'_> {
         let last_alerting = progress.alerting_until.or(progress.held_until).unwrap_or(seen.secs);
         // An alert can outlast its comparison by minutes, as under `keep_firing_for`.
         let last_beyond = progress.beyond_until.filter(is_own).unwrap_or(last_alerting);
-        let last_unmoved = progress.unmoved_until.filter(|secs| *secs > last_beyond);
+        let last_doubted = progress.unmoved_until.filter(|secs| *secs > last_beyond);
         // If the comparison outlasts its range, the newest samples have missed what it sees.
         let earliest = episode.began.secs().max(last_beyond - self.range_secs - RESTART_SECS);
-        let last_failing = failing_until.filter(|secs| *secs >= earliest).max(last_unmoved);
+        let last_failing = failing_until.filter(|secs| *secs >= earliest).max(last_doubted);
         let last_held = last_alerting.max(last_beyond);
 
         let has_bursts = progress.pause_count >= MIN_PAUSES;
@@ -338,7 +340,7 @@ impl Follower<'_> {
         if episode.alert_ended.is_none() && is_sampled_until(last_alerting + self.confirming_secs) {
             episode.alert_ended = Some(Micros::from_secs(last_alerting + self.step_secs));
         }
-        if is_unmoved {
+        if is_doubted {
             episode.stopped = None;
         } else if is_quiet_since(last_held, self.confirming_secs) {
             let stopped = last_failing.unwrap_or(last_beyond);

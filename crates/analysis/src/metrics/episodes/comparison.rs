@@ -1,11 +1,11 @@
-//! Finds the comparison that a rule's chart shows, and whether its limit can move.
+//! Finds the comparison that a rule's chart shows.
 //!
 //! A rule clears without a recovery if a guard applies, as in `errors > 5 unless maintenance == 1`, or
 //! if its limit follows the fault, as in `latency > 3 * (latency offset 1h)`.
 
 use super::ranges::{find_shortest_window, measure_range, remove_recorded_range};
 use evidence::query::promql::{find_threshold, find_wrapped, parse, remove_threshold, selectors};
-use promql_parser::parser::token::{T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_NEQ};
+use promql_parser::parser::token::{T_LAND, T_LOR, T_LUNLESS, T_SUB};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, Offset, VectorSelector};
 
@@ -20,32 +20,6 @@ impl Comparison {
     pub fn of(condition: &Expr) -> Self {
         let expr = remove_guards(condition);
         Self { has_guard: expr != *condition, expr }
-    }
-}
-
-/// What a rule compares its metric with.
-pub(super) enum Limit {
-    /// A number, or the metric's peer. Crossing it is itself a movement of the metric.
-    Fixed,
-    /// Another metric, such as a capacity. It holds the rule's own metric.
-    OtherMetric(Expr),
-    /// The past of the metric, which it holds without that past.
-    OwnPast(Expr),
-}
-
-impl Limit {
-    /// `comparison` has no guards.
-    pub fn of(comparison: &Expr) -> Self {
-        if let Some(present) = find_present_operand(comparison) {
-            return Self::OwnPast(present.clone());
-        }
-        if let Some(metric) = find_metric_with_recorded_limit(comparison) {
-            return Self::OtherMetric(metric.clone());
-        }
-        if !has_other_metric(comparison) {
-            return Self::Fixed;
-        }
-        find_charted_metric(comparison).map_or(Self::Fixed, Self::OtherMetric)
     }
 }
 
@@ -76,7 +50,7 @@ pub(super) fn remove_guards(condition: &Expr) -> Expr {
 
 /// A band such as `used > 0.9 < 1` also clears when its fault gets worse, so one limit is a guard. That
 /// is the second, unless the first is zero or precedes the metric, as in `3 <= days < 20`. After a wrong
-/// choice, the comparison also holds before the fault, and the metric's movement decides.
+/// choice, the comparison also holds before the fault, and so a person must confirm the recovery.
 fn remove_far_limit(band: &Expr) -> Option<Expr> {
     let Expr::Binary(second) = band else { return None };
     let Expr::Binary(first) = &*second.lhs else { return None };
@@ -120,53 +94,14 @@ fn is_guarded(binary: &BinaryExpr) -> bool {
     [T_LAND, T_LUNLESS].contains(&binary.op.id()) && is_test(&binary.lhs)
 }
 
-fn is_test(expr: &Expr) -> bool {
+pub(super) fn is_test(expr: &Expr) -> bool {
     let text = expr.to_string();
     remove_threshold(&text, &[]).is_some_and(|metric| metric != text) || text.starts_with("absent")
 }
 
-/// The left side of `latency > latency:upper_band`. Two plain series are otherwise taken as peers, but
-/// a recording rule may compute its series from the fault itself.
-fn find_metric_with_recorded_limit(comparison: &Expr) -> Option<&Expr> {
-    match comparison {
-        Expr::Paren(paren) => find_metric_with_recorded_limit(&paren.expr),
-        Expr::Binary(binary) if binary.op.id() == T_LOR => {
-            find_metric_with_recorded_limit(&binary.lhs)
-        }
-        Expr::Binary(binary) if binary.op.is_comparison_operator() => {
-            let (Expr::VectorSelector(_), Expr::VectorSelector(limit)) =
-                (&*binary.lhs, &*binary.rhs)
-            else {
-                return None;
-            };
-            let is_ordering = ![T_EQLC, T_NEQ].contains(&binary.op.id());
-            (is_ordering && limit.name.as_ref()?.contains(':')).then_some(&binary.lhs)
-        }
-        _ => None,
-    }
-}
-
-fn has_other_metric(comparison: &Expr) -> bool {
-    match comparison {
-        Expr::Paren(paren) => has_other_metric(&paren.expr),
-        Expr::Binary(binary) if binary.op.is_set_operator() => {
-            has_other_metric(&binary.lhs) || has_other_metric(&binary.rhs)
-        }
-        Expr::Binary(binary) if binary.op.is_comparison_operator() => {
-            let sides = [&*binary.lhs, &*binary.rhs];
-            // The chart shows the difference of two peers, such as wanted and ready replicas.
-            let are_peers = [T_EQLC, T_NEQ].contains(&binary.op.id())
-                || sides.iter().all(|side| matches!(side, Expr::VectorSelector(_)));
-            let reads_metrics = sides.iter().all(|side| !selectors(side).is_empty());
-            reads_metrics && !are_peers && find_threshold(comparison).is_none()
-        }
-        _ => false,
-    }
-}
-
 /// The innermost operand that an operation relates to the same series at an earlier time, or over a
 /// longer one.
-fn find_present_operand(expr: &Expr) -> Option<&Expr> {
+pub(super) fn find_present_operand(expr: &Expr) -> Option<&Expr> {
     match expr {
         Expr::Paren(paren) => find_present_operand(&paren.expr),
         Expr::Unary(unary) => find_present_operand(&unary.expr),
@@ -182,24 +117,19 @@ fn find_present_operand(expr: &Expr) -> Option<&Expr> {
 
 fn choose_present_side(binary: &BinaryExpr) -> Option<&Expr> {
     let (left, right) = (&*binary.lhs, &*binary.rhs);
-    let right_series = list_series(right);
-    let shares_series = list_series(left).iter().any(|series| right_series.contains(series));
     let (left_secs, right_secs) = (measure_reach(left), measure_reach(right));
     let present = if left_secs < right_secs { left } else { right };
-    let has_baseline = shares_series && left_secs != right_secs && !binary.op.is_set_operator();
-    Some(present).filter(|side| {
-        has_baseline && side.value_type() == ValueType::Vector && !is_raw_counter(side)
-    })
+    // `restarts - restarts offset 10m` is an increase, and its counter has no normal level.
+    let is_increase = binary.op.id() == T_SUB && measure_range(left) + measure_range(right) == 0;
+    let has_baseline = shares_series(binary) && left_secs != right_secs && !is_increase;
+    Some(present).filter(|side| has_baseline && side.value_type() == ValueType::Vector)
 }
 
-/// `restarts_total - restarts_total offset 10m` is an increase, and its counter has no normal level. A
-/// position in a log, such as a Kafka offset, is a counter too.
-fn is_raw_counter(expr: &Expr) -> bool {
-    let is_counter = |selector: &VectorSelector| {
-        let name = selector.name.as_deref().unwrap_or_default();
-        ["_total", "_count", "offset"].iter().any(|ending| name.ends_with(ending))
-    };
-    measure_range(expr) == 0 && selectors(expr).iter().all(is_counter)
+/// Whether it calculates with the same series on both sides, at whatever times.
+pub(super) fn shares_series(binary: &BinaryExpr) -> bool {
+    let right_series = list_series(&binary.rhs);
+    !binary.op.is_set_operator()
+        && list_series(&binary.lhs).iter().any(|series| right_series.contains(series))
 }
 
 /// The selectors of the expression, without anything that says which time they read.
@@ -259,29 +189,8 @@ mod tests {
             ("job:x:rate5m / job:x:rate1h < 0.5", "job:x:rate5m"),
         ];
         for (comparison, metric) in cases {
-            let Limit::OwnPast(found) = Limit::of(&parse(comparison).unwrap()) else {
-                panic!("{comparison} has a baseline");
-            };
-            assert_eq!(found.to_string(), metric);
-        }
-    }
-
-    #[test]
-    fn other_limits_are_fixed_unless_they_are_a_metric() {
-        let find_limit = |comparison| Limit::of(&parse(comparison).unwrap());
-        assert!(matches!(find_limit("sessions > 0.8 * max_sessions"), Limit::OtherMetric(_)));
-        for band in ["latency > latency:upper", "(latency > x:upper) or (latency < x:lower)"] {
-            let Limit::OtherMetric(metric) = find_limit(band) else { panic!("{band}") };
-            assert_eq!(metric.to_string(), "latency");
-        }
-        for comparison in [
-            "rate(errors[5m]) / rate(calls[5m]) > 0.05",
-            "rate(errors[1h]) > 1 and rate(errors[5m]) > 1",
-            "wanted > ready",
-            "restarts_total - restarts_total offset 10m >= 1",
-            "group_current_offset - group_current_offset offset 5m == 0",
-        ] {
-            assert!(matches!(find_limit(comparison), Limit::Fixed), "{comparison}");
+            let comparison = parse(comparison).unwrap();
+            assert_eq!(find_present_operand(&comparison).unwrap().to_string(), metric);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::advance::advance;
 use super::comparison::Comparison;
-use super::movement::MovementCheck;
+use super::proof::Proof;
 use super::ranges::write_quick_condition;
 use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
@@ -19,9 +19,9 @@ use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery};
 const PART_LABEL: &str = "inquest_rule";
 const NAME_SEPARATOR: &str = ",";
 /// The first reading starts this long before the rule can have noticed the fault, for the normal level.
-const BASELINE_SECS: i64 = 1_800;
+pub(super) const BASELINE_SECS: i64 = 1_800;
 /// A rule with a longer range is assumed to notice a fault within this time.
-const MAX_NOTICE_SECS: i64 = 3_600;
+pub(super) const MAX_NOTICE_SECS: i64 = 3_600;
 /// Each reading repeats this much of the last one, which shows the scrape interval and the traffic.
 const OVERLAP_SECS: i64 = 600;
 /// The step for the hours in which nobody read the rule. Prometheus evaluates this often by default.
@@ -59,8 +59,10 @@ pub(super) enum Part {
     Traffic,
     /// The rule's metric.
     Level,
-    /// The metric of a [`MovementCheck`].
-    Movement,
+    /// What a [`Proof`] holds the metric against.
+    Reference,
+    /// Has a value while the failing state has given way to one that is not known to be healthy.
+    OtherState,
 }
 
 impl Part {
@@ -127,7 +129,9 @@ pub(super) struct Member {
     /// Whether the query has a [`Part::Failing`] for it, and a [`Part::Compared`].
     pub has_quick_form: bool,
     pub has_guard: bool,
-    pub movement: Option<MovementCheck>,
+    /// Whether every reading has a [`Part::Level`], and not only the first.
+    pub follows_level: bool,
+    pub proof: Proof,
 }
 
 /// The rules that one query reads.
@@ -212,9 +216,17 @@ impl Batch {
             return;
         }
         let comparison = parse(&query.condition).ok().as_ref().map(Comparison::of);
-        let movement = comparison.as_ref().and_then(MovementCheck::new);
-        let mut own = list_parts(rule, query, comparison.as_ref(), history.through.is_none());
-        own.extend(movement.as_ref().map(|check| (Part::Movement, check.text.clone())));
+        let proof = comparison.as_ref().map_or(Proof::Confirmation, |found| Proof::of(&found.expr));
+        let mut own = list_parts(rule, query, comparison.as_ref());
+        if let Proof::ClearingBeside(reference) = &proof {
+            own.push((Part::Reference, reference.text.clone()));
+        }
+        // The traffic already shows whether a metric of requests still has a value.
+        let has_traffic = own.iter().any(|(part, _)| matches!(part, Part::Traffic));
+        let level = write_level(rule);
+        let follows_level = level.is_some() && !has_traffic;
+        let level = level.filter(|_| follows_level || history.through.is_none());
+        own.extend(level.map(|text| (Part::Level, text)));
         if self.is_catching_up && !query.condition.contains("timestamp(") {
             for (part, text) in &mut own {
                 *text = estimate_timestamps(*part, text, history.progress.interval_secs);
@@ -238,7 +250,8 @@ impl Batch {
                 history: history.clone(),
                 has_quick_form,
                 has_guard,
-                movement,
+                follows_level,
+                proof,
             });
         }
     }
@@ -276,7 +289,8 @@ impl Batch {
                 history.progress.usual_hold_secs = reading.measure_usual_hold(healthy_end);
                 let before_onset = onset.unwrap_or(healthy_end).min(healthy_end);
                 history.progress.is_comparison_usual = reading.is_comparison_usual(before_onset);
-                history.progress.normal_level = reading.find_normal_level(before_onset);
+                history.progress.is_level_usual = reading.is_level_usual(before_onset);
+                history.progress.steady_reference = reading.find_steady_reference(before_onset);
                 history.normal = reading.find_normal(before_onset);
             }
             if !self.is_catching_up {
@@ -319,7 +333,6 @@ fn list_parts(
     rule: &AlertRule,
     query: &RuleQuery,
     comparison: Option<&Comparison>,
-    has_level: bool,
 ) -> Vec<(Part, String)> {
     // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
     let names = write_names(Scope::of_names(&rule.labels, &query.own_labels).list_names());
@@ -353,13 +366,17 @@ fn list_parts(
         parts.push((Part::Scraped, format!("max(timestamp({targets}))")));
         parts.push((Part::Down, format!("count({targets} == 0)")));
     }
-    if let Some(metric) = rule.metrics.last() {
-        let text = metric.ask.text();
-        parts.extend(write_request_rate(text).map(|rate| (Part::Traffic, format!("sum({rate})"))));
-        let worst = if metric.direction == Direction::Down { "max" } else { "min" };
-        parts.extend(has_level.then(|| (Part::Level, format!("{worst}({text})"))));
-    }
+    let rate = rule.metrics.last().and_then(|metric| write_request_rate(metric.ask.text()));
+    parts.extend(rate.map(|rate| (Part::Traffic, format!("sum({rate})"))));
+    parts.extend(query.other_state.clone().map(|text| (Part::OtherState, text)));
     parts
+}
+
+/// The worst series of the rule's metric.
+fn write_level(rule: &AlertRule) -> Option<String> {
+    let metric = rule.metrics.last()?;
+    let worst = if metric.direction == Direction::Down { "max" } else { "min" };
+    Some(format!("{worst}({})", metric.ask.text()))
 }
 
 #[cfg(test)]

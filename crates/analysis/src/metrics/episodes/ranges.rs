@@ -1,6 +1,6 @@
 //! Finds the quickest form of a rule, whose ranges may also be hidden in the names of recorded series.
 
-use super::comparison::Limit;
+use super::comparison::find_present_operand;
 use crate::metrics::recovery::shorten_ranges;
 use evidence::query::promql::{
     Threshold, edit_selectors, find_threshold, infer_firing_side, measure_lookback, selectors,
@@ -101,7 +101,7 @@ fn list_tests(condition: &Expr) -> Vec<&Expr> {
 /// The condition over the newest samples only. `None` if it has no quicker form than its own.
 pub(super) fn write_quick_condition(condition: &Expr) -> Option<String> {
     // A baseline over the newest samples would be the metric itself.
-    if matches!(Limit::of(condition), Limit::OwnPast(_)) {
+    if find_present_operand(condition).is_some() {
         return None;
     }
     let recorded = find_shortest_window(condition).map(RecordedName::list).unwrap_or_default();

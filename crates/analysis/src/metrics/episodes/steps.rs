@@ -44,6 +44,10 @@ pub(super) struct Observation {
     pub is_pending: bool,
     /// Whether the condition holds over the newest samples.
     pub is_failing: bool,
+    /// Whether the rule's metric has a value, as far as that was asked.
+    pub has_level: bool,
+    pub is_in_other_state: bool,
+    pub reference: Option<f64>,
     /// The time up to which all inputs have samples. `None` if one has ended, or a target is down.
     pub sampled: Option<i64>,
 }
@@ -87,7 +91,8 @@ pub(super) struct Reading {
     down: Values,
     traffic: Values,
     level: Values,
-    movement: Values,
+    reference: Values,
+    other_state: Values,
 }
 
 impl Scrapes {
@@ -142,7 +147,8 @@ impl Reading {
             down: read(Part::Down),
             traffic: read(Part::Traffic),
             level: read(Part::Level),
-            movement: read(Part::Movement),
+            reference: read(Part::Reference),
+            other_state: read(Part::OtherState),
         }
     }
 
@@ -177,6 +183,9 @@ impl Reading {
             is_firing,
             is_pending,
             is_failing: failing.map_or(is_beyond_limit, |failing| failing.contains_key(&secs)),
+            has_level: self.level.contains_key(&secs),
+            is_in_other_state: self.other_state.contains_key(&secs),
+            reference: self.reference.get(&secs).copied(),
             sampled: self.find_sampled(secs, &progress.transient_inputs),
         }
     }
@@ -226,7 +235,11 @@ impl Reading {
     /// Whether the charted comparison often held before the fault, while a guard kept the rule clear.
     pub fn is_comparison_usual(&self, healthy_end: Micros) -> bool {
         let Some(compared) = &self.compared else { return false };
-        let steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        let mut steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        // A guard can hide the first minutes of the fault.
+        if let Some(last_within) = steps.iter().rposition(|secs| !compared.contains_key(secs)) {
+            steps.truncate(last_within + 1);
+        }
         let beyond = steps.iter().filter(|secs| compared.contains_key(secs)).count();
         beyond as f64 > USUAL_COMPARISON_SHARE * steps.len() as f64
     }
@@ -243,26 +256,24 @@ impl Reading {
         lengths.iter().copied().max().filter(|_| lengths.len() >= MIN_USUAL_HOLDS).unwrap_or(0)
     }
 
-    pub fn find_normal(&self, healthy_end: Micros) -> Option<f64> {
-        self.find_healthy_median(&self.level, healthy_end)
+    /// Whether the rule's metric mostly had a value before the fault.
+    pub fn is_level_usual(&self, healthy_end: Micros) -> bool {
+        let steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        2 * steps.iter().filter(|secs| self.level.contains_key(secs)).count() > steps.len()
     }
 
-    /// The normal level of the metric whose movement is checked.
-    pub fn find_normal_level(&self, healthy_end: Micros) -> Option<f64> {
-        self.find_healthy_median(&self.movement, healthy_end)
-    }
-
-    /// The mean of that metric over the `length_secs` until `end`. `None` if it has no value at `end`.
-    pub fn measure_level(&self, end: i64, length_secs: i64) -> Option<f64> {
-        self.movement.get(&end)?;
-        let recent = self.movement.range(end - length_secs + 1..=end).map(|(_, level)| *level);
-        Some(recent.clone().sum::<f64>() / recent.count() as f64)
+    /// The level of the reference before the fault, if it never moved.
+    pub fn find_steady_reference(&self, healthy_end: Micros) -> Option<f64> {
+        let steps = self.list_healthy_steps(healthy_end);
+        let mut levels = steps.filter_map(|secs| self.reference.get(&secs).copied());
+        let first = levels.next()?;
+        levels.all(|level| level.total_cmp(&first).is_eq()).then_some(first)
     }
 
     /// The median before the fault, unless the metric was already climbing.
-    fn find_healthy_median(&self, values: &Values, healthy_end: Micros) -> Option<f64> {
+    pub fn find_normal(&self, healthy_end: Micros) -> Option<f64> {
         let steps = self.list_healthy_steps(healthy_end);
-        let mut levels = Vec::from_iter(steps.filter_map(|secs| values.get(&secs).copied()));
+        let mut levels = Vec::from_iter(steps.filter_map(|secs| self.level.get(&secs).copied()));
         let pairs = || levels.iter().zip(levels.iter().skip(1));
         let rises = pairs().filter(|(one, next)| next > one).count();
         let falls = pairs().filter(|(one, next)| next < one).count();

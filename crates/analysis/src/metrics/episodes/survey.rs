@@ -3,14 +3,15 @@
 //! The labels of an alert do not say that: a rule can add and overwrite labels, and a store of several
 //! clusters adds the cluster afterwards.
 
-use super::comparison::{Limit, find_charted_metric, remove_guards};
+use super::comparison::{find_charted_metric, find_present_operand, remove_guards};
 use super::joins::{has_join, tolerate_duplicates};
-use super::query::{Part, tag};
+use super::query::{BASELINE_SECS, MAX_NOTICE_SECS, Part, tag};
 use super::ranges::{
     find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
     write_quick_condition,
 };
 use super::scope::{Scope, exclude_values, is_exporter_label, write_names, write_selector};
+use super::symptom;
 use crate::metrics::recovery::{
     choose_live_sibling, fill_absent_errors, is_error_rate, list_error_inputs,
 };
@@ -20,6 +21,7 @@ use evidence::query::promql::{
 };
 use evidence::reading::Series;
 use evidence::telemetry::{Roles, can_name_place, is_place_label, is_usual_place_label};
+use evidence::time::Micros;
 use ledger::model::event::Direction;
 use ledger::rules::episodes::{LabelValues, RuleQuery, Symptom};
 use promql_parser::parser::{Expr, VectorSelector};
@@ -59,11 +61,16 @@ impl RuleMetric {
         let (comparison, scope) = (remove_guards(&condition), Scope::new(labels));
         let test = find_shortest_window(&comparison).unwrap_or(&comparison);
         let mut measured = find_charted_metric(&comparison)?;
+        let mut threshold = find_mildest_threshold(&comparison);
+        let mut fires_above = threshold.map(|found| !found.fires_below).or(infer_firing_side(test));
+        // A ratio to the past returns to normal while the fault goes on, unlike the metric itself.
+        if let Some(present) = find_present_operand(&comparison).filter(|found| **found != measured)
+        {
+            (measured, threshold, fires_above) = (present.clone(), None, None);
+        }
         for matcher in scope.list_matchers() {
             narrow(&mut measured, &matcher);
         }
-        let threshold = find_mildest_threshold(&comparison);
-        let fires_above = threshold.map(|found| !found.fires_below).or(infer_firing_side(test));
         let recovery = fires_above.map(|above| if above { Direction::Down } else { Direction::Up });
         let includes_siblings = scope.includes_siblings();
         Some(Self { text: measured.to_string(), threshold, recovery, includes_siblings })
@@ -118,6 +125,22 @@ impl Survey {
 
     pub fn write_condition(&self) -> String {
         self.condition.to_string()
+    }
+
+    /// A time at which the fault behind the rule's first alert is assumed not to have begun.
+    pub fn find_time_before_fault(&self, first_fired: Micros, hold_secs: i64) -> Micros {
+        let notice_secs = measure_range(&self.condition).min(MAX_NOTICE_SECS);
+        first_fired.plus_secs(-hold_secs - notice_secs - BASELINE_SECS)
+    }
+
+    /// An instant query for a time before the fault. `None` unless the rule has several tests.
+    pub fn write_symptom_query(&self) -> Option<String> {
+        symptom::write_query(&self.condition, &write_names(self.labels.keys().map(String::as_str)))
+    }
+
+    /// Makes the first test the one that, by the result of that query, did not hold `earlier`.
+    pub fn put_symptom_first(&mut self, earlier: &[Series]) {
+        symptom::put_first(&mut self.condition, earlier, &Scope::new(&self.labels));
     }
 
     /// An instant query, for the time at which the rule fired.
@@ -252,11 +275,8 @@ fn describe(condition: &Expr) -> RuleQuery {
     let mut query = RuleQuery::default();
     query.condition = condition.to_string();
     query.threshold = find_mildest_threshold(&comparison).map(|threshold| threshold.value);
-    query.range_secs = match Limit::of(&comparison) {
-        // The range of a baseline does not keep the rule firing.
-        Limit::OwnPast(metric) => measure_range(&metric),
-        _ => measure_range(&comparison),
-    };
+    // The range of a baseline does not keep the rule firing.
+    query.range_secs = measure_range(find_present_operand(&comparison).unwrap_or(&comparison));
     query.lag_secs = match write_quick_condition(&comparison) {
         Some(_) => measure_recorded_range(test),
         None => query.range_secs,

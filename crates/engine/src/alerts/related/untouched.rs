@@ -23,7 +23,10 @@ pub(super) fn is_touched(state: &State, records: &[Record]) -> bool {
             Event::EvidenceAdded { evidence, .. } => is_notification(state, evidence),
             _ if record.actor.0 == ids::SYSTEM || Some(&record.command) == opening => true,
             Event::AttributeSet { attribute, .. } => {
-                matches!(attribute, Attribute::Supply | Attribute::ReportedStart)
+                matches!(
+                    attribute,
+                    Attribute::Supply | Attribute::ReportedStart | Attribute::EndReason
+                )
             }
             Event::MomentAdded { kind, cites, .. } => {
                 kind == TimelineEntryKind::Alert && cites.iter().any(|cite| is_notified(cite.id))

@@ -15,15 +15,20 @@ use ledger::id::AnyId;
 use ledger::model::event::{Event, Occurred, Precision};
 use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::alert::{UNKNOWN_START, record_reported_start};
+use ledger::rules::episodes::record_end_reason;
 use std::collections::BTreeMap;
 
 /// As many as other imported entries have. The evidence keeps the rest.
 const MAX_TEXT_CHARS: usize = 1_000;
+/// A reason is one or two words.
+const MAX_REASON_CHARS: usize = 40;
 
 pub(super) struct Notification {
     arrived: Micros,
     /// The start that the sender gave, by the alert's position.
     starts: BTreeMap<u32, Micros>,
+    /// The reason that the sender gave for an alert's end, by its position.
+    end_reasons: BTreeMap<u32, String>,
 }
 
 /// Like [`collect_entries`], but reads a notification as such.
@@ -49,7 +54,11 @@ pub(super) fn collect_alerts(source: EntrySource<'_>) -> Option<Result<Found, En
     let entries = Entries { form: "notification", entries, left_out: 0 };
     let mut overview = entries.summarize();
     overview.warnings = warnings;
-    let notification = Some(Notification { arrived: record.recorded.at, starts });
+    let end_reasons = payload.list_alerts().filter_map(|(position, alert)| {
+        Some((position, shorten(&mask(&alert.find_end_reason()?), MAX_REASON_CHARS)))
+    });
+    let end_reasons = end_reasons.collect();
+    let notification = Some(Notification { arrived: record.recorded.at, starts, end_reasons });
     Some(Ok(Found { entries, overview, notification }))
 }
 
@@ -116,6 +125,20 @@ impl Notification {
             };
             let reported = *self.starts.get(&cites.first()?.line?)?;
             (reported != occurred.at).then(|| record_reported_start(*entry, reported))
+        };
+        let kept: Vec<Event> = events.iter().filter_map(keep).collect();
+        events.extend(kept);
+    }
+
+    /// Adds the sender's reason to each entry that `events` end.
+    pub fn keep_end_reasons(&self, events: &mut Vec<Event>) {
+        let keep = |event: &Event| {
+            let (Event::MomentAdded { moment: entry, cites, .. }
+            | Event::MomentCorrected { moment: entry, cites, .. }) = event
+            else {
+                return None;
+            };
+            Some(record_end_reason(*entry, self.end_reasons.get(&cites.last()?.line?)?.clone()))
         };
         let kept: Vec<Event> = events.iter().filter_map(keep).collect();
         events.extend(kept);

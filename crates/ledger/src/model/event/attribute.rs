@@ -196,6 +196,9 @@ pub enum Attribute {
     StreamRequest,
     /// The value of a [`Self::StreamRequest`] that the coordinator declined.
     DeclinedStreamRequest,
+    /// Why the sender of an alert resolved it, if that was not for its condition. See
+    /// [`record_end_reason`](crate::rules::episodes::record_end_reason).
+    EndReason,
 }
 
 impl Attribute {
@@ -290,6 +293,7 @@ impl Attribute {
             Self::RememberedScope => "scope of the alert rule",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
+            Self::EndReason => "reported reason for the end",
             Self::ReportEdit => "edit of the report",
             Self::ReportOutline => "outline of the report",
             Self::ReportSection => "section of the report",
@@ -376,6 +380,7 @@ impl Attribute {
             | Self::MergedInto
             | Self::FurtherOnset
             | Self::ReportedStart
+            | Self::EndReason
             | Self::AlertRule
             | Self::Episodes
             | Self::EpisodeChange
@@ -425,7 +430,7 @@ impl Attribute {
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
             || matches!(self, Self::ReportEdit | Self::ReportOutline)
-            || matches!(self, Self::Simulated | Self::Drill)
+            || matches!(self, Self::Simulated | Self::Drill | Self::EndReason)
             || matches!(self, Self::Absorbs | Self::WrittenFor | Self::CopiedSteps)
             || matches!(self, Self::CurrentVersion | Self::QuotedVerdict | Self::Original)
             || self.is_about_stream_request()

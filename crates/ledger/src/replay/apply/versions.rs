@@ -166,6 +166,7 @@ fn is_from_alert(state: &State, event: &Event) -> bool {
         } => is_sent(*item),
         Event::AttributeSet { attribute, .. } => {
             matches!(attribute, Attribute::Alert | Attribute::AlertGaps | Attribute::ReportedStart)
+                || *attribute == Attribute::EndReason
         }
         Event::SeverityChanged { why, .. } => citations(why).into_iter().any(|(id, _)| is_sent(id)),
         _ => false,

@@ -33,10 +33,14 @@ pub enum AlertState {
 pub enum Doubt {
     /// The charted comparison still holds, so a guard or an edit of the rule has cleared the alert.
     StillFailing,
-    /// The limit has moved, and the metric has not.
+    /// The limit has moved, and the metric has not. Only histories of earlier releases have it.
     Unchanged,
     DataMissing,
     TrafficFell,
+    /// The rule can also clear while its fault goes on, as a forecast or a comparison with the past does.
+    Unproven,
+    /// The series of the failing state has ended, and the state from before the fault is not back.
+    OtherState,
 }
 
 impl Doubt {
@@ -47,6 +51,8 @@ impl Doubt {
             Self::Unchanged => "the metric shows no recovery",
             Self::DataMissing => "the metric's data is missing",
             Self::TrafficFell => "most of the traffic has gone",
+            Self::Unproven => "its rule can clear while the fault goes on",
+            Self::OtherState => "the state from before the fault is not back",
         }
     }
 }

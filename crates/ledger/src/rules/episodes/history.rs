@@ -162,6 +162,9 @@ pub struct History {
     /// Set while the status is [`RuleStatus::Unconfirmed`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub doubt: Option<Doubt>,
+    /// Whether the rule is of a kind whose clearing never proves a recovery.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub needs_confirmation: bool,
     /// Oldest first.
     pub episodes: Vec<Episode>,
     /// The level of the rule's metric before the incident.
@@ -204,16 +207,24 @@ pub struct Progress {
     pub beyond_until: Option<i64>,
     /// Whether that comparison often held before the fault too, while a guard kept the rule clear.
     pub is_comparison_usual: bool,
-    /// The last time at which a metric within its limit was still near its failing level.
+    /// The last step at which a metric within its limit would have been no recovery.
     pub unmoved_until: Option<i64>,
     /// How long the rule's condition could hold in healthy times, if it often did.
     pub usual_hold_secs: i64,
     /// For a rule whose `for` is unknown, how long its first alert took to fire.
     pub first_hold_secs: i64,
-    /// For a rule whose limit moves, the level of its metric before the fault, and during it.
+    /// Whether the rule's metric mostly had a value before the fault.
+    pub is_level_usual: bool,
+    /// For a rule with a reference, such as the wanted replicas: its level before the fault if it never
+    /// moved, and its highest during the fault.
+    pub steady_reference: Option<f64>,
+    pub highest_reference: Option<f64>,
+    /// These three were released, and nothing sets them.
+    #[doc(hidden)]
     pub normal_level: Option<f64>,
+    #[doc(hidden)]
     pub failing_level: Option<f64>,
-    /// The number of steps over which that level of the fault is the mean.
+    #[doc(hidden)]
     pub failing_steps: u32,
     /// How late the rule's samples have reached the store.
     pub delay_secs: i64,

@@ -12,7 +12,9 @@ use crate::model::state::State;
 use crate::rules::alert::Span;
 use crate::text::one_line;
 use evidence::secrets::mask;
-use evidence::telemetry::{LabelRole, is_stateful_pod, name_subject, workload_of_pod};
+use evidence::telemetry::{
+    LabelRole, describe_blind_alert, is_stateful_pod, name_subject, workload_of_pod,
+};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -45,6 +47,9 @@ pub struct Lane {
     /// Whether a person has confirmed the last recovery in the place of the metric.
     #[serde(default)]
     pub is_confirmed: bool,
+    /// Whether the rule is of a kind whose clearing never proves a recovery.
+    #[serde(default)]
+    pub needs_confirmation: bool,
     /// The time that the status describes. `None` if only notifications give the status.
     pub as_of: Option<Micros>,
     /// The episodes that count, oldest first.
@@ -284,14 +289,16 @@ impl State {
             end_by_notifications(&mut history, spans);
         }
         let unseen = spans.iter().filter(|span| find_covering(&history, span).is_none());
-        let mut episodes =
-            Vec::from_iter(unseen.map(|span| Episode::new(span.entry.occurred.at, span.end)));
+        let reported = self.follow_notifications(&Vec::from_iter(unseen));
+        let mut episodes = reported.episodes;
         let is_read = rule.is_surveyed
             && history.status != RuleStatus::NotRead
             && episodes.iter().all(|reported| Some(reported.began) <= history.through);
-        let is_reported_firing = episodes.iter().any(|reported| reported.cleared.is_none());
-        let (status, as_of) = if is_reported_firing {
-            (RuleStatus::Firing, None)
+        let (status, as_of) = if reported.doubt.is_some() && history.status != RuleStatus::Firing {
+            (RuleStatus::Unconfirmed, None)
+        } else if episodes.iter().any(|own| own.find_alert_end().is_none()) {
+            let is_blind = describe_blind_alert(&rule.name).is_some();
+            (if is_blind { RuleStatus::NoData } else { RuleStatus::Firing }, None)
         } else if is_redacted {
             (history.status, None)
         } else if rule.is_surveyed && rule.query.is_none() {
@@ -303,10 +310,11 @@ impl State {
         };
         let alert_state = match status {
             RuleStatus::Firing if as_of.is_none() => AlertState::Firing,
-            RuleStatus::Clear if as_of.is_none() => AlertState::Cleared,
+            RuleStatus::Clear | RuleStatus::Unconfirmed if as_of.is_none() => AlertState::Cleared,
             _ => history.find_alert_state(),
         };
         let doubt = history.find_doubt().filter(|_| status == history.status);
+        let doubt = doubt.or(reported.doubt.filter(|_| status == RuleStatus::Unconfirmed));
         episodes.extend(history.episodes);
         let set_aside = self.find_set_aside(id);
         let (unrelated, episodes) = (Episode::join(episodes).into_iter())
@@ -323,7 +331,8 @@ impl State {
             status,
             alert_state,
             doubt,
-            is_confirmed,
+            is_confirmed: is_confirmed || reported.is_confirmed,
+            needs_confirmation: history.needs_confirmation,
             as_of,
             episodes,
             earlier: Vec::new(),

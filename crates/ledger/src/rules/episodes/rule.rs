@@ -56,6 +56,9 @@ pub struct RuleQuery {
     pub subject_counts: Vec<usize>,
     /// A selector for the `up` series of their targets.
     pub targets: Option<String>,
+    /// Has a result while the series of the failing state has given way to one that is not known to be healthy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub other_state: Option<String>,
     pub threshold: Option<f64>,
     /// How long the rule can go on holding after its fault has ended.
     pub range_secs: i64,
@@ -90,7 +93,8 @@ pub struct UnassignedAlert {
 impl RuleQuery {
     /// Its pieces of PromQL.
     pub fn list_texts(&self) -> impl Iterator<Item = &str> {
-        self.inputs.iter().chain(&self.targets).chain([&self.condition]).map(String::as_str)
+        let others = self.targets.iter().chain(&self.other_state);
+        self.inputs.iter().chain(others).chain([&self.condition]).map(String::as_str)
     }
 }
 

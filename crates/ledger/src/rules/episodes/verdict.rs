@@ -19,7 +19,7 @@ use super::{Doubt, Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
 use crate::id::TimelineEntryId;
 use crate::model::event::Event;
 use crate::model::state::State;
-use crate::rules::action_status::find_current_assessment;
+use crate::rules::action_status::{ActionStatus, find_current_assessment};
 use crate::rules::assessment::{Assessment, Judgement, format_near};
 use crate::rules::find_next_action;
 use evidence::display::format_duration;
@@ -296,7 +296,15 @@ impl<'a> Case<'a> {
         match (self.movement, self.measured.status) {
             (Judgement::Worse, _) => Judgement::Worse,
             _ if doubt == Some(Doubt::StillFailing) => Judgement::NoEffect,
-            _ if doubt == Some(Doubt::Unchanged) => Judgement::Inconclusive,
+            (Judgement::NoEffect, _) if doubt == Some(Doubt::Unproven) => Judgement::NoEffect,
+            (_, RuleStatus::Unconfirmed) if doubt.is_some() => Judgement::Inconclusive,
+            // Such a rule's metric also improves while the fault goes on.
+            (movement, _)
+                if self.measured.needs_confirmation
+                    && movement.to_status() == ActionStatus::Improved =>
+            {
+                Judgement::Inconclusive
+            }
             // What the metric showed of the failure stays true when its data ends later.
             (Judgement::NoEffect | Judgement::StillFailing, _) => self.movement,
             (_, RuleStatus::NoData) if is_open => Judgement::NoData,

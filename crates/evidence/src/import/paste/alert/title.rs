@@ -11,7 +11,7 @@ use super::wording::{has_passing_value, mentions, remove_raw_values};
 use super::{Leading, find_text, list_labels};
 use crate::display::{format_count, shorten};
 use crate::secrets::{Masker, mask};
-use crate::telemetry::{find_subject, list_places};
+use crate::telemetry::{describe_blind_alert, find_subject, list_places};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -40,7 +40,9 @@ pub(super) fn write_title(json: &Value, leading: &Leading<'_>) -> String {
     }
     let name = collapse(&mask(find_text(leading.first, "/labels/alertname")));
     let read = |annotation| find_summary(json, leading, &labels, annotation);
-    let headline = HEADLINE_ANNOTATIONS.into_iter().find_map(read).unwrap_or(name);
+    let blindness = describe_blind_alert(&name).map(str::to_owned);
+    let headline =
+        blindness.or_else(|| HEADLINE_ANNOTATIONS.into_iter().find_map(read)).unwrap_or(name);
     let headline = if headline.is_empty() { UNNAMED } else { &headline };
     let suffix = write_suffix(json, leading, &labels, headline);
     if suffix.is_empty() {
