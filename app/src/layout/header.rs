@@ -4,7 +4,7 @@ use super::commands::{add_items, incident_items, status_items};
 use super::frame::Tab;
 use super::history::TimeMenu;
 use super::inbox::{Inbox, render_button, render_strip};
-use super::navigation::use_navigation;
+use super::navigation::{Navigation, use_navigation};
 use super::sidebar::sidebar_toggle;
 use super::status_rights::{can_stand_in, can_take_over};
 use super::watch::WatchLine;
@@ -61,8 +61,8 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
                     {move || status_badge(page)}
                     {private}
                     <span>
-                        <span class="meta">{move || label_duration(&header.read())}</span>
-                        {move || format_duration(&header.read(), clock.get())}
+                        <span class="meta">{move || label_duration(&header.read(), &navigation.read())}</span>
+                        {move || format_duration(&header.read(), &navigation.read(), clock.get())}
                     </span>
                     <span hidden=move || page.is_alone() && header.read().me.coordinates>
                         <span class="meta">"Coordinator "</span>
@@ -139,17 +139,23 @@ fn badge_menu(label: &str, class: &'static str, text: String, items: Vec<MenuIte
     button_menu(label, class, (text, icon(Icon::Down)).into_any(), items)
 }
 
-pub(crate) fn label_duration(header: &Header) -> &'static str {
-    match header.state {
-        IncidentState::Mitigated => "Time to mitigate ",
+pub(crate) fn label_duration(header: &Header, navigation: &Navigation) -> String {
+    let label = match (&navigation.duration, header.state) {
+        (Some(duration), _) => &duration.label,
+        (None, IncidentState::Mitigated) => "Until mitigated",
+        (None, IncidentState::Resolved) => "Until resolved",
+        (None, IncidentState::Investigating) if header.closed.is_some() => "Until closed",
         // The outage may be long over while its incident is open.
-        IncidentState::Investigating if header.closed.is_none() => "Since start ",
-        _ => "Duration ",
-    }
+        (None, IncidentState::Investigating) => "Since start",
+    };
+    format!("{label} ")
 }
 
-/// From the onset until the incident was mitigated, resolved or closed.
-pub(crate) fn format_duration(header: &Header, now: Micros) -> String {
+/// Without a known impact or fix, it runs from the onset until the incident's status changed.
+pub(crate) fn format_duration(header: &Header, navigation: &Navigation, now: Micros) -> String {
+    if let Some(duration) = &navigation.duration {
+        return duration.length.clone();
+    }
     let stopped = (header.state != IncidentState::Investigating).then_some(header.state_since);
     let end = stopped.or(header.closed.as_ref().map(|(closed, _)| closed.at)).unwrap_or(now);
     crate::format::age(header.onset.unwrap_or(header.opened.at), end)

@@ -12,6 +12,7 @@ use ledger::model::actor::{Name, Names};
 use ledger::model::state::{EvidenceKind, State, Stream};
 use ledger::view::cautions::Cautions;
 use ledger::view::claim_context::ClaimContext;
+use ledger::view::duration::{StatedDuration, find_duration};
 use ledger::view::hypothesis_standing::needs_answer;
 use ledger::view::inbox::Message;
 use ledger::view::question_status::{QuestionStatus, list_statuses};
@@ -56,6 +57,8 @@ pub struct Navigation {
     pub(super) drill: Option<DrillStatus>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) stream_requests: Vec<StreamRequest>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) duration: Option<StatedDuration>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,6 +94,7 @@ impl Navigation {
             claims: ClaimContext::new(state, names),
             questions: list_statuses(state, names),
             drill: DrillStatus::find(state),
+            duration: find_duration(state),
             stream_requests: list_stream_requests(state).map(|(request, _)| request).collect(),
             ..Self::default()
         }

@@ -88,7 +88,8 @@ fn render_fixes(state: &State) -> AnyView {
     let choices = list_fix_choices(state);
     let has_actions = !choices.is_empty();
     let listed = has_actions.then(|| hidden("answers[lists_actions]", "true"));
-    let rows = choices.into_iter().map(|choice| render_fix(state, choice)).collect_view();
+    let groups = choices.chunk_by(|one, next| one.group == next.group);
+    let rows = groups.map(|group| render_group(state, group)).collect_view();
     let (label, placeholder) = if has_actions {
         ("Another fix", "Add a fix that is not listed")
     } else {
@@ -127,6 +128,20 @@ fn render_fixes(state: &State) -> AnyView {
                 </div>
             </div>
             <p class="meta without-fix">"Unless you name one, the report will have no fix."</p>
+        </fieldset>
+    }
+    .into_any()
+}
+
+fn render_group(state: &State, group: &[FixChoice]) -> AnyView {
+    let rows = group.iter().map(|choice| render_fix(state, choice.clone())).collect_view();
+    if group.len() == 1 {
+        return rows.into_any();
+    }
+    view! {
+        <fieldset class="close-fixes">
+            <legend class="meta">"Too close to tell apart, so those you name share a verdict"</legend>
+            {rows}
         </fieldset>
     }
     .into_any()

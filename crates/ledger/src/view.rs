@@ -16,6 +16,7 @@ pub mod claim_context;
 pub(crate) mod context;
 pub mod contradiction;
 pub mod discussion;
+pub mod duration;
 pub mod evidence;
 pub mod finding;
 pub mod finding_uses;

@@ -74,7 +74,7 @@ pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {
             }
             None => {
                 let notes = caveat.map_or("", OutcomeCaveat::label).to_owned();
-                (render_badge(status, status.label()), notes)
+                (render_badge(status, status.name_plainly()), notes)
             }
         };
         view! { {badge} {(!notes.is_empty()).then(|| format!(" ({notes})"))} }.into_any()

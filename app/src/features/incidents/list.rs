@@ -17,6 +17,7 @@ use ledger::id::Slug;
 use ledger::model::event::{Occurred, Precision};
 use ledger::text::Prose;
 use ledger::view::chip::{Chips, ItemStatus};
+use ledger::view::duration::StatedDuration;
 use ledger::view::incident_row::IncidentRow;
 use leptos::context::Provider;
 use leptos::prelude::*;
@@ -151,7 +152,7 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
         None => (state_class(row.state), state_word(row.state)),
     };
     let severity = if ended.is_none() { severity_class(row.severity) } else { "badge neutral" };
-    let facts = describe_progress(&row, ended);
+    let facts = describe_progress(&row, ended, remarks.duration);
     let href = format!("/i/{}", row.slug);
     let summary =
         row.stand.map(|text| status_summary(row.slug, text, chips, remarks.status_warning));
@@ -183,7 +184,11 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
     .into_any()
 }
 
-fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
+fn describe_progress(
+    row: &IncidentRow,
+    ended: Option<Micros>,
+    stated: Option<StatedDuration>,
+) -> Memo<String> {
     let (clock, began) = (use_clock(), row.onset.unwrap_or(row.opened));
     let verb = if row.onset.is_some() { "Started" } else { "Opened" };
     let questions = match row.open_questions {
@@ -191,10 +196,11 @@ fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
         open => format!(" · {}", count(open as usize, "open question", "open questions")),
     };
     Memo::new(move |_| {
-        let duration = match ended {
-            Some(ended) => format!(" · declared over after {}", age(began, ended)),
-            None if is_long_ago(began, clock.get()) => String::new(),
-            None => format!(" · {} ago", age(began, clock.get())),
+        let duration = match (&stated, ended) {
+            (Some(stated), _) => format!(" · {} {}", stated.label.to_lowercase(), stated.length),
+            (None, Some(ended)) => format!(" · declared over after {}", age(began, ended)),
+            _ if is_long_ago(began, clock.get()) => String::new(),
+            _ => format!(" · {} ago", age(began, clock.get())),
         };
         let started = Occurred::point(began, Precision::Minute);
         let time = if started.is_in_year_of(clock.get()) { began.short() } else { started.full() };

@@ -9,6 +9,7 @@ use crate::layout::connection::ConnectionNotice;
 use crate::layout::frame::in_bare_frame;
 use crate::layout::header::{format_duration, label_duration};
 use crate::layout::history::AsOfBanner;
+use crate::layout::navigation::use_navigation;
 use crate::live::{Connection, Live};
 use crate::ui::as_of::fetched_time;
 use crate::ui::dom::set_fullscreen;
@@ -166,6 +167,7 @@ fn render_header(page: PageContext, is_live: Memo<bool>) -> AnyView {
         });
         view! { <span class=class>{capitalize(word)}</span> }
     };
+    let navigation = use_navigation();
     let has_long_title = move || header.read().title.chars().count() > MAX_LARGE_TITLE_CHARS;
     let document_title = move || format!("Wall display · {} · Inquest", header.read().title);
     view! {
@@ -175,8 +177,8 @@ fn render_header(page: PageContext, is_live: Memo<bool>) -> AnyView {
             <h1 class:wall-long=has_long_title>{move || header.read().title.clone()}</h1>
             {state}
             <p>
-                <span>{move || label_duration(&header.read())}</span>
-                <b>{move || format_duration(&header.read(), clock.get())}</b>
+                <span>{move || label_duration(&header.read(), &navigation.read())}</span>
+                <b>{move || format_duration(&header.read(), &navigation.read(), clock.get())}</b>
             </p>
             <p>
                 {move || is_live.get().then(|| render_clock_label(page))}

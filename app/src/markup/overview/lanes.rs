@@ -38,25 +38,26 @@ pub(crate) struct LaneStatus {
     pub text: String,
 }
 
-/// The lanes are drawn in this order.
+/// The lanes are drawn in this order. People see only the five words of [`Group::label`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Group {
     Firing,
-    Unconfirmed,
     Unknown,
-    Pending,
+    Unconfirmed,
     Clearing,
+    /// Only notifications say so, or the fault has paused as long before.
     Cleared,
+    Recovered,
     SetAside,
 }
 
 impl Group {
     pub fn of(lane: &Lane) -> Self {
         match lane.status {
+            RuleStatus::Clear if lane.has_recovered() => Self::Recovered,
             RuleStatus::Clear if !lane.episodes.is_empty() => Self::Cleared,
             _ if !lane.is_open() => Self::SetAside,
-            RuleStatus::Firing => Self::Firing,
-            RuleStatus::Pending => Self::Pending,
+            RuleStatus::Firing | RuleStatus::Pending => Self::Firing,
             RuleStatus::Clearing => Self::Clearing,
             _ if lane.doubt.is_some() => Self::Unconfirmed,
             _ => Self::Unknown,
@@ -66,11 +67,9 @@ impl Group {
     pub fn label(self) -> &'static str {
         match self {
             Self::Firing => "Firing",
-            Self::Unconfirmed => "Unconfirmed",
             Self::Unknown => "Unknown",
-            Self::Pending => "Pending",
-            Self::Clearing => "May be recovering",
-            Self::Cleared => "Cleared",
+            Self::Unconfirmed | Self::Clearing | Self::Cleared => "Cleared",
+            Self::Recovered => "Recovered",
             Self::SetAside => "Set aside",
         }
     }
@@ -167,7 +166,8 @@ impl ShownLanes {
     /// Whether the alert's card gives the state of a rule, if that is its only one.
     fn is_stated_above(&self, lane: &Lane) -> bool {
         match Group::of(lane) {
-            Group::Firing | Group::Cleared => true,
+            Group::Firing => lane.status == RuleStatus::Firing,
+            Group::Cleared | Group::Recovered => true,
             Group::Clearing | Group::Unconfirmed => self.is_current && self.are_unsettled(),
             _ => false,
         }
@@ -238,11 +238,11 @@ impl ShownLanes {
             Group::Firing => (Tone::Danger, Icon::Bell),
             Group::Unconfirmed => (Tone::Warning, Icon::Warn),
             Group::Unknown => (Tone::Warning, Icon::Ask),
-            Group::Pending | Group::Clearing => (Tone::Warning, Icon::Clock),
-            Group::Cleared if lane.is_confirmed => (Tone::Neutral, Icon::Person),
+            Group::Clearing => (Tone::Warning, Icon::Clock),
+            Group::Recovered if lane.is_confirmed => (Tone::Neutral, Icon::Person),
             // Only a current reading shows that the rule is still clear.
-            Group::Cleared if self.is_current && lane.as_of.is_some() => (Tone::Success, Icon::Ok),
-            Group::Cleared => (Tone::Neutral, Icon::Ok),
+            Group::Recovered if self.is_current => (Tone::Success, Icon::Ok),
+            Group::Cleared | Group::Recovered => (Tone::Neutral, Icon::Ok),
             Group::SetAside => (Tone::Neutral, Icon::Minus),
         };
         let time = |at: Micros| Present::format_time(at, self.now);
@@ -251,19 +251,24 @@ impl ShownLanes {
             (Group::Cleared, _) => {
                 text.extend(find_clearing(lane).map(|at| format!(" {}", time(at))));
             }
+            (Group::Recovered, _) => {
+                let stopped = lane.episodes.last().and_then(Episode::find_recovery);
+                text.extend(stopped.map(|at| format!(" {}", time(at))));
+            }
+            (Group::Clearing, _) => text += " just now",
             (Group::Unconfirmed, _) => {
                 let ended = lane.find_alert_end().map(|at| format!(" {}", time(at)));
                 let reason = match lane.doubt {
                     Some(Doubt::DataMissing) => "no data",
                     Some(Doubt::TrafficFell) => "traffic fell",
-                    _ => "no recovery",
+                    Some(Doubt::StillFailing) => "still failing",
+                    _ => "not proven",
                 };
                 text = format!("Cleared{}, but {reason}", ended.unwrap_or_default());
             }
-            (Group::Firing, _) if lane.is_level => "Beyond the level".clone_into(&mut text),
             (Group::Unknown, RuleStatus::ResultEnded) => {
                 if let Some(end) = lane.as_of {
-                    text = format!("No data since {}", end.short());
+                    text += &format!(": no data since {}", end.short());
                 }
             }
             (Group::Unknown, RuleStatus::NoData) => text += ": no data",
@@ -335,7 +340,7 @@ fn count_folded(folded: &[&Lane]) -> String {
 
 /// Such as `1 firing, 5 cleared`. The lanes are sorted by group.
 pub(crate) fn count_groups(lanes: &[&Lane]) -> String {
-    let groups = lanes.chunk_by(|one, next| Group::of(one) == Group::of(next));
+    let groups = lanes.chunk_by(|one, next| Group::of(one).label() == Group::of(next).label());
     let counts = groups.filter_map(|lanes| {
         Some(format!("{} {}", lanes.len(), Group::of(lanes.first()?).label().to_lowercase()))
     });

@@ -13,7 +13,9 @@ use api::alerts::Present;
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{ActionStatus, find_current_assessment, judge_action};
+use ledger::rules::action_status::{
+    ActionStatus, PlainVerdict, find_current_assessment, judge_action,
+};
 use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::rules::verdict_sentence::VerdictSentence;
 use ledger::text::one_line;
@@ -62,8 +64,9 @@ pub(crate) fn find_verdict(
     let assessment = live.or_else(|| find_current_assessment(state, action))?;
     Some(match doubt_recovery(&assessment, present, lanes) {
         Some(doubt) => {
-            let label = draw_label("status", Tone::Warning, Icon::Warn, &doubt);
-            ShownVerdict { label, sentence: String::new(), notes: Vec::new() }
+            let label =
+                draw_label("status", Tone::Warning, Icon::Warn, PlainVerdict::Helped.label());
+            ShownVerdict { label, sentence: doubt + ".", notes: Vec::new() }
         }
         None => describe_assessment(state, action, &assessment, present, lanes),
     })
@@ -137,8 +140,12 @@ fn describe_assessment(
     if lanes.are_unsettled() || present.describe_quiet().is_some() {
         sentence = sentence.without_rules();
     }
-    let mut notes = assessment.list_limits();
-    notes.extend(judge_action(state, action).list_objections());
+    let (mut notes, stored) = (Vec::new(), judge_action(state, action));
+    // The card's headline already says why a cleared alert is in doubt.
+    let is_said = assessment.judgement == Judgement::Inconclusive && lanes.are_unsettled();
+    notes.extend(assessment.find_reason().filter(|_| !is_said));
+    notes.extend(assessment.list_limits());
+    notes.extend(stored.list_objections());
     if let Some(count) = assessment.requests {
         let share = if is_lasting { measure_known_share(assessment, present) } else { 1.0 };
         notes.push(format!("over about {} requests", format_value((count * share).round(), "")));
@@ -151,7 +158,8 @@ fn describe_assessment(
     } else {
         notes.push(assessment.describe_extent());
     }
-    let label = draw_label("status", tone, symbol, &assessment.name_verdict());
+    let label =
+        draw_label("status", tone, symbol, &stored.qualify_name(assessment.to_plain().label()));
     ShownVerdict { label, sentence: sentence.to_text(), notes }
 }
 

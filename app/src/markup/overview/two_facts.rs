@@ -20,6 +20,8 @@ enum Headline {
     /// A person has vouched for the recovery in the place of the metric.
     Confirmed,
     Clearing,
+    /// The recovery has not yet outlasted the fault's earlier pauses.
+    Quiet,
     Unconfirmed(Doubt),
 }
 
@@ -38,8 +40,11 @@ impl Headline {
         }
         let present = present.filter(|present| present.find_recovery().is_some())?;
         let is_firing = alert.is_some_and(|alert| alert.is_firing) && !lanes.is_opening_set_aside();
-        if is_firing || lanes.obstacle.is_some() || present.describe_quiet().is_some() {
+        if is_firing || lanes.obstacle.is_some() {
             return None;
+        }
+        if present.describe_quiet().is_some() {
+            return Some(Self::Quiet);
         }
         Some(if present.is_confirmed() { Self::Confirmed } else { Self::Recovered })
     }
@@ -47,17 +52,28 @@ impl Headline {
     fn draw(self) -> Html {
         let (tone, symbol, text) = match self {
             Self::Recovered => (Tone::Success, Icon::Ok, "Recovered".to_owned()),
-            Self::Confirmed => (Tone::Neutral, Icon::Person, "Recovery confirmed".to_owned()),
-            Self::Clearing => (Tone::Warning, Icon::Clock, "May be recovering".to_owned()),
+            Self::Confirmed => {
+                (Tone::Neutral, Icon::Person, "Recovered, by a person's word".to_owned())
+            }
+            Self::Clearing => {
+                (Tone::Warning, Icon::Clock, qualify_clearing("too recently to be sure"))
+            }
+            Self::Quiet => {
+                (Tone::Warning, Icon::Clock, qualify_clearing("the fault has paused before"))
+            }
             Self::Unconfirmed(doubt) => (Tone::Warning, Icon::Warn, describe_doubt(doubt)),
         };
         html! { p class="now-state" { (draw_label("status", tone, symbol, &text)) } }
     }
 }
 
-/// Such as `Alert cleared, but the metric shows no recovery`.
+/// Such as `Cleared, but the metric's data is missing`.
 pub(crate) fn describe_doubt(doubt: Doubt) -> String {
-    format!("Alert cleared, but {}", doubt.describe())
+    qualify_clearing(doubt.describe())
+}
+
+fn qualify_clearing(reason: &str) -> String {
+    format!("Cleared, but {reason}")
 }
 
 /// Without a reading, there is only the alert. `quantity` names a figure that has no unit.

@@ -71,8 +71,9 @@ fn draw_lane(
     let group = Group::of(lane);
     let LaneStatus { tone, symbol, text } = shown.describe_status(lane);
     let brief = match (group, find_clearing(lane)) {
-        (Group::Cleared, Some(at)) if at.day() == now.day() => format_time(at, now),
-        (Group::Firing, _) if lane.is_level => "Broken".to_owned(),
+        (Group::Cleared | Group::Recovered, Some(at)) if at.day() == now.day() => {
+            format_time(at, now)
+        }
         _ => group.label().to_owned(),
     };
     let content = html! {

@@ -3,6 +3,7 @@
 use super::IncidentPage;
 use evidence::time::Micros;
 use ledger::id::Slug;
+use ledger::view::duration::StatedDuration;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -31,4 +32,6 @@ pub struct IncidentRemarks {
     /// Why that status is out of date.
     pub status_warning: Option<String>,
     pub overdue_follow_ups: usize,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duration: Option<StatedDuration>,
 }

@@ -22,6 +22,7 @@ mod scene;
 mod alert_timing;
 mod confirmations;
 mod credit;
+mod ended_series;
 mod faults;
 mod guards;
 mod long_incidents;

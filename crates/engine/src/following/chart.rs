@@ -130,7 +130,7 @@ fn choose_window(state: &State, now: Micros) -> Window {
     let began = incident_start(state);
     let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
     let margin_secs = (began.secs() - first.secs()) * MARGIN_PERCENT / 100;
-    let start = first.plus_secs(-BASELINE_SECS - margin_secs);
+    let start = state.list_lanes().skip_set_aside(first.plus_secs(-BASELINE_SECS - margin_secs));
     if may_fail_until(state, now.plus_secs(-AFTERMATH_SECS)) {
         return Window { start, end: now };
     }

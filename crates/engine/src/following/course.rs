@@ -370,5 +370,5 @@ impl AlertFollower {
 fn choose_recent_window(state: &State, needed_start: Micros, end: Micros) -> Window {
     let onset = timeline::onset(state).unwrap_or(needed_start).min(needed_start);
     let start = onset.plus_secs(-BASELINE_SECS).max(end.plus_secs(-MAX_RECENT_SECS));
-    Window { start: start.min(needed_start), end }
+    Window { start: state.list_lanes().skip_set_aside(start).min(needed_start), end }
 }

@@ -24,6 +24,7 @@ use ledger::rules::stale::check_live_summary;
 use ledger::rules::state_since;
 use ledger::text::citations;
 use ledger::view::chip::{Chips, chip};
+use ledger::view::duration::{StatedDuration, find_duration};
 use ledger::view::follow_up::is_overdue;
 use ledger::view::incident_row::{IncidentRow, incident_row};
 use ledger::view::paging::PageRequest;
@@ -75,6 +76,8 @@ pub(crate) struct Summary {
     pub rule_choice: Option<Box<RuleChoice>>,
     #[serde(default)]
     pub is_drill: bool,
+    #[serde(default)]
+    duration: Option<StatedDuration>,
 }
 
 impl Summary {
@@ -101,6 +104,7 @@ impl Summary {
             status_warning: check_live_summary(state).status,
             rule_choice: state.find_rule_choice().filter(|_| !state.is_drill()).map(Box::new),
             is_drill: state.is_drill(),
+            duration: find_duration(state),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }
@@ -117,6 +121,7 @@ impl Summary {
         let mut remarks = IncidentRemarks::default();
         remarks.status_at = self.status_at;
         remarks.status_warning.clone_from(&self.status_warning);
+        remarks.duration.clone_from(&self.duration);
         remarks.overdue_follow_ups = self.count_overdue(now);
         remarks
     }

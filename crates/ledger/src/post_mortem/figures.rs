@@ -85,8 +85,10 @@ pub(super) fn list_pinned(state: &State) -> Vec<EvidenceId> {
 
 fn find_measured_fix(state: &State) -> Option<&Action> {
     let fixes = if state.is_first_edition() { Vec::new() } else { list_fixes(state) };
-    let helped = measured_actions(state)
-        .filter(|action| judge_action(state, action).status == ActionStatus::Improved);
+    let helped = measured_actions(state).filter(|action| {
+        let verdict = judge_action(state, action);
+        verdict.status == ActionStatus::Improved && verdict.is_measured_on(action)
+    });
     helped.max_by_key(|action| fixes.iter().any(|fix| fix.id == action.id))
 }
 

@@ -22,7 +22,7 @@ use crate::rules::retraction_impact::{RetractionImpact, needs_no_review};
 use crate::rules::steps::rows::list_steps;
 use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
-    explanations, missing_milestones, state_of,
+    explanations, find_key_times, missing_milestones, state_of,
 };
 use crate::text::citations;
 use serde::{Deserialize, Serialize};
@@ -255,7 +255,11 @@ fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
         }
         check_dependencies(impact, entry.id.into(), lints);
     }
-    lints.extend(missing_milestones(state).into_iter().map(Lint::NoMoment));
+    // The time of a fix says when the incident was mitigated.
+    let has_fix = find_key_times(state).fix.is_some() && !state.predates_editor();
+    let mut missing = missing_milestones(state);
+    missing.retain(|milestone| *milestone != Milestone::Mitigated || !has_fix);
+    lints.extend(missing.into_iter().map(Lint::NoMoment));
 }
 
 fn check_findings(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {

@@ -9,9 +9,12 @@
 //! | A report | A person stated the outcome without measuring it | [`StatedOutcome`] |
 //!
 //! All three types are stored or released, so they cannot be merged. [`ActionStatus`] is what they have
-//! in common. `wording` puts a verdict into words, and `pending` lists the actions that are not done.
+//! in common. `plain` has the five verdicts that people see, and `wording` puts one into a sentence. The
+//! steps of one fix are judged `together`, and `pending` lists the actions that are not done.
 
 mod pending;
+mod plain;
+mod together;
 mod wording;
 
 use crate::model::event::StatedOutcome;
@@ -24,6 +27,8 @@ use crate::rules::{
 use serde::{Deserialize, Serialize};
 
 pub use pending::{describe_pending_actions, pending_actions};
+pub use plain::PlainVerdict;
+pub(crate) use together::group_close_actions;
 
 #[doc(hidden)]
 pub use crate::compat::action_status::*;
@@ -37,6 +42,8 @@ pub struct ActionVerdict<'a> {
     pub caveat: Option<OutcomeCaveat>,
     /// Set if an assessment decided the status.
     pub assessment: Option<Assessment>,
+    /// Whether the steps of one fix share it. `action` is then the step that was measured.
+    is_together: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,6 +106,10 @@ impl OutcomeCaveat {
 }
 
 pub fn judge_action<'a>(state: &'a State, action: &'a Action) -> ActionVerdict<'a> {
+    together::judge_together(state, action).unwrap_or_else(|| judge_alone(state, action))
+}
+
+pub(crate) fn judge_alone<'a>(state: &'a State, action: &'a Action) -> ActionVerdict<'a> {
     let assessment = find_current_assessment(state, action);
     let status = match (&assessment, &action.decided) {
         (Some(assessment), _) => assessment.judgement.to_status(),
@@ -115,7 +126,7 @@ pub fn judge_action<'a>(state: &'a State, action: &'a Action) -> ActionVerdict<'
     } else {
         is_picked_afterwards(state, action).then_some(OutcomeCaveat::MetricChosenAfterwards)
     };
-    ActionVerdict { state, action, status, caveat, assessment }
+    ActionVerdict { state, action, status, caveat, assessment, is_together: false }
 }
 
 /// The action's assessment, unless another action or the onset has moved into its windows.
@@ -172,6 +183,11 @@ impl Assessment {
 }
 
 impl ActionVerdict<'_> {
+    /// Whether its figures are those of the action, and not of another step of the same fix.
+    pub(crate) fn is_measured_on(&self, action: &Action) -> bool {
+        self.action.id == action.id
+    }
+
     /// Whether a person has confirmed the recovery in the place of the metric.
     pub fn is_confirmed(&self) -> bool {
         self.assessment.as_ref().is_some_and(|found| found.rests_on_confirmation(self.state))

@@ -127,6 +127,9 @@ pub struct Assessment {
     pub planned_secs: i64,
     /// As [`format_value`] names it; may be empty.
     pub unit: String,
+    /// Set if the levels are no counts that occurred, but a rate times this range of an `increase`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scaled_secs: Option<i64>,
     /// The labels of the series that decided the verdict. Empty if there is only one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub series: String,
@@ -167,6 +170,7 @@ impl Assessment {
             window_after,
             planned_secs,
             unit: String::new(),
+            scaled_secs: None,
             series: String::new(),
             before: None,
             after: None,
@@ -225,7 +229,7 @@ impl Assessment {
         self.revision = earlier.map_or(0, |earlier| earlier.revision) + u32::from(self.is_news);
     }
 
-    /// The label, with "so far" if the rest of the window may well change it, and "for a time" if a
+    /// The detailed name that the API gives. It has "so far" if the rest of the window may well change it, and "for a time" if a
     /// recovery has not lasted.
     pub fn name_verdict(&self) -> String {
         use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
@@ -255,9 +259,17 @@ impl Assessment {
         format_near(at, self.window_before.end)
     }
 
+    /// One of its levels, with the unit.
+    pub fn format_level(&self, value: f64) -> String {
+        match self.scaled_secs {
+            Some(secs) => format_value(value / secs as f64, "/s"),
+            None => format_value(value, &self.unit),
+        }
+    }
+
     /// Such as `0% since about 18:58:04, from 54%, over about 809 requests`.
     pub fn describe_values(&self) -> String {
-        let format = |value: f64| format_value(value, &self.unit);
+        let format = |value: f64| self.format_level(value);
         // The last rule can clear after the time that the level covers.
         let recovered = self.recovered_at.filter(|at| {
             self.rules.is_none()

@@ -125,9 +125,13 @@ pub fn find_impact_span(state: &State) -> Option<Window> {
         return None;
     }
     let mut periods = list_impact_periods(state);
-    let start = periods.first()?.began;
+    let mut start = periods.first()?.began;
     if state.list_chosen_periods().is_empty() {
-        let episodes = state.list_lanes().list_episodes().into_iter();
+        let lanes = state.list_lanes();
+        if lanes.skip_set_aside(start) > start && !state.predates_editor() {
+            start = lanes.list_outages().first()?.began;
+        }
+        let episodes = lanes.list_episodes().into_iter();
         periods.extend(episodes.map(|episode| ImpactPeriod::new(episode.began, episode.stopped)));
     }
     let end = periods.iter().map(|period| period.ended.unwrap_or(period.began)).max()?;

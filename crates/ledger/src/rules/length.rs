@@ -3,7 +3,8 @@
 //! A length is rounded if one of its ends is an estimate. For example, a deploy at 10:00:00 and errors
 //! from 10:04:02 are `4 min 2 s` apart. If the errors were entered as "about 10:04", it is `about 4 min`.
 
-use super::{MilestoneTime, milestone_times};
+use super::impact::list_onsets;
+use super::{MilestoneTime, find_key_times, list_impact_periods, milestone_times};
 use crate::model::event::Precision;
 use crate::model::state::{State, TimelineEntry};
 use evidence::display::format_duration;
@@ -20,6 +21,21 @@ const MAX_SECS_UNDER_A_MINUTE: i64 = 45;
 pub struct Length {
     pub(crate) secs: i64,
     pub(crate) is_exact: bool,
+}
+
+/// The sum of the periods of impact. `None` unless its start is known, and every period has a length.
+pub(crate) fn measure_impact(state: &State) -> Option<Length> {
+    let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
+    periods.first().and(find_key_times(state).impact_began)?;
+    let mut total = Length { secs: 0, is_exact: state.list_chosen_periods().is_empty() };
+    for period in periods {
+        let length = Length::between(state, period.began, period.ended?)?;
+        // An alert only approximates the start of the period that it opens.
+        let has_onset = onsets.iter().any(|onset| onset.at == period.began);
+        total.secs += length.secs;
+        total.is_exact &= length.is_exact && has_onset;
+    }
+    Some(total)
 }
 
 impl Length {

@@ -1,14 +1,18 @@
 //! Writes what followed an action as one plain sentence: what its metric did, and what the alerts did.
 //!
-//! For example: `The metric fell from 1 to 0, the failure stopped at about 18:00:02, and
+//! For example: `Offline partitions fell from 1 to 0, the failure stopped at about 18:00:02, and
 //! PartitionsOffline cleared at 18:00:10.`
 
-use crate::model::state::State;
+use crate::model::state::{Action, State};
 use crate::rules::assessment::{Assessment, Judgement, format_near};
 use crate::rules::episodes::{Doubt, Symptom};
-use crate::text::{code_span, escape_markdown};
-use evidence::display::{capitalize, format_value};
+use crate::text::{code_span, escape_markdown, one_line};
+use evidence::display::capitalize;
 use evidence::secrets::mask;
+use std::sync::Arc;
+
+/// A longer name of a rule would hide the figures.
+const MAX_NAME_CHARS: usize = 60;
 
 /// The clauses of the sentence, as plain text. A screen leaves out those that it shows elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +27,8 @@ pub struct VerdictSentence {
 struct Movement {
     /// Such as `the metric of DiskFull`.
     subject: String,
+    /// The metric's own name, such as `free space`, which takes the place of the subject.
+    name: Option<String>,
     /// The labels of the series. Empty if the metric has only one.
     series: String,
     /// Such as `fell from 51% to 0%`.
@@ -35,6 +41,7 @@ impl VerdictSentence {
         let rule = assessment.rules.as_ref().and_then(|findings| findings.name.as_ref());
         let movement = Movement {
             subject: rule.map_or("the metric".to_owned(), |name| format!("the metric of {name}")),
+            name: name_metric(state, assessment).filter(|_| !state.predates_editor()),
             series: mask(&assessment.series).into_owned(),
             change: describe_change(assessment),
         };
@@ -61,6 +68,12 @@ impl VerdictSentence {
         Self { rules: Vec::new(), ..self }
     }
 
+    /// For a place that has just named the metric.
+    #[must_use]
+    pub(crate) fn without_name(self) -> Self {
+        Self { movement: self.movement.map(|movement| Movement { name: None, ..movement }), ..self }
+    }
+
     /// Plain text. Empty if every clause was left out.
     pub fn to_text(&self) -> String {
         end_sentence(&self.to_clause())
@@ -77,8 +90,9 @@ impl VerdictSentence {
     }
 
     fn join(&self, write_words: fn(&str) -> String, write_series: fn(&str) -> String) -> String {
-        let movement = self.movement.as_ref().map(|Movement { subject, series, change }| {
-            let (subject, change) = (write_words(subject), write_words(change));
+        let movement = self.movement.as_ref().map(|Movement { subject, name, series, change }| {
+            let subject = write_words(name.as_ref().unwrap_or(subject));
+            let change = write_words(change);
             if series.is_empty() {
                 return format!("{subject} {change}");
             }
@@ -96,8 +110,23 @@ impl VerdictSentence {
     }
 }
 
+/// The title of the action's chart, or else a name after its rule.
+fn name_metric(state: &State, assessment: &Assessment) -> Option<String> {
+    let is_assessed = |action: &&Arc<Action>| {
+        action.done.as_ref().is_some_and(|done| done.at == assessment.window_before.end)
+    };
+    let measured = state.actions.values().find(is_assessed).and_then(|own| own.measured.as_ref());
+    let described = measured.and_then(|(_, before, _)| state.find_description(before.evidence));
+    if let Some(title) = described.map(|found| found.title).filter(|title| !title.is_empty()) {
+        return Some(format!("“{}”", mask(&title)));
+    }
+    let rule = state.find_alert_rule(assessment.rules.as_ref()?.rule)?;
+    let name = one_line(&mask(&rule.name), MAX_NAME_CHARS);
+    (!rule.alerts.is_empty() && !name.is_empty()).then(|| format!("the metric of {name}"))
+}
+
 fn describe_change(assessment: &Assessment) -> String {
-    let format = |value: f64| format_value(value, &assessment.unit);
+    let format = |value: f64| assessment.format_level(value);
     let Some(before) = assessment.before else { return "has no data before the action".to_owned() };
     let from = format(before.value);
     let Some(after) = assessment.after else { return format!("was {from} before the action") };
@@ -126,7 +155,7 @@ fn describe_change(assessment: &Assessment) -> String {
 fn describe_rules(state: &State, assessment: &Assessment) -> Vec<String> {
     let Some(findings) = &assessment.rules else { return Vec::new() };
     match (assessment.judgement, findings.doubt) {
-        // The name of this verdict already says that the alert cleared, and gives the doubt.
+        // The reason of this verdict already says that the alert cleared, and gives the doubt.
         (Judgement::Inconclusive, _) => Vec::new(),
         (_, Some(Doubt::StillFailing)) => {
             vec!["it is still beyond its limit although the alert cleared".to_owned()]

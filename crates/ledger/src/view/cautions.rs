@@ -11,7 +11,6 @@ use crate::rules::{list_disputes, list_disputes_of};
 use crate::text::one_line;
 use crate::view::item_title::{name_items, quote_title};
 use crate::view::work::PendingAction;
-use evidence::display::format_value;
 use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +31,7 @@ pub struct Cautions {
 #[non_exhaustive]
 pub struct DetailedOutcome {
     id: ActionId,
-    /// Such as `Better, but still failing`.
+    /// Such as `Helped`.
     pub label: String,
     /// Such as `metric chosen afterwards`; may be empty.
     pub notes: String,
@@ -56,10 +55,8 @@ pub struct ShownMean {
 
 fn format_means(assessment: Assessment) -> [ShownMean; 2] {
     let format = |level: Option<Level>, window: Window| ShownMean {
-        value: level.map_or_else(
-            || "No value".to_owned(),
-            |level| format_value(level.value, &assessment.unit),
-        ),
+        value: level
+            .map_or_else(|| "No value".to_owned(), |level| assessment.format_level(level.value)),
         period: level.map_or(window, |level| level.window).text(),
     };
     [
@@ -107,8 +104,11 @@ impl Cautions {
             }
             cautions.pending.push(PendingAction::new(state, names, &impact, action));
         }
-        for action in state.actions.values().filter(|action| action.measured.is_some()) {
+        for action in state.actions.values() {
             let verdict = judge_action(state, action);
+            if action.measured.is_none() && verdict.is_measured_on(action) {
+                continue;
+            }
             cautions.outcomes.push(DetailedOutcome {
                 id: action.id,
                 label: verdict.name(),

@@ -2,7 +2,7 @@
 
 use crate::id::ActionId;
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{ActionStatus, judge_action};
+use crate::rules::action_status::{ActionStatus, group_close_actions, judge_action};
 use crate::rules::episodes::Quiet;
 use crate::rules::impact::{list_onsets, list_recoveries};
 use crate::rules::{
@@ -28,6 +28,8 @@ pub struct FixChoice {
     pub status: ActionStatus,
     pub outcome: String,
     pub is_selected: bool,
+    /// The first of the actions from which it cannot be told apart, which may be itself.
+    pub group: ActionId,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,14 +43,14 @@ pub struct PeriodChoice {
 pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
     let fixes = list_fixes(state);
     let is_answered = state.find_named_fixes().is_some();
-    let describe = |action: &Action| {
+    let describe = |action: &Action, group: ActionId| {
         let verdict = judge_action(state, action);
         let assessment = verdict.assessment.as_ref();
         let quiet = assessment.and_then(|found| found.find_quiet());
         let lasted =
             assessment.and_then(|found| Some(found.failed_again_at?.0 - found.recovered_at?.0));
         let is_refuted = has_lost_hypothesis(state, action);
-        let mut notes = vec![verdict.name()];
+        let mut notes = vec![verdict.name_with_reason()];
         notes.extend(verdict.caveat.map(|caveat| caveat.label().to_owned()));
         notes.extend(quiet.map(Quiet::describe_pauses));
         notes.extend(lasted.map(|time| format!("failed again {} later", format_duration(time))));
@@ -61,9 +63,24 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
             outcome: notes.join("; "),
             is_selected: fixes.iter().any(|fix| fix.id == action.id)
                 || quiet.is_some() && !is_refuted && !is_answered,
+            group,
         })
     };
-    list_done_actions(state).into_iter().rev().filter_map(describe).collect()
+    let done = list_done_actions(state);
+    let mut choices = Vec::new();
+    for steps in group_close_actions(&done) {
+        let Some(first) = steps.first() else { continue };
+        let mut group = Vec::from_iter(steps.iter().filter_map(|step| describe(step, first.id)));
+        // A step that nothing speaks against may have been needed for the one that gets the credit.
+        let has_fix = !is_answered && group.iter().any(|choice| choice.is_selected);
+        for (choice, step) in group.iter_mut().zip(steps.iter()).filter(|_| has_fix) {
+            let is_useless = matches!(choice.status, ActionStatus::NoEffect | ActionStatus::Worse);
+            choice.is_selected |= !is_useless && !has_lost_hypothesis(state, step);
+        }
+        choices.extend(group);
+    }
+    choices.reverse();
+    choices
 }
 
 /// The periods that were chosen, and the other episodes, oldest first. Until a person has chosen, all

@@ -49,6 +49,8 @@ pub(super) struct Form {
     /// Whether it describes each request, as a share or a quantile does.
     pub is_per_request: bool,
     pub counts_requests: bool,
+    /// Whether it counts the events in its range.
+    pub is_increase: bool,
 }
 
 /// The events among which a metric counts or measures some.
@@ -79,11 +81,12 @@ impl Plan {
             Some(format!(r#"label_replace({}, "{PART_LABEL}", "{name}", "", "")"#, part?))
         };
         let checks = parts.into_iter().filter_map(label).collect::<Vec<_>>().join("\nor ");
-        let form = traffic.map_or_else(Form::default, |traffic| Form {
-            is_filled: traffic.is_filled,
-            is_per_request: traffic.is_per_request,
+        let form = Form {
+            is_filled: traffic.as_ref().is_some_and(|traffic| traffic.is_filled),
+            is_per_request: traffic.is_some_and(|traffic| traffic.is_per_request),
             counts_requests: counted.as_ref().is_some_and(counts_requests),
-        });
+            is_increase: is_increase(&expr),
+        };
         Self {
             values,
             checks: Some(checks).filter(|text| parse(text).is_ok()),
@@ -256,6 +259,15 @@ fn is_rate(expr: &Expr) -> bool {
         }
         Expr::Call(call) => RATES.contains(&call.func.name),
         Expr::VectorSelector(selector) => name_of(selector).contains(":rate"),
+        _ => false,
+    }
+}
+
+fn is_increase(expr: &Expr) -> bool {
+    match expr {
+        Expr::Paren(paren) => is_increase(&paren.expr),
+        Expr::Aggregate(aggregate) => aggregate.op.id() != T_COUNT && is_increase(&aggregate.expr),
+        Expr::Call(call) => call.func.name == "increase",
         _ => false,
     }
 }

@@ -22,6 +22,7 @@ use super::trend::{
     select,
 };
 use evidence::time::{Micros, Window};
+use evidence::values::statistics::percentile;
 use ledger::rules::assessment::{Assessment, Judgement, Level};
 use ledger::rules::episodes::{Episode, Lane, RuleFindings, Symptom};
 
@@ -44,6 +45,8 @@ const SWING_FACTOR: f64 = 1.25;
 /// If this share of an improvement came before the action, or follows from the slope before it, the
 /// action gets no credit.
 const EARLIER_SHARE: f64 = 0.5;
+/// A level that a tenth of the window before the action also had is no improvement.
+const LOW_PERCENTILE: f64 = 10.0;
 /// A fall slows as it nears its end, so it may take this many times as long as its slope suggests.
 const DRAIN_FACTOR: f64 = 3.0;
 
@@ -74,6 +77,8 @@ struct Case<'a> {
     /// The outage that was under way at the action, or else the last one before it.
     outage: Option<Span>,
     next_outage: Option<Span>,
+    /// The start of the window before the action.
+    before_start: i64,
     done: i64,
     /// The window after the action.
     start: i64,
@@ -148,6 +153,9 @@ impl Course {
         {
             assessment.judgement = Judgement::TooEarly;
         }
+        if ongoing.is_intermittent() {
+            assessment.scaled_secs = None;
+        }
         // For a rule that was not read, the course has the only baseline.
         if lane.as_of.is_some() {
             assessment.normal = lane.normal;
@@ -213,7 +221,8 @@ impl<'a> Case<'a> {
         let ended = outage.and_then(|outage| outage.ended);
         let done =
             ended.filter(|ended| may_be_earlier && just_before.contains(ended)).unwrap_or(done);
-        Self { subject, scale, outage, next_outage, done, start, end }
+        let before_start = blank.window_before.start.secs();
+        Self { subject, scale, outage, next_outage, before_start, done, start, end }
     }
 
     fn course(&self) -> &'a Course {
@@ -249,6 +258,8 @@ impl<'a> Case<'a> {
         let course = self.course();
         let mut assessment = blank.clone();
         assessment.series.clone_from(&self.subject.line.name);
+        assessment.scaled_secs =
+            (course.form.is_increase && course.lag_secs == 0).then_some(course.lookback_secs);
         assessment.threshold = self.subject.reference.threshold;
         assessment.normal = self.subject.find_baseline().map(|found| course.restore(found.level));
         assessment.before = self.to_level(self.list_earlier(1));
@@ -455,7 +466,9 @@ impl<'a> Case<'a> {
         let least_fall = least(if is_falling { MIN_STEADY_FALL_SHARE } else { MIN_FALL_SHARE });
         if fall > least_fall && self.was_improving(after, end) {
             Judgement::AlreadyRecovering
-        } else if fall > least_fall.max(swing) && self.is_below_usual_dips(fall, latest) {
+        } else if fall > least_fall.max(swing)
+            && (self.are_healthy(latest) || self.is_lower_throughout(fall, after))
+        {
             let limit =
                 self.outage.and(self.scale).map(|scale| scale.edge.max(self.find_limit(scale)));
             // A mean can stay beyond the limit for a while after the last failure.
@@ -474,9 +487,16 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Whether a `fall` is more than another dip. A line that looks healthy is left to its episode.
-    fn is_below_usual_dips(&self, fall: f64, latest: &[Sample]) -> bool {
-        fall > SWING_FACTOR * self.measure_usual_dip() || self.are_healthy(latest)
+    /// Whether a `fall` to the level `after` is more than another dip, and the whole windows show it too.
+    fn is_lower_throughout(&self, fall: f64, after: f64) -> bool {
+        let began = self.outage.map_or(i64::MIN, |outage| outage.began);
+        let before = self.select(self.before_start.max(began), self.done);
+        // A backlog that grew until the action is higher afterwards, even as it drains.
+        let was_climbing = find_slope(before).is_some_and(|slope| slope > 0.0);
+        let mut levels = list_levels(before, self.course().hold_secs);
+        let is_unusual = percentile(&mut levels, LOW_PERCENTILE).is_none_or(|low| after < low);
+        let is_lower = measure_level(self.select(self.start, self.end)) < measure_level(before);
+        fall > SWING_FACTOR * self.measure_usual_dip() && (was_climbing || is_unusual && is_lower)
     }
 
     /// A level beyond it is still failing.

@@ -1,13 +1,15 @@
 //! Rules with a further clause, which can clear the alert while the fault goes on.
 
 use super::scene::{
-    NOW, SHARE, TOLERANCE_SECS, act_on_shop, fixed_at_once, phases, shop_gauge, shop_requests,
+    NOW, ONSET, SHARE, TOLERANCE_SECS, act_on_shop, fixed_at_once, phases, shop_gauge,
+    shop_requests,
 };
 use crate::harness::case::{Case, Rule};
-use crate::harness::expect::Expect::{self, AlertEnded, Doubted, Verdict, VerdictAmong};
+use crate::harness::expect::Expect::{self, AlertEnded, Doubted, Onset, Says, Verdict};
+use crate::harness::expect::Text::Measures;
 use crate::harness::series::steps;
 use crate::harness::time::{HOUR, MINUTE, near};
-use ledger::rules::assessment::Judgement::{Inconclusive, NoEffect};
+use ledger::rules::assessment::Judgement::NoEffect;
 use ledger::rules::episodes::Doubt::StillFailing;
 use ledger::rules::episodes::RuleStatus::Unconfirmed;
 
@@ -28,12 +30,17 @@ table! {
         .measure(7 * MINUTE, [])
         .measure(HOUR, Expect::still_broken(&["no_effect"])),
     a_rollout_that_helps_while_its_rule_is_paused: roll_out(4.0).measure(NOW, fixed_at_once()),
-    // Nothing tells this repair from a guard, so it needs a person's confirmation.
-    a_repair_of_the_second_clause: act_on_shop(Rule::new("jobs_waiting > 0 and workers == 0"))
-        .with(shop_gauge("jobs_waiting", |_| 30.0))
-        .with(shop_gauge("workers", phases(4.0, 0.0, 4.0)))
-        .measure(NOW, Expect::cleared_as(&[Unconfirmed]))
-        .read(NOW, [VerdictAmong(&[NoEffect, Inconclusive])]),
+    a_repair_of_the_second_test: free_lockers(5.0, 2.0)
+        .measure(NOW, fixed_at_once())
+        .read(NOW, [Onset(near(ONSET, TOLERANCE_SECS)), Says(Measures, "lockers_free")]),
+    the_first_test_lapses_while_the_second_holds: free_lockers(0.0, 0.0).measure(NOW, hidden()),
+}
+
+/// The first test always held, so it is the guard.
+fn free_lockers(installed_afterwards: f64, free_afterwards: f64) -> Case {
+    act_on_shop(Rule::new("lockers_installed > 0 and lockers_free < 1"))
+        .with(shop_gauge("lockers_installed", phases(5.0, 5.0, installed_afterwards)))
+        .with(shop_gauge("lockers_free", phases(3.0, 0.0, free_afterwards)))
 }
 
 /// A guard has cleared the alert, and the charted comparison still holds.

@@ -1,19 +1,22 @@
-//! Rules that compare a metric with its own past, and so clear once the fault has become that past.
+//! Rules whose limit can move, so that they also clear while their fault goes on.
 
 use super::scene::{NOW, ONSET, act_on_shop, fixed_at_once, phases, shop_counter, shop_gauge};
 use crate::harness::case::{Case, Rule};
-use crate::harness::expect::Expect::{self, Doubted, VerdictAmong};
-use crate::harness::series::{Exporter, steps};
-use crate::harness::time::{HOUR, MINUTE};
+use crate::harness::expect::Expect::{self, Doubted, Recovery, Says, Statuses, VerdictAmong};
+use crate::harness::expect::Text::Now;
+use crate::harness::series::{Exporter, ramp, steps};
+use crate::harness::time::{HOUR, MINUTE, near};
 use lab::data::noise::wobble;
 use ledger::rules::assessment::Judgement::{Inconclusive, NoEffect};
-use ledger::rules::episodes::Doubt::Unchanged;
-use ledger::rules::episodes::RuleStatus::Unconfirmed;
+use ledger::rules::episodes::Doubt::Unproven;
+use ledger::rules::episodes::RuleStatus::{Clear, Unconfirmed};
 
 const SINKING_LIMIT: &str = "sum(rate(letters_sorted_total[5m])) < 0.5 * avg_over_time(sum(rate(letters_sorted_total[5m]))[1h:1m])";
 const OFFSET: &str = "latency_seconds > 3 * (latency_seconds offset 1h)";
 const RATIO_TO_PAST: &str = "latency_seconds / (latency_seconds offset 1h) > 3";
 const RECORDED_BAND: &str = "latency_seconds > latency_seconds:upper_band";
+const MISMATCH: &str = "wanted != ready";
+const READY_SHARE: &str = "ready / wanted < 0.5";
 /// A step stays three deviations from the mean until it fills a tenth of the range, or 24 minutes.
 const Z_SCORE: &str = "(latency_seconds - avg_over_time(latency_seconds[4h])) / stddev_over_time(latency_seconds[4h]) > 3";
 /// A fault that begins at this time is an hour old five minutes after the action.
@@ -21,35 +24,64 @@ const EARLY_ONSET: i64 = -55 * MINUTE;
 
 table! {
     a_limit_that_sinks_with_the_traffic:
-        sort(steps(20.0, [(-3150, 2.0)])).at_every_age(unchanged()),
-    traffic_that_returns_above_a_sinking_limit:
-        sort(phases(20.0, 2.0, 20.0)).measure(NOW, fixed_at_once()),
+        sort(steps(20.0, [(-3150, 2.0)])).at_every_age(unproven()),
+    traffic_that_returns_above_a_sinking_limit: confirm(sort(phases(20.0, 2.0, 20.0))),
 
     a_recorded_band_that_rises_past_the_fault:
-        slow_down(RECORDED_BAND, ONSET, None).with(band(Some(0))).measure(NOW, unchanged()),
-    a_fix_under_a_recorded_band:
-        slow_down(RECORDED_BAND, ONSET, Some(0)).with(band(None)).measure(NOW, fixed_at_once()),
+        slow_down(RECORDED_BAND, ONSET, None).with(band(Some(0))).measure(NOW, unproven()),
+    a_fix_under_a_recorded_band: confirm(slow_down(RECORDED_BAND, ONSET, Some(0)).with(band(None))),
 
     a_useless_action_under_an_offset:
-        slow_down(OFFSET, EARLY_ONSET, None).at_every_age(unchanged()),
-    a_fix_under_an_offset: slow_down(OFFSET, ONSET, Some(0)).at_every_age(fixed_at_once()),
-    a_fix_after_the_offset_has_cleared_the_alert:
-        slow_down(OFFSET, -90 * MINUTE, Some(0)).measure(NOW, fixed_at_once()),
-
-    a_useless_action_under_a_ratio_to_the_past:
-        slow_down(RATIO_TO_PAST, EARLY_ONSET, None).at_every_age(unchanged()),
-    a_fix_under_a_ratio_to_the_past:
-        slow_down(RATIO_TO_PAST, ONSET, Some(0)).measure(NOW, fixed_at_once()),
+        slow_down(OFFSET, EARLY_ONSET, None).at_every_age(unproven()),
+    a_fix_under_an_offset: confirm(slow_down(OFFSET, ONSET, Some(0))),
+    a_useless_action_under_a_ratio_to_the_past: slow_down(RATIO_TO_PAST, EARLY_ONSET, None)
+        .at_every_age(unproven())
+        .read(HOUR, [Says(Now, r"^(2|1\.9\d*|2\.0\d*) s now, normally (99|10)\d* ms")]),
     a_useless_action_under_a_z_score: slow_down(Z_SCORE, ONSET, None)
-        .measure(NOW, unchanged())
-        .read(5 * HOUR, unchanged()),
-    a_fix_under_a_z_score: slow_down(Z_SCORE, ONSET, Some(0)).measure(NOW, fixed_at_once()),
+        .measure(NOW, unproven())
+        .read(5 * HOUR, unproven()),
+    a_gauge_that_is_named_like_a_counter:
+        act_on_shop(Rule::new("thread_count / (thread_count offset 1h) > 3"))
+            .with(shop_gauge("thread_count", steps(40.0, [(EARLY_ONSET, 400.0)])))
+            .measure(NOW, unproven()),
+    a_forecast_of_a_disk_that_stays_full:
+        act_on_shop(Rule::new("predict_linear(free_bytes[10m], 3600) < 0"))
+            .with(shop_gauge("free_bytes", ramp([(-30 * MINUTE, 50e9), (-5 * MINUTE, 0.0)])))
+            .measure(NOW, unproven()),
+
+    replicas_that_become_ready: lose_replicas(MISMATCH, 4.0, 4.0).measure(NOW, fixed_at_once()),
+    fewer_replicas_are_wanted: lose_replicas(MISMATCH, 1.0, 1.0).measure(NOW, unproven()),
+    a_share_of_replicas_that_become_ready:
+        lose_replicas(READY_SHARE, 4.0, 4.0).measure(NOW, fixed_at_once()),
+    a_share_of_fewer_wanted_replicas: lose_replicas(READY_SHARE, 1.0, 1.0).measure(NOW, unproven()),
+    sessions_that_fall_below_their_limit: fill_sessions(20.0, 100.0).measure(NOW, fixed_at_once()),
+    a_limit_that_is_raised_above_the_sessions: fill_sessions(95.0, 200.0).measure(NOW, unproven()),
 }
 
-/// The limit has cleared the alert, and the metric is where it was.
-fn unchanged() -> Vec<Expect> {
-    let doubt = vec![Doubted(Unchanged), VerdictAmong(&[NoEffect, Inconclusive])];
+/// The alert has cleared, which proves nothing.
+fn unproven() -> Vec<Expect> {
+    let doubt = vec![Doubted(Unproven), VerdictAmong(&[NoEffect, Inconclusive])];
     [Expect::cleared_as(&[Unconfirmed]), doubt].concat()
+}
+
+/// A real fix, which needs a person's confirmation.
+fn confirm(case: Case) -> Case {
+    case.measure(NOW, unproven())
+        .confirm_recovery(NOW + MINUTE)
+        .read(NOW + 2 * MINUTE, [Statuses(&[Clear]), Recovery(near(NOW + MINUTE, 1))])
+}
+
+/// Three of four replicas are missing until the action.
+fn lose_replicas(expr: &str, wanted_afterwards: f64, ready_afterwards: f64) -> Case {
+    act_on_shop(Rule::new(expr))
+        .with(shop_gauge("wanted", phases(4.0, 4.0, wanted_afterwards)))
+        .with(shop_gauge("ready", phases(4.0, 1.0, ready_afterwards)))
+}
+
+fn fill_sessions(sessions_afterwards: f64, limit_afterwards: f64) -> Case {
+    act_on_shop(Rule::new("sessions > 0.8 * session_limit"))
+        .with(shop_gauge("sessions", phases(20.0, 95.0, sessions_afterwards)))
+        .with(shop_gauge("session_limit", phases(100.0, 100.0, limit_afterwards)))
 }
 
 fn sort(letters_per_sec: impl Fn(i64) -> f64 + 'static) -> Case {

@@ -157,12 +157,12 @@ fn judge(state: &State, action: &Action) -> (String, Tone) {
         TagTone::Doubtful => Tone::Warning,
         _ => Tone::Neutral,
     };
-    // The usual label for this status blames a lack of data, but the windows may be outdated
-    // instead.
-    if verdict.status == ActionStatus::Inconclusive && verdict.assessment.is_none() {
+    // The detailed name of this status blames a lack of data, but the windows may be outdated instead.
+    let is_vague = verdict.status == ActionStatus::Inconclusive && verdict.assessment.is_none();
+    if is_vague && state.predates_editor() {
         return ("Inconclusive".to_owned(), tone);
     }
-    (verdict.name(), tone)
+    (verdict.name_with_reason(), tone)
 }
 
 /// The metric of a measured action in the window before it, and in the window after it.

@@ -120,7 +120,8 @@ fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action>
 /// Its outcome, and whether that was measured or only reported.
 pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag {
     let verdict = judge_action(state, action);
-    let (status, outcome) = (verdict.status, verdict.name().to_lowercase());
+    let name = verdict.name_with_reason();
+    let (status, outcome) = (verdict.status, name.to_lowercase());
     let tone = tones::of_action(verdict.choose_shown_status());
     match status {
         ActionStatus::Proposed
@@ -130,7 +131,7 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
         ActionStatus::Inconclusive => {
             let text = match measurement_stage(state, action) {
                 // The status names that action by its ID, which a reader cannot look up.
-                Some(MeasurementStage::IncludesAction(_)) => {
+                Some(MeasurementStage::IncludesAction(_)) if state.predates_editor() => {
                     "Inconclusive: the measurement includes another action".to_owned()
                 }
                 _ => verdict.name_with_caveats(),
@@ -140,7 +141,7 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
         _ if verdict.caveat == Some(OutcomeCaveat::Reported) => {
             Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful)
         }
-        _ if verdict.is_confirmed() => Tag::new(verdict.name(), TagTone::Doubtful),
+        _ if verdict.is_confirmed() => Tag::new(name, TagTone::Doubtful),
         _ => Tag::new(format!("Measured: {outcome}"), tone),
     }
 }
@@ -151,14 +152,16 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
     let verdict = judge_action(state, action);
     let mut remarks = Vec::new();
+    // The steps of one fix share their figures, which stand beside the step that was measured.
+    let has_figures = verdict.is_measured_on(action);
     if profile == Profile::Management {
         if let Some(done) = &action.done {
             let time = TimeFormat::to_occurred(done.at);
             let format = TimeFormat::choose(state, [time].into_iter());
             remarks.push(format!("Done at {}.", format.format(time)));
         }
-        remarks.extend(describe_values(state, action));
-    } else if let Some(assessment) = &verdict.assessment {
+        remarks.extend(describe_values(state, action).filter(|_| has_figures));
+    } else if let Some(assessment) = verdict.assessment.as_ref().filter(|_| has_figures) {
         remarks.push(explain_briefly(state, assessment).to_text());
     }
     if let Some(caveat @ OutcomeCaveat::MetricChosenAfterwards) = verdict.caveat {
@@ -167,6 +170,7 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     // The tag of an inconclusive action already includes these notes.
     if let Some(assessment) = &verdict.assessment
         && verdict.status != ActionStatus::Inconclusive
+        && has_figures
     {
         let extent = assessment.is_early().then(|| assessment.describe_extent());
         let notes = extent.into_iter().chain(assessment.list_limits());
@@ -204,7 +208,8 @@ fn describe_values(state: &State, action: &Action) -> Option<String> {
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
     let title = title_without_query(state, record);
     if let Some(assessment) = state.find_assessment(action) {
-        return Some(format!("{title}: {}.", explain_briefly(state, &assessment).to_clause()));
+        let sentence = explain_briefly(state, &assessment).without_name();
+        return Some(format!("{title}: {}.", sentence.to_clause()));
     }
     if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
         return None;

@@ -7,8 +7,7 @@
 
 use crate::model::state::State;
 use crate::post_mortem::report::KeyFigure;
-use crate::rules::impact::list_onsets;
-use crate::rules::length::Length;
+use crate::rules::length::{Length, measure_impact};
 use crate::rules::{
     ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
     list_impact_periods, milestone_times,
@@ -42,7 +41,10 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     };
     let fix = Point::new(fix_name, find_fix(state, &periods, detection.at.or(impact.at)));
 
-    let lasted = times.impact_began.and_then(|_| measure_impact(state, &periods));
+    let lasted = measure_impact(state).map(|total| match periods.len() {
+        1 => Prose(total.format()),
+        count => Prose(format!("{} in {count} periods", total.format())),
+    });
     let lasted = lasted.map(|value| KeyFigure { label: "Impact lasted".into(), value });
     let between = |from: Point, to: Point| {
         let label = format!("{} to {}", capitalize(from.name), to.name);
@@ -74,24 +76,6 @@ fn find_fix(state: &State, periods: &[ImpactPeriod], start: Option<Micros>) -> O
     let next = periods.iter().skip(1).find(|period| Some(period.began) > start);
     let times = list_fixes(state).into_iter().filter_map(|fix| Some(fix.done.as_ref()?.at));
     times.filter(|at| next.is_none_or(|next| *at < next.began)).max()
-}
-
-/// `None` unless every period has a length.
-fn measure_impact(state: &State, periods: &[ImpactPeriod]) -> Option<Prose> {
-    let onsets = list_onsets(state);
-    let mut total = Length { secs: 0, is_exact: state.list_chosen_periods().is_empty() };
-    for period in periods {
-        let length = Length::between(state, period.began, period.ended?)?;
-        // An alert only approximates the start of the period that it opens.
-        let has_onset = onsets.iter().any(|onset| onset.at == period.began);
-        total.secs += length.secs;
-        total.is_exact &= length.is_exact && has_onset;
-    }
-    match periods.len() {
-        0 => None,
-        1 => Some(Prose(total.format())),
-        count => Some(Prose(format!("{} in {count} periods", total.format()))),
-    }
 }
 
 /// Without an entry, a milestone is only the time when someone changed the status.

@@ -149,8 +149,12 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let current = state.timeline_entries().filter(|entry| !state.is_retracted(entry.id));
     let actions = list_done_actions(state);
     let distinct = current.filter(|entry| !repeats_an_action(state, &actions, entry));
-    let (mut entries, others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
+    let (mut entries, mut others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
         distinct.partition(is_required);
+    if !state.predates_editor() {
+        let set_aside = state.list_set_aside_entries();
+        others.retain(|entry| !set_aside.contains(&entry.id));
+    }
 
     // Before an author could leave rows out, written entries had to fit into the room too.
     let imported_ids = list_imported_entries(state);

@@ -4,8 +4,8 @@
 //! |---|---|
 //! | `name` | `Recovered` |
 //! | `name_with_caveats` | `Recovered (metric chosen afterwards)` |
-//! | `explain` | `The metric fell from 51% to 0%, and OrdersFail cleared at 14:07:00.` |
-//! | `describe` | `Recovered (metric chosen afterwards): the metric fell from 51% to 0%, and …` |
+//! | `explain` | `Failed orders fell from 51% to 0%, and OrdersFail cleared at 14:07:00.` |
+//! | `describe` | `Recovered (metric chosen afterwards): failed orders fell from 51% to 0%, and …` |
 //!
 //! The API has two released fields with older words, which `summarize` and `describe_change` write.
 
@@ -19,8 +19,13 @@ use crate::rules::{
 };
 
 impl ActionVerdict<'_> {
-    /// Such as `Better, but still failing`.
+    /// One of the five [plain verdicts](super::PlainVerdict), if the action has any.
     pub fn name(&self) -> String {
+        if self.state.predates_editor() { self.name_in_detail() } else { self.name_plainly() }
+    }
+
+    /// The name that earlier releases published and quoted, such as `Better, but still failing`.
+    pub(crate) fn name_in_detail(&self) -> String {
         let assessment = self.assessment.as_ref();
         // "Alert cleared" alone would read as good news.
         let doubt = assessment
@@ -33,7 +38,13 @@ impl ActionVerdict<'_> {
         }
     }
 
-    /// Such as `Improved (reported, not measured)`.
+    /// Such as `Helped (still failing)`.
+    pub fn name_with_reason(&self) -> String {
+        let reason = self.find_reason().filter(|_| !self.state.predates_editor());
+        add_notes(self.name(), reason.as_slice())
+    }
+
+    /// Such as `Helped (reported, not measured)`.
     pub fn name_with_caveats(&self) -> String {
         add_notes(self.name(), &self.list_caveats())
     }
@@ -53,7 +64,8 @@ impl ActionVerdict<'_> {
 
     /// What a reader of the name must know about how the verdict was reached.
     pub fn list_caveats(&self) -> Vec<String> {
-        self.list_notes(Assessment::list_limits)
+        let reason = self.find_reason().filter(|_| !self.state.predates_editor());
+        reason.into_iter().chain(self.list_notes(Assessment::list_limits)).collect()
     }
 
     /// What speaks against crediting a measured change to the action.
@@ -66,6 +78,7 @@ impl ActionVerdict<'_> {
         };
         let done = self.action.done.as_ref().map(|done| done.at);
         let change = find_competing_change(self.state, self.action)
+            .filter(|_| !self.is_together)
             .map(|at| format!("another change followed at {}", at.clock_on(done.unwrap_or(at))));
         let reported = self.state.stated_outcome(self.action.id);
         let contrary = reported.filter(|reported| *reported != measured).map(describe_report);
@@ -131,7 +144,7 @@ impl ActionVerdict<'_> {
         notes
     }
 
-    fn choose_label(&self) -> String {
+    pub(super) fn choose_label(&self) -> String {
         match (&self.assessment, self.status) {
             _ if self.has_helped_for_a_time() => "Helped for a time".to_owned(),
             (Some(assessment), _) => assessment.name_verdict(),

@@ -61,6 +61,19 @@ impl Quiet {
 }
 
 impl Lane {
+    /// Whether a reading or a person vouches for the end of its last episode, and that end has outlasted
+    /// the rule's earlier pauses.
+    pub fn has_recovered(&self) -> bool {
+        let Some(since) = self.episodes.last().and_then(Episode::find_recovery) else {
+            return false;
+        };
+        let quiet = self
+            .measure_longest_pause()
+            .map(|longest_pause_secs| Quiet { since, longest_pause_secs });
+        (self.is_confirmed || self.as_of.is_some())
+            && quiet.is_none_or(|quiet| self.as_of > Some(quiet.find_end()))
+    }
+
     /// In seconds. `None` if it has had too few episodes to show that the fault pauses by itself.
     fn measure_longest_pause(&self) -> Option<i64> {
         let has_enough = self.earlier.len() + self.episodes.len() >= MIN_EPISODES_FOR_QUIET;

@@ -1,10 +1,11 @@
 //! What a person has declared unrelated to the incident.
 
-use super::Episode;
+use super::{Episode, Lanes};
 use crate::id::TimelineEntryId;
 use crate::model::event::Attribute;
 use crate::model::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
+use std::collections::BTreeSet;
 
 const WHOLE_RULE: &str = "rule";
 
@@ -67,7 +68,34 @@ impl Episode {
     }
 }
 
+impl Lanes {
+    /// Where a chart that would begin at `start` does instead, so as to leave out the episodes that were set
+    /// aside before the first one that counts.
+    pub fn skip_set_aside(&self, start: Micros) -> Micros {
+        let first = self.list_outages().first().map(|outage| outage.began);
+        let charted = self.list_counted().next();
+        let ends =
+            charted.iter().flat_map(|lane| &lane.unrelated).filter_map(|aside| aside.cleared);
+        ends.filter(|end| Some(*end) < first).fold(start, Micros::max)
+    }
+}
+
 impl State {
+    /// The timeline entries of the alerts that fired in an episode which was set aside.
+    pub(crate) fn list_set_aside_entries(&self) -> BTreeSet<TimelineEntryId> {
+        let (groups, mut entries) = (self.group_current_spans(), BTreeSet::new());
+        for lane in self.list_lanes().rules.iter().filter(|lane| !lane.unrelated.is_empty()) {
+            let alerts =
+                self.find_alert_rule(lane.rule).map_or(vec![lane.rule], |rule| rule.alerts);
+            let own = alerts.iter().filter_map(|alert| groups.get(alert)).flatten();
+            let is_aside = |at: Micros| lane.unrelated.iter().any(|episode| episode.includes(at));
+            entries.extend(
+                own.filter(|span| is_aside(span.entry.occurred.at)).map(|span| span.entry.id),
+            );
+        }
+        entries
+    }
+
     pub fn find_set_aside(&self, rule: TimelineEntryId) -> Option<SetAside> {
         SetAside::parse(self.attribute(Some(rule.into()), Attribute::SetAside)?)
     }

@@ -70,6 +70,13 @@ pub struct RuleFindings {
     pub averaged_secs: i64,
 }
 
+/// Whether the metric's figures show no change yet, whatever its newest samples do.
+fn has_stayed(assessment: &Assessment) -> bool {
+    let [before, after] = [assessment.before, assessment.after]
+        .map(|level| level.map(|level| assessment.format_level(level.value)));
+    before.is_some() && before == after
+}
+
 fn is_zero(secs: &i64) -> bool {
     *secs == 0
 }
@@ -167,6 +174,7 @@ impl Lanes {
             }
             (_, Some(_)) if usual_pause.is_some() => Judgement::UsualPause,
             (_, Some(_)) => Judgement::Recovered,
+            _ if has_stayed(assessment) => Judgement::TooEarly,
             _ if case.has_failing_rule() => Judgement::StillFailing,
             _ => Judgement::Improved,
         };

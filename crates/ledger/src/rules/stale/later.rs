@@ -55,7 +55,7 @@ fn list_new_verdicts(state: &State, written: &AuthoredText) -> Vec<String> {
         let action = state.actions.get(&id)?;
         let verdict = judge_action(state, action);
         let is_overtaken = match find_quoted_verdict_name(state, &written.text, action) {
-            Some(quoted) => quoted != verdict.name(),
+            Some(quoted) => quoted != verdict.name() && quoted != verdict.name_in_detail(),
             None => {
                 written.text == ask_whether_helped(action)
                     && !matches!(
@@ -64,7 +64,8 @@ fn list_new_verdicts(state: &State, written: &AuthoredText) -> Vec<String> {
                     )
             }
         };
-        is_overtaken.then(|| format!("The verdict on {id} is now “{}”.", verdict.name()))
+        is_overtaken
+            .then(|| format!("The verdict on {id} is now “{}”.", verdict.name_with_reason()))
     };
     written.cites.iter().filter_map(describe).collect()
 }
