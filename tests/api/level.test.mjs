@@ -39,7 +39,7 @@ test("a level on a file", async (context) => {
   await context.test("a correction replaces the episodes, and a healthy end is no recovery", async () => {
     await setLevel("100");
     assert.deepEqual(await listBars(), ["cleared 13:05 13:06"]);
-    assert.match(await loadScreen(), /No data since 10 Sep 13:08/);
+    assert.match(await loadScreen(), /Unknown: no data since 10 Sep 13:08/);
     assert.deepEqual(Object.keys((await site.loadState(slug)).moments), ["M-1"]);
   });
 

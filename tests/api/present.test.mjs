@@ -98,7 +98,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     await site.call("/actions", { text: "Add consumers", done_at: toTime(site.fixed) });
     await site.restart("SIGKILL");
     const message = await until("the verdict", () => site.chat.messages.find((text) => text.includes("the effect of A-1")));
-    assert.match(message, /"Add consumers"\nRecovered \(1 min of 10 min measured, as of [\d:]+\): the metric fell from 500 to 3, the failure stopped at (once|about [\d:]+), and Backlog cleared at [\d:]+\. /);
+    assert.match(message, /"Add consumers"\nRecovered \(1 min of 10 min measured, as of [\d:]+\): the metric of Backlog fell from 500 to 3, the failure stopped at (once|about [\d:]+), and Backlog cleared at [\d:]+\. /);
     const { actions, evidence } = await site.loadState(site.slug);
     assert.equal(evidence[actions["A-1"].measured[2].evidence].recorded.by, "inquest");
   });

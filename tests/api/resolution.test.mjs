@@ -39,7 +39,7 @@ test("the failed attempts of a three-day incident are on its timeline, and are n
   assert.match(findFix(report), /^Kept dir-1 and dir-2 from staying leader.*Not confirmed/);
   for (const attempt of ["Blocked all clients", "Slowed health checks", "Forced an election"]) {
     assert.ok(!findFix(report).includes(attempt), attempt);
-    assert.match(report, new RegExp(`· ${attempt}.*helped for a time`));
+    assert.match(report, new RegExp(`· ${attempt}.*helped .*only for a time`));
   }
   assert.match(await read("/steps/H-10"), /class="chain-role">.{0,200}>9 Dec /);
   assert.match(report, /## Key chart\n\n.*directory\\_write\\_seconds/);

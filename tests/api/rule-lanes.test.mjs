@@ -70,6 +70,15 @@ test("the briefing has the last ten episodes that count", async () => {
   assert.deepEqual([began, cleared].map((time) => Date.parse(time) / 1000 - FAULT), [11_000, 11_100]);
 });
 
+test("an episode that is set aside leaves the report's timeline", async () => {
+  const { call, findRule, setAside } = await openIncident("aside", buildAlert("Main"));
+  for (const started of [1000, 2000]) await site.notify("aside", buildAlert("Main"), buildAlert("Twice", { started, ended: started + 100 }));
+  const countRows = async () => (await call("/exports/post-mortem?format=markdown")).match(/^- .*Alert Twice/gm).length;
+  assert.equal(await countRows(), 2);
+  await setAside(`${(await findRule("Twice")).id} ${toTime(FAULT + 2000)}`);
+  assert.equal(await countRows(), 1);
+});
+
 test("a choice that names no rule or episode is refused", async () => {
   const { setAside } = await openIncident("refusals", buildAlert("Alone"));
   await assert.rejects(setAside("rule"), /422.*does not name an alert rule/);

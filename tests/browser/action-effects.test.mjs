@@ -59,7 +59,7 @@ test("a restart gets no credit for the rollback after it, and every surface agre
   assert.match(await postMortem(), /id="resolution".*Roll back[^]*Measured: recovered[^]*Timeline[^]*Restart.*Measured: no effect/);
   const appendix = await (await server.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
   for (const { summary } of [restart, rollback]) assert.ok(appendix.includes(summary), summary);
-  assert.match(appendix, /No effect.*The metric (stayed at|went from) [\d.]+\/s.*Recovered.*The metric fell from [\d.]+\/s to 0/s);
+  assert.match(appendix, /No effect.* (stayed at|went from) [\d.]+\/s.*Recovered.* fell from [\d.]+\/s to 0/s);
 });
 
 test("healthy time before the onset does not hide a recovery", async () => {
@@ -78,7 +78,7 @@ test("an action that was just taken gets an early reading, which can be repeated
   assert.deepEqual([outcome, basis, summary], ["no_effect", "early_reading", summary.match(/^No effect so far \(metric chosen afterwards; [23] min of 10 min measured, as of [\d:]+\)$/)?.[0]]);
   await server.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
   const document = await postMortem();
-  assert.ok(document.includes("Measured: no effect so far"));
+  assert.ok(/Measured: no effect.*min of .* measured/s.test(document));
   assert.doesNotMatch(document, /not measured/);
 });
 

@@ -57,7 +57,7 @@ test("an action is added, done and measured", async () => {
   await dialog(page).getByLabel("Time (UTC)").fill(DONE);
   await submitDialog(dialog(page), "Save");
   await list.getByText("17:41").waitFor();
-  await list.getByText("Improved (metric chosen afterwards)").waitFor();
+  await list.getByText("Helped (metric chosen afterwards)").waitFor();
   // Ben cannot query, so his request keeps the final verdict.
   const measured = await loadState();
   await room.ben.send("measure-action", { slug: room.slug, action: "A-1" });
@@ -104,7 +104,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await drawer.getByRole("link", { name: "Measure effect" }).click();
   await form.getByLabel("PromQL").fill("requests");
   await submitDialog(form, "Measure");
-  await drawer.getByText("Improved (metric chosen afterwards; reported: No effect)", { exact: true }).waitFor();
+  await drawer.getByText("Helped (metric chosen afterwards; reported: No effect)", { exact: true }).waitFor();
   await drawer.getByText('The metric for {pod="kafka-d"} rose from 12,015 to 33,100').first().waitFor();
   assert.deepEqual(await drawer.locator(".effect-table td.number").allInnerTexts(), ["12,015", "33,100"]);
 

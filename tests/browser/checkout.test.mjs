@@ -143,7 +143,7 @@ async function rollBack({ ada, cleo }) {
   await showMoreOptions(dialog(cleo));
   await dialog(cleo).getByLabel("Outcome").selectOption("improved");
   await submit(cleo, "Add action", { "Describe the action": "Rolled back to release 4.11", Time: minutesAgo(15) });
-  await cleo.getByRole("tabpanel", { name: "Actions" }).getByText(/Improved.*reported/i).waitFor();
+  await cleo.getByRole("tabpanel", { name: "Actions" }).getByText(/Helped.*reported/i).waitFor();
 }
 
 async function confirmCause({ ada, ben }) {

@@ -49,7 +49,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await see(/Recovered\s*The alert\s*Cleared at [\d:]+\s*The metric\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
   assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! so far)/);
   await hear(/all alerts have resolved/);
-  assert.match(await hear(/the effect of A-2.*\nRecovered/), /the metric fell from [\d.]+% to 0%, the failure stopped/);
+  assert.match(await hear(/the effect of A-2.*\nRecovered/), / fell from [\d.]+% to 0%, the failure stopped/);
   assert.match((await call("/briefing")).alert.now, /^0% since/);
   assert.match((await call("/briefing")).actions.latest[0].effect_summary, /^Recovered/);
   assert.deepEqual(await findBarriers(page), []);
@@ -102,7 +102,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const report = await call("/exports/post-mortem?format=markdown");
   assert.match(report, /in 2 periods/);
   assert.match(report, /## Fix\n\nRoll back again.*Not confirmed.*Measured: recovered.*The timeline has 2 other actions/s);
-  assert.match(report, /· Roll back to 1\.0\.0.*Measured: recovered for a time/);
+  assert.match(report, /· Roll back to 1\.0\.0.*Measured: helped \\?\(only for a time/);
   assert.match(report, /· Clear the cache.*Measured: no effect/);
   assert.deepEqual(complaints, []);
 });

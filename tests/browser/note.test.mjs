@@ -83,7 +83,7 @@ test("an open contradiction is among the open questions", async () => {
 
 test("the header's clock stops when the incident is mitigated", async () => {
   // The story's impact lasts from 2 September 17:46 to 10 September.
-  assert.match(await page.locator(".topbar-facts").innerText(), /Time to mitigate [78]\sd/);
+  assert.match(await page.locator(".topbar-facts").innerText(), /Until mitigated [78]\sd/);
 });
 
 test("the note expands to full width and reaches its first entry", async () => {

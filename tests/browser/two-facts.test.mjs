@@ -34,12 +34,12 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
   const loadReport = () => incident.call("/exports/post-mortem?format=markdown");
 
   await context.test("the card shows what the alert did and what its metric did", async () => {
-    await card.getByText("Alert cleared, but the metric is still beyond its limit").waitFor();
+    await card.getByText("Cleared, but the metric is still beyond its limit").waitFor();
     const [alert, metric] = await card.getByRole("definition").allInnerTexts();
     assert.equal(alert, `Cleared at ${clock}`);
     assert.match(metric, /^41%\s+now, normally 0\.2%/);
     assert.match(await card.innerText(), /An action\s*No effect/);
-    assert.doesNotMatch(await card.innerText(), /Recovered|May be recovering|last known state/);
+    assert.doesNotMatch(await card.innerText(), /Recovered|too recently|last known state/);
     assert.equal(await card.locator(".success").count(), 0);
     assert.deepEqual(await findBarriers(page), []);
     if (process.env.INQUEST_PICTURES) await card.screenshot({ path: `${process.env.INQUEST_PICTURES}/two-facts.png` });
@@ -47,7 +47,7 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
 
   await context.test("the wall, the briefing and the report give no recovery either", async () => {
     const wall = await (await replay.server.ben.get(`${path}/wall`)).text();
-    assert.match(wall, /Alert cleared, but the metric is still beyond its limit/);
+    assert.match(wall, /Cleared, but the metric is still beyond its limit/);
     const { recovered_at, rules: [rule] } = await incident.read();
     assert.deepEqual([recovered_at ?? null, rule.status, rule.alert_state, rule.doubt], [null, "unconfirmed", "cleared", "still_failing"]);
     assert.equal(toSecs(rule.episodes[0].alert_ended), cleared);
@@ -56,7 +56,7 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
 
   await context.test("one click of a second person ends the impact when the alert ended", async () => {
     await card.getByRole("button", { name: `Confirm recovery at ${clock}` }).click();
-    await card.getByText("Recovery confirmed", { exact: true }).waitFor();
+    await card.getByText("Recovered, by a person's word", { exact: true }).waitFor();
     assert.deepEqual((await listRecoveries()).map((entry) => toSecs(entry.occurred_at)), [cleared]);
     assert.equal(await card.getByRole("button", { name: /recovery/ }).count(), 0);
     assert.equal((await incident.read()).rules[0].status, "clear");

@@ -105,7 +105,7 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
   await incident.read();
   const { page } = await replay.server.open(browser, replay.server.ada, `/i/${incident.slug()}/wall`);
   // This is the longest status that a lane can have.
-  await page.getByRole("region", { name: "Alerts", exact: true }).filter({ hasText: "May be recovering" }).waitFor();
+  await page.getByRole("region", { name: "Alerts", exact: true }).filter({ hasText: "Cleared just now" }).waitFor();
   await assertFits(page);
 
   await replay.playUntil(FAULT + 1200);

@@ -52,7 +52,7 @@ test("the wall follows a broker's crash without a reload", async (context) => {
     await act("Ran leader election", "07:10:00", "07:11:40");
     await expectCounts(14, 14, 14);
     await see("Partitions led", /Leadership has been even since 07:10.*kafka-2 was missing from 07:00/);
-    await see("Last action", /Ran leader election.*Better, but still failing.*KafkaOffsetCommitSlow still fires/);
+    await see("Last action", /Ran leader election.*Helped.*KafkaOffsetCommitSlow still fires/);
     await see("Timeline", /07:10Ran leader election.*07:04Started kafka-2/);
     assert.equal(await page.locator(".wall-markers").textContent(), "Ran leader electionStarted kafka-2Impact");
     await assertFits(page);

@@ -72,7 +72,7 @@ test("the actions on a Kafka cluster", async (context) => {
     assert.equal(effect.verdict.kind, "recovered");
     assertNear(alert.recovered_at, at("07:39:47"), 45, "the recovery");
     // This rule had already fired twice during the crash, and then paused for longer.
-    await stall.hear(/Quiet, not yet proven/);
+    await stall.hear(/Cannot tell \(the fault has paused as long before/);
     assert.equal(stall.listMessages().filter((text) => text.includes("the effect of")).length, 1);
     const messages = [crash, storm].flatMap((incident) => incident.listMessages());
     assert.doesNotMatch(messages.filter((text) => text.includes("the effect of")).join("\n"), /so far/);

@@ -21,7 +21,7 @@ test("a third recovery is announced as quiet, and later as proven", async (conte
   await replay.playUntil(ACTION + 6 * HOUR + 10 * MINUTE);
   await incident.read();
   await incident.measure("A-1");
-  await incident.hear(/Quiet, not yet proven/);
+  await incident.hear(/Cannot tell \(the fault has paused as long before/);
 
   await replay.playUntil(ACTION + 12 * HOUR);
   await incident.read();

@@ -113,7 +113,7 @@ export const TUTORIAL = {
     await you.click("Record the fix");
     await you.submit("Measure");
     await you.click("Actions", you.main.getByRole("tablist"));
-    await you.see("Improved so far", you.main.getByRole("tabpanel", { name: "Actions" }));
+    await you.see("Helped", you.main.getByRole("tabpanel", { name: "Actions" }));
   },
 
   async "Resolve the incident"(you) {

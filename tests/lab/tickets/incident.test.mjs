@@ -171,7 +171,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
   // The recording ends before the rule has been clear for long enough.
-  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0[^]*Not confirmed[^]*Measured: improved so far/);
+  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0[^]*Not confirmed[^]*Measured: helped/);
   assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Means/);
 });
 

@@ -330,7 +330,7 @@ fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
     change_status(&mut fixture, IncidentState::Investigating);
     assert_eq!(count_mentions(&build_internal(&fixture), "It is over"), 0);
-    let restart = "Restart. [Reported, not measured: improved]";
+    let restart = "Restart. [Reported, not measured: helped]";
     assert!(list_rows(&build_internal(&fixture)).contains(&format!("Actions taken: {restart}")));
 
     record_action(&mut fixture, "Roll back.", "");

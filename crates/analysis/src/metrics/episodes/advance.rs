@@ -305,7 +305,7 @@ impl Follower<'_> {
         if seen.is_in_other_state {
             return Some(Doubt::OtherState);
         }
-        if self.member.follows_level && progress.is_level_usual && !seen.has_level {
+        if self.member.has_presence && progress.is_level_usual && !seen.has_level {
             return Some(Doubt::DataMissing);
         }
         let Proof::ClearingBeside(reference) = &self.member.proof else { return None };

@@ -8,6 +8,7 @@ use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
 use crate::metrics::recovery::write_request_rate;
 use evidence::query::promql::{check_structure, parse, selectors};
+use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -59,6 +60,8 @@ pub(super) enum Part {
     Traffic,
     /// The rule's metric.
     Level,
+    /// That metric without the zeros which stand in for absent series.
+    Presence,
     /// What a [`Proof`] holds the metric against.
     Reference,
     /// Has a value while the failing state has given way to one that is not known to be healthy.
@@ -126,11 +129,10 @@ pub(super) struct Member {
     id: TimelineEntryId,
     pub rule: AlertRule,
     history: History,
-    /// Whether the query has a [`Part::Failing`] for it, and a [`Part::Compared`].
+    /// Whether the query has a [`Part::Failing`] for it, a [`Part::Compared`] and a [`Part::Presence`].
     pub has_quick_form: bool,
     pub has_guard: bool,
-    /// Whether every reading has a [`Part::Level`], and not only the first.
-    pub follows_level: bool,
+    pub has_presence: bool,
     pub proof: Proof,
 }
 
@@ -217,16 +219,10 @@ impl Batch {
         }
         let comparison = parse(&query.condition).ok().as_ref().map(Comparison::of);
         let proof = comparison.as_ref().map_or(Proof::Confirmation, |found| Proof::of(&found.expr));
-        let mut own = list_parts(rule, query, comparison.as_ref());
+        let mut own = list_parts(rule, query, comparison.as_ref(), history.through.is_none());
         if let Proof::ClearingBeside(reference) = &proof {
             own.push((Part::Reference, reference.text.clone()));
         }
-        // The traffic already shows whether a metric of requests still has a value.
-        let has_traffic = own.iter().any(|(part, _)| matches!(part, Part::Traffic));
-        let level = write_level(rule);
-        let follows_level = level.is_some() && !has_traffic;
-        let level = level.filter(|_| follows_level || history.through.is_none());
-        own.extend(level.map(|text| (Part::Level, text)));
         if self.is_catching_up && !query.condition.contains("timestamp(") {
             for (part, text) in &mut own {
                 *text = estimate_timestamps(*part, text, history.progress.interval_secs);
@@ -234,6 +230,7 @@ impl Batch {
         }
         let has_quick_form = own.iter().any(|(part, _)| matches!(part, Part::Failing));
         let has_guard = own.iter().any(|(part, _)| matches!(part, Part::Compared));
+        let has_presence = own.iter().any(|(part, _)| matches!(part, Part::Presence));
         let mut terms = self.terms.clone();
         for (part, text) in own {
             let name = part.name(self.members.len());
@@ -250,7 +247,7 @@ impl Batch {
                 history: history.clone(),
                 has_quick_form,
                 has_guard,
-                follows_level,
+                has_presence,
                 proof,
             });
         }
@@ -333,6 +330,7 @@ fn list_parts(
     rule: &AlertRule,
     query: &RuleQuery,
     comparison: Option<&Comparison>,
+    has_level: bool,
 ) -> Vec<(Part, String)> {
     // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
     let names = write_names(Scope::of_names(&rule.labels, &query.own_labels).list_names());
@@ -366,17 +364,18 @@ fn list_parts(
         parts.push((Part::Scraped, format!("max(timestamp({targets}))")));
         parts.push((Part::Down, format!("count({targets} == 0)")));
     }
-    let rate = rule.metrics.last().and_then(|metric| write_request_rate(metric.ask.text()));
-    parts.extend(rate.map(|rate| (Part::Traffic, format!("sum({rate})"))));
+    if let Some(metric) = rule.metrics.last() {
+        let text = metric.ask.text();
+        let worst = if metric.direction == Direction::Down { "max" } else { "min" };
+        parts.push(match write_request_rate(text) {
+            // The traffic also shows whether a metric of requests still has a value.
+            Some(rate) => (Part::Traffic, format!("sum({rate})")),
+            None => (Part::Presence, format!("{worst}({})", strip_zero_fill(text))),
+        });
+        parts.extend(has_level.then(|| (Part::Level, format!("{worst}({text})"))));
+    }
     parts.extend(query.other_state.clone().map(|text| (Part::OtherState, text)));
     parts
-}
-
-/// The worst series of the rule's metric.
-fn write_level(rule: &AlertRule) -> Option<String> {
-    let metric = rule.metrics.last()?;
-    let worst = if metric.direction == Direction::Down { "max" } else { "min" };
-    Some(format!("{worst}({})", metric.ask.text()))
 }
 
 #[cfg(test)]

@@ -91,6 +91,7 @@ pub(super) struct Reading {
     down: Values,
     traffic: Values,
     level: Values,
+    presence: Values,
     reference: Values,
     other_state: Values,
 }
@@ -147,6 +148,7 @@ impl Reading {
             down: read(Part::Down),
             traffic: read(Part::Traffic),
             level: read(Part::Level),
+            presence: read(Part::Presence),
             reference: read(Part::Reference),
             other_state: read(Part::OtherState),
         }
@@ -183,7 +185,7 @@ impl Reading {
             is_firing,
             is_pending,
             is_failing: failing.map_or(is_beyond_limit, |failing| failing.contains_key(&secs)),
-            has_level: self.level.contains_key(&secs),
+            has_level: self.presence.contains_key(&secs),
             is_in_other_state: self.other_state.contains_key(&secs),
             reference: self.reference.get(&secs).copied(),
             sampled: self.find_sampled(secs, &progress.transient_inputs),
@@ -259,7 +261,7 @@ impl Reading {
     /// Whether the rule's metric mostly had a value before the fault.
     pub fn is_level_usual(&self, healthy_end: Micros) -> bool {
         let steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
-        2 * steps.iter().filter(|secs| self.level.contains_key(secs)).count() > steps.len()
+        2 * steps.iter().filter(|secs| self.presence.contains_key(secs)).count() > steps.len()
     }
 
     /// The level of the reference before the fault, if it never moved.

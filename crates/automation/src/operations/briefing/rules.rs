@@ -24,7 +24,8 @@ pub(super) struct FollowedRule {
     /// What the alert itself did: `firing`, `pending`, `cleared` or `unknown`.
     #[schema(value_type = String)]
     alert_state: AlertState,
-    /// Why a cleared alert is no recovery: `still_failing`, `unchanged`, `data_missing` or `traffic_fell`.
+    /// Why a cleared alert is no recovery: `still_failing`, `unproven`, `other_state`, `data_missing` or
+    /// `traffic_fell`. A reading by an earlier release can also have `unchanged`.
     #[schema(value_type = Option<String>)]
     doubt: Option<Doubt>,
     /// The time that `status` describes. Without it, only notifications give the status.

@@ -10,7 +10,7 @@ use crate::harness::series::{Exporter, gauge, steps};
 use crate::harness::time::{MINUTE, near};
 use lab::data::noise::noise;
 use ledger::rules::assessment::Judgement::{AlreadyRecovering, Improved, StillFailing};
-use ledger::rules::episodes::AlertState;
+use ledger::rules::episodes::{AlertState, RuleStatus};
 
 const BACKLOG: &str = "jobs_waiting > 100";
 const QUICK_SHARE: &str = r#"sum by (job) (rate(requests_total{code=~"5.."}[1m])) / sum by (job) (rate(requests_total[1m])) > 0.02"#;
@@ -40,9 +40,11 @@ table! {
         .measure(NOW, fixed_at_once()),
 
     a_healthy_backlog_that_crosses_the_threshold_every_minute:
-        stays_fixed(rely_on_wait(BACKLOG, work_in_batches)),
-    a_healthy_backlog_that_often_grows:
-        stays_fixed(rely_on_wait("delta(jobs_waiting[2m]) > 0", grow_in_noise)),
+        read_repeatedly(rely_on_wait(BACKLOG, work_in_batches), &fixed_at_once()),
+    a_healthy_backlog_that_often_grows: read_repeatedly(
+        rely_on_wait("delta(jobs_waiting[2m]) > 0", grow_in_noise),
+        &Expect::cleared_as(&[RuleStatus::Unconfirmed]),
+    ),
 
     a_silenced_alert_that_the_source_does_not_record:
         act_on_shop(evaluate_by(Evaluator::External, SHARE))
@@ -103,7 +105,7 @@ fn describe_pod(exporter: &str, value: impl Fn(i64) -> Option<f64> + 'static) ->
 }
 
 /// The answer must not depend on the moment at which somebody looks.
-fn stays_fixed(case: Case) -> Case {
+fn read_repeatedly(case: Case, expected: &[Expect]) -> Case {
     let moments = (1..=8).map(|count| NOW + 20 * count);
-    moments.fold(case.measure(NOW, fixed_at_once()), |case, at| case.read(at, fixed_at_once()))
+    moments.fold(case.measure(NOW, expected), |case, at| case.read(at, expected))
 }

@@ -40,10 +40,9 @@ table! {
     ),
 }
 
-/// The charted backlog never moves, so only a person can tell that the workers' return fixed it.
+/// The rule compares with the past, so only a person can tell that the workers' return fixed it.
 fn confirm(workers: impl Fn(i64) -> f64 + 'static) -> Case {
-    act_on_shop(Rule::new("jobs_waiting > 0 and workers == 0"))
-        .with(shop_gauge("jobs_waiting", |_| 30.0))
+    act_on_shop(Rule::new("workers < 0.5 * (workers offset 4h)"))
         .with(shop_gauge("workers", workers))
         .measure(CONFIRMATION - MINUTE, [NoRecovery])
         .confirm_recovery(CONFIRMATION)
