@@ -50,6 +50,6 @@ test("two close actions are offered, judged and reported together", async (conte
     await incident.call("/timeline", { at: toTime(ACTION), text: "The errors stopped.", kind: "recovery" });
     assert.match(await incident.call("/exports/post-mortem?format=markdown"), /Impact lasted\W+about 20 min/);
     assert.match(await read(`/i/${slug}`), /Impact lasted <\/span>about 20 min/);
-    assert.match(await read("/incidents"), /impact lasted about 20 min/);
+    assert.match(await read("/"), /impact lasted about 20 min/);
   });
 });
