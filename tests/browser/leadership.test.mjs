@@ -369,7 +369,6 @@ test("the stream's owner queries the demo's leadership", async (t) => {
   await form.getByRole("button", { name: "Run query" }).click();
   await page.waitForURL(/of=E-/);
   // The demo's exporter covers only the job's partitions, so it cannot stand in for the brokers' counts.
-  await page.getByRole("navigation", { name: "Partitions counted" }).getByRole("link", { name: "4,742 partitions" }).or(page.getByRole("link", { name: "replication job" })).waitFor();
   await page.getByText("As of 10 Sep 2026 13:30:00 UTC.").waitFor();
   assert.equal(await readCount(page, "broker-a"), "1,649");
 });

@@ -40,14 +40,14 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.match((await call("/briefing")).alert.state, /^Firing since/);
 
   await recordAction("Clear the cache");
-  await see(/Clear the cache\s*No effect so far/);
+  await see(/Clear the cache\s*No effect.*of 10 min measured/s);
   assert.match((await call("/briefing")).alert.now, /^(49|50|51)(\.\d)?% over the last 10 s/);
   assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
   await see(/Recovered\s*The alert\s*Cleared at [\d:]+\s*The metric\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
-  assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! so far)/);
+  assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! \(.* of 10 min)/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), / fell from [\d.]+% to 0%, the failure stopped/);
   assert.match((await call("/briefing")).alert.now, /^0% since/);
@@ -65,7 +65,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   const wall = (await site.open(browser, site.ben, `/i/${slug}/wall`)).page;
   const wallChart = wall.locator(".wall-lanes");
-  assert.match(await wallChart.innerText(), /1 cleared.*0% since/s);
+  assert.match(await wallChart.innerText(), /1 recovered.*0% since/s);
   // A shorter recovery would rightly be called brief.
   await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
   const brokenAgain = site.shop.deploy("1.1.1", true);

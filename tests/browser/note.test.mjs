@@ -81,9 +81,9 @@ test("an open contradiction is among the open questions", async () => {
   await openNoteTab(page, "Running note");
 });
 
-test("the header's clock stops when the incident is mitigated", async () => {
+test("the header gives the length of the impact once the incident is mitigated", async () => {
   // The story's impact lasts from 2 September 17:46 to 10 September.
-  assert.match(await page.locator(".topbar-facts").innerText(), /Until mitigated [78]\sd/);
+  assert.match(await page.locator(".topbar-facts").innerText(), /Impact lasted 7\sd 23\sh/);
 });
 
 test("the note expands to full width and reaches its first entry", async () => {

@@ -1,4 +1,4 @@
-// Two incidents of the recording kafka-strimzi, one after the other. In the first, shipment-api was deployed without a tag, and rolled back.
+// Two incidents of the recording kafka-strimzi, one after the other. The first ended with a rollout of label-printer.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../support/agents.mjs";
+import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
 import { describeMetrics, freezeClock, listIncidents, METRICS, serveMetrics } from "./recordings.mjs";
 import { startRoom } from "./stub.mjs";
@@ -42,15 +43,15 @@ before(async () => {
 });
 after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop(), repository && rm(repository, { recursive: true })]));
 
-test("a resolved incident's deploy and rollback are folded, and a later deploy is not", async () => {
+test("a resolved incident's rollout is folded, and a later deploy is not", async () => {
   for (const path of ["", "/changes"]) {
     const { page, context } = await server.open(browser, server.ben, `/i/${later}${path}`);
     const listed = await page.getByRole("list", { name: "Latest changes" }).innerText();
     assert.match(listed, /route-optimizer/);
-    assert.doesNotMatch(listed, /shipment-api/);
+    assert.doesNotMatch(listed, /label-printer/);
     await page.getByText("From resolved incidents").press("Enter");
-    const folded = page.getByRole("listitem").filter({ hasText: "shipment-api", has: page.locator(`a[href="/i/${earlier}"]`) });
-    assert.equal(await folded.count(), 2);
+    const folded = page.getByRole("listitem").filter({ hasText: "label-printer rolled out", has: page.locator(`a[href="/i/${earlier}"]`) });
+    assert.equal(await folded.count(), 1);
     assert.deepEqual(await findBarriers(page), []);
     await context.close();
   }
@@ -59,15 +60,17 @@ test("a resolved incident's deploy and rollback are folded, and a later deploy i
 test("REST lists those changes with their incident", async () => {
   const { order } = await rest.call(`/incidents/${later}/analyses/changes`);
   const listIncidentsOf = (name) => order.changed.filter(({ service }) => service === name).map((change) => change.resolved_incident);
-  assert.deepEqual(listIncidentsOf("shipment-api"), [earlier, earlier]);
+  assert.deepEqual(listIncidentsOf("label-printer"), [earlier]);
   assert.deepEqual(listIncidentsOf("route-optimizer"), [undefined]);
 });
 
 test("a deploy without a tag opens the commits around its time", async () => {
   const { page, context } = await server.open(browser, server.ada, `/i/${later}`);
-  await page.getByRole("list", { name: "Latest changes" }).getByRole("link", { name: /route-optimizer/ }).click();
+  await page.getByRole("list", { name: "Latest changes" }).getByRole("link", { name: "route-optimizer 0.43.0" }).click();
   await page.locator("#service-route-optimizer .commit-list").getByRole("link", { name: /0\.43\.0/ }).waitFor();
-  await page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "1.19.1" }).locator("summary").click();
+  await page.goto(`${server.address}/i/${earlier}/changes`);
+  await hydrated(page);
+  await page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "1.19.1 deployed" }).locator("summary").click();
   await page.getByRole("link", { name: "Show commits" }).first().click();
   const drawer = page.getByRole("dialog");
   await drawer.getByText(/1\.19\.1/).first().waitFor();

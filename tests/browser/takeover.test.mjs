@@ -6,6 +6,7 @@ import { startOnCallServer } from "../support/absence.mjs";
 import { buildGroup } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
 import { hydrated } from "./demo.mjs";
+import { until } from "./desk.mjs";
 import { resolveIncident } from "./recording.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
@@ -80,8 +81,11 @@ test("when the note comes first, a member takes over and passes on their stream"
   assert.deepEqual(await findBarriers(cy), []);
   await submitDialog(dialog(cy), "Take over");
   await link(ben, TAKE_OVER).waitFor({ state: "detached" });
-  const { streams, paragraphs } = await server.loadState(slug);
-  assert.equal(streams.find(({ key }) => key === "metrics").owner, paragraphs["N-1"].written.by);
+  // The stream is passed on in a write of its own.
+  await until("Ben to own the stream", async () => {
+    const { streams, paragraphs } = await server.loadState(slug);
+    return streams.find(({ key }) => key === "metrics").owner === paragraphs["N-1"].written.by;
+  });
   await writeStatusAndResolve(cy);
   await publish(ben, slug);
 });

@@ -33,7 +33,7 @@ test("the tutorial leads from the alert to a post-mortem with the true cause and
   const report = await readFile(await (await download).path(), "utf8");
   assert.match(report, /Root cause[^]*hashes the code once per voucher[^]*ruled out[^]*The catalog release/);
   for (const proof of ["9449386", "pbkdf2Sync", "aborted due to timeout", "POST /v1/vouchers/check", "<svg"]) assert.ok(report.includes(proof), proof);
-  assert.match(report, /pricing 3\.5\.1 deployed[^]*improved so far/i);
+  assert.match(report, /pricing 3\.5\.1 deployed[^]*Measured: helped/);
   assert.match(report.match(/<section id="timeline"[^]*?<\/section>/)[0], /pricing 3\.5\.0/);
   assert.doesNotMatch(report, /Not confirmed|[Pp]resumed fix|was named as the fix/);
   assert.match(report, /Seating asks pricing/);

@@ -38,8 +38,7 @@ test("another team's deploy that overloads a shared database is the first place 
   const { server, namespaces } = await open(context, 0);
   assert.deepEqual(namespaces, ["rides", "data"]);
   const { foreign, texts } = await judgeLeads(server, company, 0);
-  // The generated connections outrank the recorded waits for locks as the database's lead.
-  const showsOverload = texts.some((text) => /^mariadb .*Connections rose/.test(text));
+  const showsOverload = texts.some((text) => /^mariadb .*waiting for a row lock rose/.test(text));
   assert.deepEqual({ showsOverload, foreign }, { showsOverload: true, foreign: [] }, texts.join("\n"));
 
   const browser = await launchBrowser();

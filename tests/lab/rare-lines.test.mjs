@@ -35,7 +35,7 @@ for (const type of ["text", "keyword"]) {
       "journal could not be flushed": 1,
       "lease went to the standby node": 1,
       "keystore reload gave up": 1,
-      "clock jumped by <*> ms": 40,
+      "clock jumped by <*>": 40,
     });
     assert.deepEqual(notices, []);
   });

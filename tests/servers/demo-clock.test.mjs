@@ -18,7 +18,7 @@ for (const offset of ["-5y", "+5y"]) {
     demo = await startDemo({ env: clock.env });
     const visitor = desk(demo.address, await demo.be("demo-coordinator"));
     const expected = {
-      "/": [/Updated 11 Sep /, /Started 2 Sep 17:46 UTC · \d+ open questions/],
+      "/": [/Updated 11 Sep /, /Started 2 Sep 17:46 UTC · impact lasted 7 d 23 h · \d+ open questions/],
       "/i/lock-convoy": [/Demo 19:\d\d UTC/, /Written by SRE lead, 11 Sep /],
       "/i/lock-convoy/people": [/ 11 Sep /],
       "/i/lock-convoy/wall": [/19:\d\d UTC/, /11 Sep 09:16/],

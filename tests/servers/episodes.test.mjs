@@ -77,17 +77,17 @@ function checkEpisodes(scenario, { alert, now, isBlind }) {
     if (episode.cleared) {
       assert.ok(end <= now + tolerance, "the episode has ended before its outage");
       assertNear(episode.cleared, end, endTolerance, "the episode's end");
-    } else assert.ok(isBlind || now <= end + MINUTE + endTolerance, "the episode has outlasted its outage");
+    } else assert.ok(isBlind || scenario.needsConfirmation || now <= end + MINUTE + endTolerance, "the episode has outlasted its outage");
   }
   for (const outage of outages.filter(({ fired }) => fired + tolerance < now)) {
     assert.ok(episodes.some((episode) => overlaps(episode, outage)), "an alert has no episode");
   }
 }
 
-function listRightStatuses({ holds, isKept, isHidden, isBlind }) {
+function listRightStatuses({ needsConfirmation }, { holds, isKept, isHidden, isBlind }) {
   if (holds || isKept) return ["firing"];
   if (isBlind) return ["no_data", "lost_traffic"];
-  return [isHidden ? "unconfirmed" : "clear"];
+  return [isHidden || needsConfirmation ? "unconfirmed" : "clear"];
 }
 
 /** Without these checks, Inquest could pass by calling everything unknown. */
@@ -99,15 +99,15 @@ function checkPlainAnswers(scenario, seen) {
   assert.notEqual(status, "not_read");
   const isPlainAtOnce = scenario.isFixed && scenario.rangeSecs === 0 && scenario.step <= 30;
   if (now < ACTION + HOUR && !isPlainAtOnce) return;
-  const statuses = listRightStatuses(seen);
+  const statuses = listRightStatuses(scenario, seen);
   assert.ok(statuses.includes(status), `the status is ${status}, and should be ${statuses.join(" or ")}`);
   assert.equal(alert_state, status === "firing" ? "firing" : "cleared");
-  if (status === "unconfirmed") assert.equal(doubt, scenario.isGuarded ? "still_failing" : "unchanged");
+  if (status === "unconfirmed") assert.equal(doubt, scenario.isGuarded ? "still_failing" : "unproven");
   if (flickers(scenario)) return;
   if (alert_state === "cleared") assertNear(episodes.at(-1).alert_ended, Math.max(...scenario.spells.filter(({ fired }) => fired < now).map(({ end }) => end)), findTolerance(scenario), "the alert's end");
   if (status === "clear") assertNear(alert.recovered_at, scenario.faults.findLast(({ end }) => end < now).end, tolerance, "the recovery");
   if (scenario.isGuarded && !scenario.isFixed) assert.equal(verdict?.kind, "no_effect");
-  if (!scenario.isFixed) return assert.notEqual(outcome, "improved");
+  if (!scenario.isFixed || scenario.needsConfirmation) return assert.notEqual(outcome, "improved");
   assert.deepEqual([outcome, verdict?.kind], ["improved", seen.isKept ? "improved" : "recovered"]);
   if (now < ACTION + HOUR) return;
   assertNear(verdict.recovered_at, ACTION, tolerance, "the action's recovery");

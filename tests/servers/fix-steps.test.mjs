@@ -24,7 +24,6 @@ test("two close actions are offered, judged and reported together", async (conte
   for (const action of ["A-1", "A-2", "A-3"]) await incident.measure(action);
   const [{ ada }, slug] = [replay.server, incident.slug()];
   const read = async (path) => (await (await ada.get(path)).text()).replaceAll(/<!--.*?-->|<!>/g, "");
-  const resolve = (fields) => ada.send("resolve-with-fixes", { slug, "answers[fixes][0]": "A-2", "answers[fixes][1]": "A-3", ...fields });
 
   await context.test("the dialog groups and selects both steps", async () => {
     const [, group] = (await read(`/i/${slug}?dialog=resolve`)).match(/class="close-fixes">(.*?)<\/fieldset>/s);
@@ -34,7 +33,7 @@ test("two close actions are offered, judged and reported together", async (conte
   });
 
   await context.test("the time to mitigate runs to the fix, and not to the click", async () => {
-    await resolve();
+    await ada.send("resolve-with-fixes", { slug, summary: "It ended.", "answers[fixes][0]": "A-2", "answers[fixes][1]": "A-3" });
     assert.match(await read(`/i/${slug}`), /Time to mitigate <\/span>(about )?(19|20) min/);
   });
 

@@ -13,6 +13,8 @@ import { waitForIdle, waitForTask } from "./idle.mjs";
 import { toSecs } from "./replay.mjs";
 import { startScanlessSource } from "./scanless-source.mjs";
 
+/** Their rules measure a slope, so a person must confirm them. */
+const UNPROVEN_RECOVERIES = ["growing"];
 const FOLDER = fileURLToPath(new URL("../samples/alert-rules", import.meta.url));
 const readSample = (path) => readFile(join(FOLDER, path), "utf8");
 const TRUTH = JSON.parse(await readSample("truth.json"));
@@ -83,6 +85,7 @@ function toAnswer({ alert, effect }) {
 
 function check(name, seen) {
   const [answer, right] = [toAnswer(seen), TRUTH.cases[name]];
+  if (UNPROVEN_RECOVERIES.includes(name)) return assert.deepEqual([answer.verdict, seen.alert.rules[0].doubt], ["inconclusive", "unproven"]);
   const isRightTime = (time) => (time && right.recovered_at ? Math.abs(toSecs(time) - toSecs(right.recovered_at)) <= TRUTH.tolerance_secs : !time && !right.recovered_at);
   const describe = ({ verdict, recovered_at, firing_severities }) => `${verdict}, recovery ${recovered_at ?? "none"}, firing [${firing_severities}]`;
   const line = `${name}: Inquest has ${describe(answer)}; right is ${describe(right)}. ${right.why} Inquest says "${seen.effect.summary}" and "${seen.alert.now}"`;

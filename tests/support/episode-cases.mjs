@@ -151,6 +151,7 @@ export function generateCase(seed, index) {
   const createGrid = (start) => ({ start: start + random.between(0, step), end: ACTION + 3 * DAY + HOUR, step });
   return {
     ...course, job, step, rangeSecs, pauseSecs, faults,
+    needsConfirmation: adapts,
     canClearWhileFailing: adapts || Boolean(course.isGuarded),
     title: `case ${index} of seed ${seed}: ${kindName}, ${courseName}, scraped every ${step} s${keepSecs ? `, kept firing for ${keepSecs} s` : ""}`,
     rule: { name: `Shop${index}Fails`, expr, records, holdSecs: random.pick(0, 60, 120, 300), keepSecs, labels: { severity: "critical" } },

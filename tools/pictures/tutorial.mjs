@@ -19,7 +19,7 @@ export const TUTORIAL = {
     const leads = you.main.getByRole("region", { name: "Leads" });
     await leads.getByRole("list", { name: "Metrics that moved" }).getByRole("heading", { name: /pricing/ }).first().waitFor({ timeout: 180_000 });
     await you.main.getByText("First look running").waitFor({ state: "detached", timeout: 180_000 });
-    await you.see("Latest changes");
+    for (const heading of ["Leads", "Latest changes"]) await you.see(heading);
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
     await you.takePicture("tutorial-start", you.page.locator("body"), leads);
     await you.click("Open What changed");

@@ -146,16 +146,7 @@ impl Firing {
     /// incident is closed and gets no more notifications.
     pub fn find(state: &State, present: Option<&Present>) -> Option<Self> {
         state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
-        let alerts = state.list_reported_alerts();
-        let mut reported = alerts.iter().find(|alert| alert.is_opening).map(Self::of_report);
-        // A rule fires while any of its alerts does.
-        if let Some(resolved) = reported.as_mut().filter(|opening| !opening.is_firing)
-            && let Some(lane) = state.list_lanes().rules.first().filter(|lane| lane.is_opening)
-            && let Some(last) = lane.episodes.last().filter(|_| lane.status == RuleStatus::Firing)
-            && lane.as_of.is_none()
-        {
-            (resolved.is_firing, resolved.since) = (true, last.began);
-        }
+        let reported = state.find_opening_report().as_ref().map(Self::of_report);
         let Some((read_at, mut read)) =
             present.and_then(|found| Some((found.read_at, found.firing?)))
         else {

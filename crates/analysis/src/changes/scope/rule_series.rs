@@ -1,6 +1,6 @@
 //! Finds the series behind an alert, and the namespaces and services that they belong to.
 //!
-//! The alert of `sum(rate(nginx_ingress_controller_requests{status=~"5.."}[5m])) > 1` has no labels. The
+//! The alert of `sum(rate(ingress_requests_total{status=~"5.."}[5m])) > 1` has no labels. The
 //! series that its rule reads still have those of their targets, which lie in the ingress's namespace.
 
 use super::census::{Census, list_namespace_hints, write_grouping};

@@ -139,7 +139,7 @@ mod tests {
             sentence.text,
             "New error SocketTimeoutException: Read timed out, in Prices.load"
         );
-        assert_eq!(sentence.detail, "35 lines");
+        assert_eq!(sentence.detail, "35 lines, earlier days not searched");
     }
 
     #[test]

@@ -157,6 +157,9 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
             && matches!(change.kind, EventKind::TargetDown | EventKind::TargetVanished)
             && (change.subject.contains("kafka") || change.title.contains(&line.subject));
     }
+    if answer.chart.as_ref().is_some_and(|signal| illustrates(signal, line)) {
+        return true;
+    }
     if matches!(fault, Fault::Health(_)) {
         return follows_from(answer, line);
     }
@@ -168,7 +171,6 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
         fault == Fault::LostBroker || fault == Fault::Skew && signal.ended.is_some();
     match signal.kind {
         _ if fault == Fault::Playbook => false,
-        _ if illustrates(signal, line) => true,
         SignalKind::Down if name == "up" => is_of_leaders && answer.service.contains("kafka"),
         _ if !name.contains("kafka") => false,
         _ if signal.is_guess || is_own => true,
@@ -204,7 +206,9 @@ fn illustrates(signal: &Signal, line: &Line) -> bool {
     !shift.points.is_empty()
         && match line.fault {
             Fault::LostBroker => names_subject && signal.kind == SignalKind::Down,
-            Fault::RefusedWrites => shift.name.to_ascii_lowercase().contains("underminisr"),
+            Fault::RefusedWrites | Fault::Health(Concern::Durability) => {
+                shift.name.to_ascii_lowercase().contains("underminisr")
+            }
             _ => false,
         }
 }

@@ -49,6 +49,13 @@ pub(crate) struct Span<'a> {
     pub end: Option<Micros>,
 }
 
+impl ReportedAlert {
+    /// An entry names its rule before the alert's labels and summary.
+    fn name_rule(&self) -> &str {
+        self.text.split(['(', ':']).next().unwrap_or_default().trim_end()
+    }
+}
+
 impl State {
     /// The firing ones come first.
     pub fn list_reported_alerts(&self) -> Vec<ReportedAlert> {
@@ -68,6 +75,15 @@ impl State {
         }
         alerts.sort_by_key(|alert| (!alert.is_firing, alert.since));
         alerts
+    }
+
+    /// What was last reported of the rule that the incident began with. It fires while any of its alerts does.
+    pub fn find_opening_report(&self) -> Option<ReportedAlert> {
+        let alerts = self.list_reported_alerts();
+        let opening = alerts.iter().find(|alert| alert.is_opening)?;
+        let is_of_rule = |alert: &&ReportedAlert| alert.name_rule() == opening.name_rule();
+        let sibling = alerts.iter().filter(is_of_rule).find(|alert| alert.is_firing);
+        Some(sibling.filter(|_| !opening.is_firing).unwrap_or(opening).clone())
     }
 
     /// The timeline entry of the alert that the incident began with.
