@@ -6,7 +6,6 @@ import { startOnCallServer } from "../support/absence.mjs";
 import { buildGroup } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
 import { hydrated } from "./demo.mjs";
-import { until } from "./desk.mjs";
 import { resolveIncident } from "./recording.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
@@ -79,13 +78,11 @@ test("when the note comes first, a member takes over and passes on their stream"
   await link(cy, TAKE_OVER).click();
   await dialog(cy, TAKE_OVER).waitFor();
   assert.deepEqual(await findBarriers(cy), []);
+  await dialog(cy).getByLabel(/^New owner of/).selectOption({ label: "Ben" });
   await submitDialog(dialog(cy), "Take over");
   await link(ben, TAKE_OVER).waitFor({ state: "detached" });
-  // The stream is passed on in a write of its own.
-  await until("Ben to own the stream", async () => {
-    const { streams, paragraphs } = await server.loadState(slug);
-    return streams.find(({ key }) => key === "metrics").owner === paragraphs["N-1"].written.by;
-  });
+  const { streams, paragraphs } = await server.loadState(slug);
+  assert.equal(streams.find(({ key }) => key === "metrics").owner, paragraphs["N-1"].written.by);
   await writeStatusAndResolve(cy);
   await publish(ben, slug);
 });
