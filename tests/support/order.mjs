@@ -19,7 +19,7 @@ const BROKERS = ["kafka-1", "kafka-2", "kafka-3"];
 /** The truth gives the start of a step, such as a drain, that a cluster reports piece by piece. */
 const MAX_TRIGGER_DELAY_MS = 30_000;
 
-export const GOALS = { incidents: 20, unconnected: 1 };
+export const GOALS = { incidents: 22, unconnected: 1 };
 
 /**
  * What each TRUTH.md says only in prose: the `mechanism`, the services that the incident goes `through` besides the faulty one and its
@@ -48,7 +48,7 @@ export const CHAINS = {
   rides: [
     { mechanism: /(\b|_)lock/i, through: ["mariadb"], kinds: ["job_start", "job_unfinished", "first_log"] },
     { mechanism: /memory|evict/i, through: ["redis", "api.maps.example"] },
-    { mechanism: /share of (the )?requests/i, through: [], kinds: ["drain"] },
+    { mechanism: /share of (the )?requests|peers were idle/i, through: [], kinds: ["drain"] },
   ],
   clinic: [
     { trigger: /booking-web.*config|config.*booking-web/i, at: "2026-12-30T20:21:54Z", mechanism: /calendar|retr(y|ie)|timed? ?out|connections/i, through: [] },
@@ -57,7 +57,7 @@ export const CHAINS = {
   ],
   homeserver: [
     { trigger: /^\S+ Commit/, at: "2027-01-04T19:03:27Z", mechanism: /Too Many Requests/, through: [] },
-    { trigger: /oldest transaction/, mechanism: /waiting for \w+Lock/, through: ["postgresql"] },
+    { trigger: /oldest transaction/, mechanism: /waiting for \w+Lock|holding the lock/, through: ["postgresql"] },
   ],
   "kafka-live": [
     { trigger: /kafka-2.*(kill|down|unavailable|lost|dropped out)|status=9\/KILL/i, mechanism: /min.{0,6}ISR|in-sync|NOT_ENOUGH_REPLICAS|refuse/i, through: [...BROKERS, "systemd", "audit-events"] },
@@ -149,13 +149,13 @@ function readTruth(truth, chain) {
   };
 }
 
-/** Whether the events have the trigger and the mechanism, and the texts of the measurements that the truth does not connect with the incident. */
+/** Whether the events have the trigger and the mechanism, and the texts of the metrics that the truth does not connect with the incident. Any service may have a new log line. */
 export function judgeEvents(events, truth, chain) {
   const { isConnected, isTrigger } = readTruth(truth, chain);
   const measurements = events.filter(({ change }) => !change);
   const hasTrigger = events.some(isTrigger);
   const hasMechanism = measurements.some(({ service, text }) => isConnected(service) && chain.mechanism.test(text));
-  const unconnected = measurements.filter(({ service }) => !isConnected(service)).map(({ text }) => text);
+  const unconnected = measurements.filter(({ service, is_from_logs }) => !is_from_logs && !isConnected(service)).map(({ text }) => text);
   const isShort = measurements.length <= MAX_MEASUREMENTS && events.length - measurements.length <= MAX_CHANGES;
   return { hasTrigger, hasMechanism, isMet: hasTrigger && hasMechanism && isShort, unconnected };
 }

@@ -67,7 +67,7 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
       const found = `${hasTrigger ? "with" : "without"} its trigger, ${hasMechanism ? "with" : "without"} its mechanism`;
       report(`${name}: ${events.length} events, ${found}`, Number(isMet), "of 1");
       const isFocused = GOALS.unconnectedEvents.isMetBy(unconnected.length);
-      report(`${name}: events other than changes that are not connected with it`, unconnected.length, "events", GOALS.unconnectedEvents);
+      report(`${name}: metrics that are not connected with it`, unconnected.length, "events", GOALS.unconnectedEvents);
       if (!isMet || !isFocused) console.log(events.map((/** @type {{ title: string }} */ { title }) => `  ${title}`).join("\n"));
       if (isTimed && index === 0) reportTime(`${name}, first run`, seconds);
       if (isTimed) reportTime(`${name}, median`, await timeFirstPass(lab, incident));

@@ -22,7 +22,7 @@ use super::services::row::Rows;
 use super::services::{Findings, Times};
 use api::changes::{Answer, Event, OrderOfEvents, PatternLead, Service, ServicesView, Start};
 use evidence::time::Window;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// More would not fit on a laptop's screen beneath the alert. The changes before an origin are extra.
 const MAX_LINES: usize = 8;
@@ -77,6 +77,7 @@ pub(super) fn begin(
 }
 
 /// Cuts the measurements to the places that other analyses have left, and gives the logs the rest.
+/// A service's second measurement takes only a place that is still free.
 pub(in crate::changes) fn finish(
     view: &mut ServicesView,
     patterns: &[PatternLead],
@@ -86,7 +87,11 @@ pub(in crate::changes) fn finish(
     let ServicesView { order, services, .. } = view;
     let is_measured = |answer: &&Answer| answer.change.is_none() && !answer.is_playbook();
     let of_analyses = order.list_answers().filter(is_measured).filter(|one| one.page.is_some());
-    let mut places = 0..MAX_IN_GROUP.saturating_sub(of_analyses.count());
+    let analysis_count = of_analyses.count();
+    let mut listed = BTreeSet::new();
+    let is_second = |one: &mut Answer| one.page.is_none() && !listed.insert(one.service.clone());
+    let mut seconds = Vec::from_iter(order.moved.extract_if(.., is_second));
+    let mut places = 0..MAX_IN_GROUP.saturating_sub(analysis_count);
     order.moved.retain(|answer| answer.page.is_some() || places.next().is_some());
     line::remove_measured_outages(order);
 
@@ -101,7 +106,10 @@ pub(in crate::changes) fn finish(
         services.iter().all(|row| row.name != answer.service || !is_dismissed(&row.key))
     });
     logged.truncate(MAX_IN_GROUP.min(MAX_LINES.saturating_sub(taken)));
-    order.moved.extend(logged);
+    // An analysis has already chosen what to say about its system.
+    let free_places = places.len().min(MAX_LINES.saturating_sub(taken + logged.len()));
+    seconds.truncate(if analysis_count == 0 { free_places } else { 0 });
+    order.moved.extend(logged.into_iter().chain(seconds));
     // The first lines of the other analyses give the headline, so they keep their places.
     order
         .moved

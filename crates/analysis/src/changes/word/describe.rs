@@ -104,6 +104,7 @@ impl Describer<'_> {
         if self.has_idle_peers(&signal) {
             signal.peers = None;
             signal.text.push_str(" (its peers were idle)");
+            signal.qualifiers.push("its peers were idle".to_owned());
         }
         signal
     }

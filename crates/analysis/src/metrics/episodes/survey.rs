@@ -274,9 +274,11 @@ fn describe(condition: &Expr) -> RuleQuery {
     let test = find_shortest_window(&comparison).unwrap_or(&comparison);
     let mut query = RuleQuery::default();
     query.condition = condition.to_string();
-    query.threshold = find_mildest_threshold(&comparison).map(|threshold| threshold.value);
-    // The range of a baseline does not keep the rule firing.
-    query.range_secs = measure_range(find_present_operand(&comparison).unwrap_or(&comparison));
+    // A threshold on a ratio to the past is none of the metric, and a baseline does not keep the rule firing.
+    let present = find_present_operand(&comparison);
+    let threshold = find_mildest_threshold(&comparison).filter(|_| present.is_none());
+    query.threshold = threshold.map(|threshold| threshold.value);
+    query.range_secs = measure_range(present.unwrap_or(&comparison));
     query.lag_secs = match write_quick_condition(&comparison) {
         Some(_) => measure_recorded_range(test),
         None => query.range_secs,

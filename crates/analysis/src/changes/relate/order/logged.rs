@@ -21,7 +21,7 @@ struct Beginning {
     latest: Micros,
 }
 
-/// The earliest come first. The new errors that are too rare follow, to fill free places, if there
+/// The earliest come first. Each service's first new error that is too rare follows, to fill free places, if there
 /// `is_trouble` or any other pattern is listed. A healthy system logs such an error now and then.
 ///
 /// A pattern that the days before the baseline also have yields to a new one, and its line says so.
@@ -48,6 +48,8 @@ pub(super) fn list<'a>(
             (lead.pattern.has_returned(), earliest.is_none(), earliest)
         });
     }
+    services.clear();
+    rare.retain(|lead| services.insert(find_service(lead)));
     frequent.into_iter().chain(rare).map(|lead| describe(lead, scanned)).collect()
 }
 

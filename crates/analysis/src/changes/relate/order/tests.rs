@@ -118,6 +118,17 @@ fn a_full_list_has_the_latest_changes_and_the_earliest_leads_and_the_logs_yield(
 }
 
 #[test]
+fn a_second_measurement_of_a_service_takes_only_a_free_place() {
+    let list = |others: &[&str]| {
+        let mut signals = vec![rise("cart", Errors, 0), rise("cart", Saturation, 5)];
+        signals.extend(others.iter().map(|service| rise(service, Errors, 60)));
+        name(&Case { signals, ..Case::default() }.list(), Group::Metrics).join(" ")
+    };
+    assert_eq!(list(&["web"]), "cart cart web");
+    assert_eq!(list(&["db", "web"]), "cart db web");
+}
+
+#[test]
 fn a_call_is_listed_for_only_one_of_its_ends() {
     let signals = vec![call("cart", rise("web", Errors, 0))];
     assert_eq!(Case { signals, ..Case::default() }.list().moved.len(), 1);
