@@ -194,7 +194,7 @@ for (const { stream, query, refined, unrelated } of [
     const checkbox = page.getByRole("checkbox", { name: "Run for the question: Do requests fail?" });
     assert.ok(await checkbox.isChecked());
     const first = await run(page, query);
-    await first.card.locator(".result-purpose", { hasText: question }).waitFor();
+    await first.card.locator(`.result-purpose a[href$="${question}"]`).waitFor();
     const second = await run(page, refined);
     const third = await run(page, unrelated);
     assert.ok(!(await checkbox.isChecked()));

@@ -41,9 +41,9 @@ test("a clinic's logs", async (context) => {
       assert.doesNotMatch(chat, /183f4f0d|timed out/);
     });
     await context.test("an error's count is that of the raw lines, and of its link", async () => {
-      const { length: count } = listBefore(CUTOFFS[0]).filter(({ message }) => /^availability lookup failed.*Read timed out/.test(message));
+      const { length: count } = listBefore(CUTOFFS[0]).filter(({ message }) => /^no free calendar connection/.test(message));
       assert.ok(text.includes(`${count.toLocaleString("en")} lines`), text);
-      const [, link] = html.match(/href="[^"?]*\?([^"]*)"(?:(?!<\/a>).)*availability lookup failed/);
+      const [, link] = html.match(/href="[^"?]*\?([^"]*)"(?:(?!<\/a>).)*no free calendar connection/);
       const { text: query, from, to } = Object.fromEntries(new URLSearchParams(link.replaceAll("&amp;", "&")));
       const { data } = await rest.call("/queries", { stream: "logs", language: "kql", query, from, to });
       assert.equal(data.hits, count);

@@ -185,7 +185,8 @@ export function listSourceChecks({ ada, slug, rest }, stream, logs, mixed) {
       assert.equal(numbersOf(await explore("lines", { index: mixed, sort: { field: "load" } }))[0], 29);
       assert.match(JSON.stringify(await summarize({ show: "counts", by: ["note"], ...WINDOW, index: mixed })), /omit 30 lines .*mixed\w+-a/);
       const { patterns } = (await explore({ patterns: { baseline: "omitted" } }, { index: mixed })).content.patterns;
-      assert.deepEqual(patterns.map(({ current, filters }) => [current.count, filters[0].field]), [[80, "message"], [30, "msg"]]);
+      // Each status makes a pattern of its own.
+      assert.deepEqual(patterns.map(({ current, filters }) => [current.count, filters[0].field]), [[40, "message"], [40, "message"], [20, "msg"], [10, "msg"]]);
     },
     async "the values of a field that indices map differently are added up"() {
       const count = async (by, fields) => (await summarize({ show: "counts", by, ...WINDOW, index: mixed, ...fields })).data.table.rows;

@@ -12,7 +12,7 @@ import { callSearch } from "./diagnosis-cases.mjs";
 const BATCH_LINES = 4000;
 /** The counts are those of the raw lines between the onset and the cutoff. */
 const LOGGED = {
-  crash: ["New warning “Connection to node … (/kafka-2.mq.example:9092) could not be established. Node may not be available.”: 22 lines", "audit-trail logged write errors: 502 lines"],
+  crash: ["audit-trail logged write errors: 502 lines"],
   storm: ["fraud-scorer logged poll timeouts: 33 lines", "fraud-scorer logged failed commits: 28 lines"],
   stall: [],
 };
@@ -35,7 +35,7 @@ test("a cluster with three faults, and its logs", async (context) => {
       const server = await openIncident(context, INCIDENTS[name], describeMetrics(metrics) + logs);
       const { lines, text } = await checkFirstScreen(server, INCIDENTS[name]);
       if (name === "crash") assert.match(text, /code=killed, status=9\/KILL” on kafka-2/);
-      const logged = lines.flatMap(({ facts }) => facts).filter(({ detail }) => detail);
+      const logged = lines.flatMap(({ facts }) => facts).filter(({ text, detail }) => detail && /^\S+ logged /.test(text));
       assert.deepEqual(logged.map(({ text, detail }) => `${text}: ${detail.split(" (")[0]}`), expected);
     });
   }

@@ -34,11 +34,8 @@ function assertRightOrWithheld(page, at) {
   if (page.hasTotal) {
     const expected = leadersAt(secs(page.ask.at.slice(11, 19)));
     assert.deepEqual(page.leaders, expected, message);
-    // A broker that is stopping or starting answers scrapes without a count, so the page tells who reported.
-    const silent = page.said.match(/Did not report: [^.]*/)?.[0] ?? "";
-    const isCounted = BROKERS.map((broker, index) => expected[index] > 0 || !silent.includes(broker));
-    const share = 204 / isCounted.filter(Boolean).length;
-    assert.deepEqual(page.ratios, expected.map((led, index) => (isCounted[index] ? Number((led / share).toFixed(2)) : null)), message);
+    // The released field counts the missing brokers too.
+    assert.deepEqual(page.ratios, expected.map((led) => Number((led / 51).toFixed(2))), message);
     assert.match(page.said, new RegExp(`broker-24\\S* leads ${expected[3]} of 204 partitions`));
   } else {
     assert.ok(!hasFullData(at), message);
