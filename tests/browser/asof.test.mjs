@@ -233,7 +233,7 @@ test("what changed since then is a list, and so is what changed between two time
   const { context, page, complaints } = await open("demo-coordinator", `${room}?at=${fall.before}`);
   await page.getByRole("link", { name: "Activity log" }).click();
   const rows = page.locator("dialog li");
-  await rows.filter({ hasText: fall.id }).filter({ hasText: "retracted" }).first().waitFor();
+  await rows.filter({ hasText: fall.claim }).filter({ hasText: "retracted" }).first().waitFor();
   const all = await rows.count();
   await page.getByLabel("To (UTC)").first().fill(fall.at);
   await page.getByLabel("To (UTC)").first().press("Enter");
