@@ -238,7 +238,7 @@ test("what changed since then is a list, and so is what changed between two time
   await page.getByLabel("To (UTC)").first().fill(fall.at);
   await page.getByLabel("To (UTC)").first().press("Enter");
   await page.waitForFunction((all) => document.querySelectorAll("dialog li").length < all, all);
-  await rows.filter({ hasText: fall.id }).first().waitFor();
+  await rows.filter({ hasText: fall.claim }).first().waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
