@@ -132,8 +132,7 @@ test("a new active controller, its offsets and a growing log are no leads", asyn
 test("a lost broker is named, and offsets that go unreported have not stopped", async () => {
   const { page } = await scan("lost", /^kafka-2 stands out among the 3 instances of kafka\. kafka-2 stopped answering scrapes.*$/);
   const { order, services } = page.services;
-  assert.match([...order.moved, ...order.failing].map(({ title }) => title).join("\n"), /^Partitions fell below min ISR$/);
-  assert.match(order.changed.map(({ title }) => title).join("\n"), /kafka-2/);
+  assert.match([...order.moved, ...order.failing].map(({ title }) => title).join("\n"), /^kafka-2: Failing scrapes.* 0 → 1\nPartitions fell below min ISR$/);
   assert.deepEqual(services.flatMap(({ signals }) => signals).filter(({ kind }) => kind === "stopped"), []);
 });
 
