@@ -45,8 +45,8 @@ for (const { name, notification, page, expr, onsets, normal, cause, recurs, fixe
       assert.match(screen, new RegExp(pattern));
     });
     if (name === "episodes") {
-      await context.test("the mirror moved before the publisher", () => {
-        assert.match(screen, /Metrics that moved((?!kafka).)*mirror.*publisher/);
+      await context.test("the mirror moved before the broker", () => {
+        assert.match(screen, /Metrics that moved((?!kafka).)*mirror.*kafka-2/);
       });
     }
     for (const [position, fix] of [...fixes.entries()].filter(([, { real }]) => !real)) {
