@@ -39,7 +39,8 @@ impl Planner<'_> {
         max_hours: Option<u32>,
     ) -> Option<Vec<Query>> {
         let found = FoundPatterns::read_if_lacking(store, result, Part::History).await?;
-        let baseline = found.find_baseline().filter(|it| it.start < found.window.start)?;
+        let baseline =
+            found.find_baseline().filter(|baseline| baseline.start < found.window.start)?;
         let end = found.window.end;
         let mut start = baseline.start.plus_secs(-NEW_AFTER_SECS);
         if let Some(hours) = max_hours {

@@ -1,6 +1,6 @@
 //! Writes what followed an action as one plain sentence: what its metric did, and what the alerts did.
 //!
-//! For example: `Offline partitions fell from 1 to 0, the failure stopped at about 18:00:02, and
+//! For example: `The metric of PartitionsOffline fell from 1 to 0, the failure stopped at about 18:00:02, and
 //! PartitionsOffline cleared at 18:00:10.`
 
 use crate::model::state::{Action, State};
@@ -27,7 +27,7 @@ pub struct VerdictSentence {
 struct Movement {
     /// Such as `the metric of DiskFull`.
     subject: String,
-    /// The metric's own name, such as `free space`, which takes the place of the subject.
+    /// The metric's own name, such as `“Free space”`, which takes the place of the subject.
     name: Option<String>,
     /// The labels of the series. Empty if the metric has only one.
     series: String,

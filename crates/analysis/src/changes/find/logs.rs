@@ -305,7 +305,8 @@ async fn to_leads(
         let whole = pattern.current.count;
         // The row of a pattern that ended before the window already counts those lines.
         let is_in_window = pattern.current.last >= Some(window.start);
-        let earlier = gap_counts.get(&pattern.id).filter(|_| is_in_window).map_or(0, |it| it.count);
+        let earlier =
+            gap_counts.get(&pattern.id).filter(|_| is_in_window).map_or(0, |tally| tally.count);
         let parts =
             if is_declining(&pattern) { vec![pattern] } else { members.split(pattern, window) };
         for (position, mut pattern) in parts.into_iter().enumerate() {

@@ -119,7 +119,8 @@ impl Reader<'_> {
         for (position, part) in [Part::RareSevere, Part::RareOthers].into_iter().enumerate() {
             let own = self.load_optional_pages(part).await;
             let densest = own.last().or(groups.as_ref().and_then(|groups| groups.get(position)));
-            unread_lines += densest.map_or(0, |it| it.total.saturating_sub(it.lines.len() as u64));
+            unread_lines +=
+                densest.map_or(0, |sample| sample.total.saturating_sub(sample.lines.len() as u64));
             pages.extend(own);
         }
         if unread_lines > 0 && self.status == Status::Complete {

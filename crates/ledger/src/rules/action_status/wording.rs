@@ -4,8 +4,8 @@
 //! |---|---|
 //! | `name` | `Recovered` |
 //! | `name_with_caveats` | `Recovered (metric chosen afterwards)` |
-//! | `explain` | `Failed orders fell from 51% to 0%, and OrdersFail cleared at 14:07:00.` |
-//! | `describe` | `Recovered (metric chosen afterwards): failed orders fell from 51% to 0%, and …` |
+//! | `explain` | `The metric of OrdersFail fell from 51% to 0%, and OrdersFail cleared at 14:07:00.` |
+//! | `describe` | `Recovered (metric chosen afterwards): the metric of OrdersFail fell from 51% to 0%, and …` |
 //!
 //! The API has two released fields with older words, which `summarize` and `describe_change` write.
 

@@ -93,7 +93,7 @@ fn matches_terms(clause: &Value) -> bool {
 
 fn has_plain_options(options: &Value) -> bool {
     let is_prefix =
-        options.get("type").and_then(Value::as_str).is_some_and(|it| it.ends_with("prefix"));
+        options.get("type").and_then(Value::as_str).is_some_and(|kind| kind.ends_with("prefix"));
     let mut names = options.as_object().into_iter().flat_map(Map::keys);
     !is_prefix && names.all(|name| MATCH_OPTIONS.contains(&name.as_str()))
 }

@@ -172,7 +172,8 @@ fn build_request(body: &Value, fields: &[Field], group: &Group, is_omitted: bool
     }
     if let Some(clause) = request.pointer_mut("/query/bool/must/0")
         && let Some((field, form)) = fields.first().zip(group.forms.first())
-        && let Some(prefix) = clause.get("prefix").and_then(|it| it.get(&field.requested)).cloned()
+        && let Some(prefix) =
+            clause.get("prefix").and_then(|by_field| by_field.get(&field.requested)).cloned()
     {
         // A completion seeks a prefix. Values of other types are filtered when they are read.
         *clause = match form {

@@ -24,11 +24,12 @@ pub(super) fn add_up(request: &Value, responses: Vec<Value>) -> Option<Value> {
     };
     let mut sum = responses.iter().find(is_incomplete).or(responses.first())?.clone();
     *sum.pointer_mut("/hits/total/value")? = json!(add_counts(&responses, "/hits/total/value"));
-    let results = Vec::from_iter(responses.iter().filter_map(|it| it.get("aggregations")));
+    let results =
+        Vec::from_iter(responses.iter().filter_map(|response| response.get("aggregations")));
     let mut aggregations = add_inner(request, &results);
-    let omitted = Vec::from_iter(results.iter().filter_map(|it| it.get(OMITTED)));
+    let omitted = Vec::from_iter(results.iter().filter_map(|result| result.get(OMITTED)));
     if !omitted.is_empty() {
-        let indices = omitted.iter().filter_map(|it| it.get("indices")).flat_map(list_buckets);
+        let indices = omitted.iter().filter_map(|part| part.get("indices")).flat_map(list_buckets);
         let count = add_counts(omitted.iter().copied(), "/doc_count");
         let indices = json!({ "buckets": Vec::from_iter(indices) });
         aggregations.insert(OMITTED.to_owned(), json!({ "doc_count": count, "indices": indices }));
@@ -87,7 +88,8 @@ fn add_buckets(definition: &Value, same: &[&Value]) -> Option<Value> {
 fn find_error_bound(result: &Value, listed: &[Value]) -> u64 {
     let own = list_buckets(result);
     let is_cut = read_count(result, &format!("/{OTHER_LINES}")) > 0;
-    let is_lacking = |bucket: &Value| own.iter().all(|it| name_bucket(it) != name_bucket(bucket));
+    let is_lacking =
+        |bucket: &Value| own.iter().all(|known| name_bucket(known) != name_bucket(bucket));
     let rarest = own.last().filter(|_| is_cut && listed.iter().any(is_lacking));
     read_count(result, &format!("/{ERROR_BOUND}")).saturating_add(add_counts(rarest, "/doc_count"))
 }
