@@ -49,7 +49,8 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   });
 
   await context.test("the election evens the leaders out, while an alert still fires", async () => {
-    await act("Ran leader election", "07:10:00", "07:11:40");
+    // Renewals may add 48 seconds, and the recording's KafkaOffsetCommitSlow was switched off at 07:12:05.
+    await act("Ran leader election", "07:10:00", "07:11:15");
     await expectCounts(14, 14, 14);
     await see("Partitions led", /Leadership has been even since 07:10.*kafka-2 was missing from 07:00/);
     await see("Last action", /Ran leader election.*Helped.*KafkaOffsetCommitSlow still fires/);
