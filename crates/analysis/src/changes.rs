@@ -67,15 +67,31 @@ pub(crate) use word::wording::format_figure;
 use crate::framework::registry::{Analysis, Context, Source, with_details};
 use crate::framework::scan_scope::resolve_scope;
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
-use api::changes::{NAME, SCOPE_OPTION, ScanStatus};
+use api::changes::{NAME, PatternLead, SCOPE_OPTION, ScanStatus, ServicesView};
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
+use evidence::time::Window;
 use interpret::interpretation;
 use ledger::model::state::{Evidence, State};
 use ledger::proof::Claim;
 
-pub(crate) struct ChangesAnalysis;
+/// Knows one kind of system, and adds to the list of leads. The scan itself knows none.
+#[async_trait]
+pub(crate) trait Specialist: Send + Sync {
+    async fn add_answers(
+        &self,
+        context: &dyn Context,
+        view: &mut ServicesView,
+        health: &[HealthLead],
+        patterns: &[PatternLead],
+        scanned: Window,
+    );
+}
+
+pub(crate) struct ChangesAnalysis {
+    pub specialist: &'static dyn Specialist,
+}
 
 #[async_trait]
 impl Analysis for ChangesAnalysis {
@@ -118,7 +134,7 @@ impl Analysis for ChangesAnalysis {
         if let Some(scan) = params.0.get("review") {
             return interpretation::review(context, scan).await;
         }
-        let details = view::build(context).await?;
+        let details = view::build(context, self.specialist).await?;
         let (view, comparisons) = (&details.leads, &details.services.comparisons);
         let mut result = with_details(&details)?;
         result.headline = view::summarize(&details);

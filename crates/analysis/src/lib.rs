@@ -45,8 +45,6 @@ pub use files::report::{FileAnalysis, Report, Section, SectionContent};
 pub use input::{FileKind, InputReport, Options};
 pub use kafka::leadership::build_document_chart;
 
-use api::changes::{PatternLead, ServicesView};
-use evidence::time::Window;
 use framework::views::Entry;
 use std::sync::Arc;
 
@@ -56,7 +54,7 @@ fn list_built_in() -> Vec<Arc<dyn framework::registry::Analysis>> {
         Arc::new(kafka::leadership::LeadershipAnalysis),
         Arc::new(kafka::request_path::RequestPathAnalysis),
         Arc::new(kafka::consumer_groups::ConsumerGroupsAnalysis),
-        Arc::new(changes::ChangesAnalysis),
+        Arc::new(changes::ChangesAnalysis { specialist: &kafka::answers::KafkaSpecialist }),
         Arc::new(traces::TracesAnalysis),
         Arc::new(traces::TraceAnalysis),
     ]
@@ -73,19 +71,7 @@ fn list_built_in_views() -> Vec<Entry> {
     ]
 }
 
-/// Lets the analyses that know one kind of system add to the list of leads. The scan itself knows none.
-async fn add_specialist_answers(
-    context: &dyn framework::registry::Context,
-    view: &mut ServicesView,
-    health: &[changes::HealthLead],
-    patterns: &[PatternLead],
-    scanned: Window,
-) {
-    let lines = Box::pin(kafka::answers::list_lines(context, health, scanned)).await;
-    kafka::answers::add_lines(view, &lines, patterns, scanned);
-}
-
-/// Lets those analyses note in a scope where their system runs.
+/// Notes in a scope where Kafka runs.
 fn add_specialist_contents(surveyor: &mut changes::Surveyor<'_>) {
     let cluster = kafka::scope::find_cluster(surveyor);
     if let Some(cluster) = &cluster {

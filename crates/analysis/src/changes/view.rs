@@ -8,14 +8,13 @@ mod timeline;
 
 pub use commits::write_commit_search;
 
-use super::EarlierSearch;
 use super::fetch::report::Report;
 use super::fetch::request::{ScanRequest, suggest_matchers};
 use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
-use crate::add_specialist_answers;
+use super::{EarlierSearch, Specialist};
 use crate::framework::registry::Context;
 use crate::framework::scan_scope::choose_default;
 use crate::log_explorer::kubernetes::load_cluster_lines;
@@ -50,7 +49,10 @@ struct Collected {
     gaps: BTreeMap<String, String>,
 }
 
-pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
+pub(super) async fn build(
+    context: &dyn Context,
+    specialist: &dyn Specialist,
+) -> Result<Details, ApiError> {
     let state = context.evidence().state();
     let (default_matchers, narrower_matchers) = suggest_matchers(state);
     let default_windows = Some(choose_default(state, context.now()));
@@ -101,7 +103,8 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
             found.events.extend(commits.iter().map(|commit| commit.event.clone()));
             let mut services = build_rows(state, windows, found, &messages, &mut view);
             let patterns = [messages.listed.clone(), messages.list_unlisted()].concat();
-            add_specialist_answers(context, &mut services, &abnormal, &patterns, windows.incident)
+            specialist
+                .add_answers(context, &mut services, &abnormal, &patterns, windows.incident)
                 .await;
             let is_dismissed = |key: &str| state.is_lead_dismissed(key);
             relate::finish_list(&mut services, &patterns, windows.incident, &is_dismissed);

@@ -11,13 +11,13 @@ pub mod refused_writes;
 
 pub(super) use crate::input::text::join_names;
 pub use alert::AlertScope;
-pub(crate) use order::add_lines;
 
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};
-use crate::changes::{Concern, HealthLead};
+use crate::changes::{Concern, HealthLead, Specialist};
 use crate::framework::registry::{Context, EvidenceStore};
-use api::changes::{Sentence, Target};
+use api::changes::{PatternLead, Sentence, ServicesView, Target};
+use async_trait::async_trait;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -106,12 +106,25 @@ impl Look<'_> {
     }
 }
 
+pub(crate) struct KafkaSpecialist;
+
+#[async_trait]
+impl Specialist for KafkaSpecialist {
+    async fn add_answers(
+        &self,
+        context: &dyn Context,
+        view: &mut ServicesView,
+        health: &[HealthLead],
+        patterns: &[PatternLead],
+        scanned: Window,
+    ) {
+        let lines = list_lines(context, health, scanned).await;
+        order::add_lines(view, &lines, patterns, scanned);
+    }
+}
+
 /// The analyses give lines only if the alert is about Kafka, and its first look has covered `window`.
-pub(crate) async fn list_lines(
-    context: &dyn Context,
-    abnormal: &[HealthLead],
-    window: Window,
-) -> Vec<Line> {
+async fn list_lines(context: &dyn Context, abnormal: &[HealthLead], window: Window) -> Vec<Line> {
     let store = context.evidence();
     let alert = AlertScope::read(store.state());
     let look = Look { store, window, alert: &alert };

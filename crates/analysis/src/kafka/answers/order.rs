@@ -75,7 +75,7 @@ const SYMPTOMS: &[Symptom] = &[
     },
 ];
 
-pub(crate) fn add_lines(
+pub(super) fn add_lines(
     view: &mut ServicesView,
     lines: &[Line],
     patterns: &[PatternLead],
