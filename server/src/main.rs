@@ -6,6 +6,6 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    analysis::calculation::enable_workers();
+    numbers::calculation::enable_workers();
     server::cli::run()
 }

@@ -62,61 +62,44 @@ fn evidence_and_ledger_have_no_io_dependencies() {
     );
 }
 
-/// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 15] = [
+/// Each product crate below `server`, and the arrows that leave it in the diagram of ARCHITECTURE.md.
+const LAYERS: [(&str, &[&str]); 21] = [
     ("chart-script", &[]),
     ("simulator", &[]),
     ("assets", &["chart-script"]),
     ("evidence", &[]),
-    ("analysis", &["api", "charts", "claims", "evidence", "ledger"]),
     ("traps", &["evidence"]),
     ("ledger", &["evidence"]),
-    ("api", &["evidence", "ledger"]),
+    ("api", &["ledger"]),
     ("claims", &["evidence"]),
-    ("charts", &["claims", "evidence", "ledger"]),
-    ("store", &["evidence", "ledger"]),
-    ("sources", &["evidence", "ledger", "store"]),
-    (
-        "engine",
-        &[
-            "analysis",
-            "api",
-            "chart-script",
-            "charts",
-            "claims",
-            "evidence",
-            "ledger",
-            "sources",
-            "store",
-            "traps",
-        ],
-    ),
-    (
-        "automation",
-        &[
-            "analysis",
-            "api",
-            "chart-script",
-            "charts",
-            "claims",
-            "engine",
-            "evidence",
-            "ledger",
-            "sources",
-            "store",
-            "traps",
-        ],
-    ),
-    ("app", &["api", "charts", "claims", "evidence", "ledger"]),
+    ("charts", &["claims", "ledger"]),
+    ("store", &["ledger"]),
+    ("sources", &["store"]),
+    ("file-readers", &["api"]),
+    ("analysis-base", &["charts", "file-readers"]),
+    ("numbers", &["analysis-base"]),
+    ("scan", &["analysis-base"]),
+    ("kafka-analysis", &["scan"]),
+    ("playbooks", &["kafka-analysis"]),
+    ("analysis", &["numbers", "playbooks"]),
+    ("engine", &["analysis", "chart-script", "sources", "traps"]),
+    ("automation", &["engine"]),
+    ("app", &["api", "charts"]),
 ];
+
+/// Whether arrows lead from one crate to the other.
+fn may_depend_on(name: &str, other: &str) -> bool {
+    let mut arrows = LAYERS.iter().filter(|layer| layer.0 == name).flat_map(|layer| layer.1);
+    name == other || arrows.any(|next| may_depend_on(next, other))
+}
 
 #[test]
 fn each_crate_depends_only_on_its_permitted_layers() {
-    for (name, permitted) in LAYERS {
+    for (name, _) in LAYERS {
         let found = tree(&["--package", name]);
-        let others =
-            LAYERS.iter().map(|layer| layer.0).chain(["server"]).filter(|other| *other != name);
-        let forbidden = others.filter(|other| found.contains(*other) && !permitted.contains(other));
+        let others = LAYERS.iter().map(|layer| layer.0).chain(["server"]);
+        let forbidden =
+            others.filter(|other| found.contains(*other) && !may_depend_on(name, other));
         assert_no_violations(
             &format!("forbidden dependencies of {name}"),
             forbidden.map(str::to_owned).collect(),

@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The table that opens the `lib.rs` of each of these crates gives the order of its layers.
-const LAYERED_CRATES: [&str; 4] = ["evidence", "ledger", "analysis", "engine"];
+const LAYERED_CRATES: [&str; 7] =
+    ["evidence", "ledger", "file-readers", "analysis-base", "numbers", "scan", "engine"];
 
-const FOLDER: &str = "crates/analysis/src/changes";
+const FOLDER: &str = "crates/scan/src/changes";
 /// In order. Any other module in the folder is a driver, which may import them all.
 const STAGES: [&str; 6] = ["fetch", "interpret", "measure", "find", "word", "relate"];
 

@@ -20,7 +20,7 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 
 const TRAPS = new URL("../../crates/traps/catalog", import.meta.url);
-const PLAYBOOK = new URL("../../crates/analysis/playbooks/bad-deploy.toml", import.meta.url);
+const PLAYBOOK = new URL("../../crates/playbooks/catalog/bad-deploy.toml", import.meta.url);
 
 const postgres = await startPostgres();
 after(() => postgres.stop());

@@ -2,23 +2,21 @@
 //! `tests/counts/instructions.test.mjs` counts the instructions of [`run_counted`].
 #![expect(clippy::expect_used, reason = "a test program fails by panicking")]
 
-use analysis::changes::{
-    Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
-};
-use analysis::checked_numbers::{Check, Cited, Index};
-use analysis::files::readers::analyze_with_patterns;
-use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use analysis::framework::views::{self, View};
-use analysis::logs::patterns::Miner;
-use analysis::{Options, analyze};
+use analysis_base::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use api::changes::Windows;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::query::{Query, Statement};
 use evidence::time::Micros;
 use evidence::traces::BASELINE_SETTING;
+use file_readers::files::readers::analyze_with_patterns;
+use file_readers::logs::patterns::Miner;
+use file_readers::{Options, analyze};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, Run, Stamp, State};
+use numbers::checked_numbers::{Check, Cited, Index};
+use scan::changes::{Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::error::Error;

@@ -142,8 +142,8 @@ struct Inner {
     renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
     max_file_mib: OnceLock<u32>,
-    files: parsing::ParseCache<files::Corrections, Arc<analysis::FileAnalysis>>,
-    file_layouts: parsing::ParseCache<files::Corrections, analysis::files::viewer::FileLayout>,
+    files: parsing::ParseCache<files::Corrections, Arc<file_readers::FileAnalysis>>,
+    file_layouts: parsing::ParseCache<files::Corrections, file_readers::files::viewer::FileLayout>,
     file_tests: parsing::ParseCache<String, bool>,
     file_spans: parsing::ParseCache<files::Corrections, evidence::time::Window>,
     explorations: parsing::ParseCache<(files::Corrections, String), api::explore::Exploration>,
@@ -153,11 +153,11 @@ struct Inner {
     series_names: parsing::ParseCache<(), Vec<String>>,
     safe_names: parsing::ParseCache<(), std::collections::BTreeSet<String>>,
     cards: exports::charts::CardCache,
-    playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
+    playbooks: OnceLock<Vec<playbooks::Playbook>>,
     traps: traps::Library,
-    custom_entries: OnceLock<analysis::changes::CustomEntries>,
-    declared_scopes: OnceLock<analysis::changes::DeclaredScopes>,
-    checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
+    custom_entries: OnceLock<scan::changes::CustomEntries>,
+    declared_scopes: OnceLock<scan::changes::DeclaredScopes>,
+    checks: parsing::ParseCache<(), playbooks::Measurement>,
     indexes: analyses::numbers::IndexCache,
     version_support: exports::retractions::SupportCache,
     summaries: incidents::listing::Summaries,
@@ -210,7 +210,7 @@ impl Engine {
 
     fn from_parts(parts: Parts, coordination: Coordination, tasks: Tasks, is_server: bool) -> Self {
         sources::connectors::register_kubernetes_reader(
-            analysis::files::readers::read_kubernetes_reply,
+            file_readers::files::readers::read_kubernetes_reply,
         );
         parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {

@@ -22,13 +22,13 @@ use crate::parsing::{is_redacted, raw_of, read_failed, scan_for_redaction, track
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::input::Decoder;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope, describe_unsearched};
 use api::services::Redactions;
 use async_trait::async_trait;
 use derived::Reach;
+use file_readers::input::Decoder;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;

@@ -5,8 +5,8 @@
 //!
 //! Without the `readers` feature, only the types that reach the browser remain.
 //!
-//! This module calculates from the data that it is given, while `analysis::kafka` selects and loads
-//! that data from an incident.
+//! This module calculates from the data that it is given, while the crate `kafka-analysis` selects
+//! and loads that data from an incident.
 
 #[cfg(feature = "readers")]
 mod brokers;

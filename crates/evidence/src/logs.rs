@@ -1,6 +1,6 @@
 //! Reads the entries of logs and chat exports, their stack traces, and what they say went wrong.
 //!
-//! This module reads the text, while `analysis::logs` groups and compares records to find patterns,
+//! This module reads the text, while `file_readers::logs` groups and compares records to find patterns,
 //! exceptions and field differences.
 
 #[cfg(feature = "readers")]

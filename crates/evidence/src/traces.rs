@@ -3,7 +3,7 @@
 //! [`Traces`] holds many spans compactly. A [`Trace`] is the tree of one of them, built on demand.
 //! Times are always as recorded: clock skew is flagged and never corrected.
 //!
-//! This module parses and holds traces, while `analysis::traces` compares them and explains where
+//! This module parses and holds traces, while `scan::traces` compares them and explains where
 //! the time went.
 
 mod attributes;

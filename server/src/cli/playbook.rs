@@ -2,8 +2,8 @@
 
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
-use analysis::playbooks::{alerting_rules, built_in, load_file};
 use clap::{Args, Subcommand};
+use playbooks::{alerting_rules, built_in, load_file};
 use std::io::Write;
 use std::path::PathBuf;
 

@@ -2,13 +2,13 @@
 
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
-use analysis::files::readers::{analyze_with_patterns, list_names, log};
-use analysis::input::gunzip;
-use analysis::logs::patterns::{Miner, Patterns, list_pattern_ids};
-use analysis::{FileAnalysis, Options, Reader, analyze_as};
 use clap::Args;
 use evidence::responses::saved::{Kind, read_any};
 use evidence::time::{Zone, read_zone};
+use file_readers::files::readers::{analyze_with_patterns, list_names, log};
+use file_readers::input::gunzip;
+use file_readers::logs::patterns::{Miner, Patterns, list_pattern_ids};
+use file_readers::{FileAnalysis, Options, Reader, analyze_as};
 use serde::Serialize;
 use sources::clock::Clock;
 use std::fs;

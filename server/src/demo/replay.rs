@@ -259,7 +259,7 @@ impl Replayer<'_> {
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
         let max_series = sources::config::Policy::default().max_series;
         let body = recorded.body.as_bytes();
-        let reading = analysis::changes::read_response(query, body).unwrap_or_else(|| {
+        let reading = scan::changes::read_response(query, body).unwrap_or_else(|| {
             parse_response(query, recorded.status, &recorded.media_type, body, max_series)
         });
         let answer = SystemCommand::RecordAnswer {

@@ -3,10 +3,10 @@
 use super::{Flags, Options, ServeError};
 use crate::demo::cluster::Cluster;
 use crate::http::build_id;
-use analysis::changes::{CustomEntries, DeclaredScopes};
-use analysis::playbooks::{Playbook, load_folder};
 use engine::access::auth::Auth;
 use engine::{Engine, Parts};
+use playbooks::{Playbook, load_folder};
+use scan::changes::{CustomEntries, DeclaredScopes};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{AutomationConfig, Config, ConfigError, SignInConfig, SourceOptionsMap};

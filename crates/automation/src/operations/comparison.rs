@@ -5,7 +5,7 @@ use super::results::TimeRange;
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
-use analysis::metrics::result_comparison::{Change, Row};
+use analysis_base::metrics::result_comparison::{Change, Row};
 use api::results::BaselineWindow;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};

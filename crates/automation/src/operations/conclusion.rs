@@ -10,7 +10,6 @@ use super::steps::{NewStep, list_step_claims, parse_steps};
 use crate::context::{Context, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use analysis::checked_numbers::list_claims_of;
 use api::actions::cite_hypothesis;
 use api::batch::Batch;
 use api::meaning::find_hypothesis;
@@ -22,6 +21,7 @@ use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::steps::Step;
 use ledger::rules::{find_dismissal, leading_hypothesis, passed_tests, root_cause, ruled_out_at};
+use numbers::checked_numbers::list_claims_of;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

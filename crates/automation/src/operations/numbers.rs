@@ -1,11 +1,11 @@
 //! The checked numbers in replies.
 
 use crate::context::{Context, Receipt, non_empty, to_strings};
-use analysis::checked_numbers::list_claims_of;
 use api::numbers::{
     CheckedNumber, Claim, NumberStatus, Numbers as _, Offer, Origin, Reason, TracedNumber,
 };
 use ledger::id::{AnyId, EvidenceId};
+use numbers::checked_numbers::list_claims_of;
 use serde::Serialize;
 use utoipa::ToSchema;
 

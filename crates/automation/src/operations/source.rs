@@ -8,7 +8,7 @@ use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use crate::streams::StreamClue;
-use analysis::log_explorer::Schema;
+use analysis_base::log_explorer::Schema;
 use api::records::{Health, SourceCard, SourceDescription};
 use evidence::telemetry::FieldRole;
 use ledger::id::StreamKey;

@@ -5,14 +5,14 @@ use super::lanes::Lane;
 use crate::commands::execute::system_actor;
 use crate::queries::targets::Target;
 use crate::requests::ids;
-use analysis::changes::EarlierSearch;
-use analysis::framework::registry::Source;
+use analysis_base::framework::registry::Source;
 use api::changes::{NAME, Start, StartKind};
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::time::{Micros, Window};
 use futures::future::join_all;
 use ledger::rules::scope::Extent;
+use scan::changes::EarlierSearch;
 
 /// Of each hour that a source allows in a query, at most this much is spent after the start.
 const MAX_LATE_SECS_PER_HOUR: i64 = 900;

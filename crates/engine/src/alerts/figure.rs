@@ -12,9 +12,7 @@
 use crate::Engine;
 use crate::parsing::StoredEvidence;
 use crate::queries::effects::series_of;
-use analysis::changes::find_metric_title;
-use analysis::framework::registry::EvidenceStore;
-use analysis::kafka::consumer_groups::title_lag;
+use analysis_base::framework::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::display::format_value;
@@ -26,12 +24,14 @@ use evidence::responses::data_end::Tail;
 use evidence::time::Micros;
 use evidence::values::statistics::median;
 use futures::FutureExt;
+use kafka_analysis::consumer_groups::title_lag;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::{Attribute, Direction};
 use ledger::model::state::State;
 use ledger::rules::alert::Alert;
 use ledger::rules::episodes::Lookback;
 use ledger::view::timeline;
+use scan::changes::find_metric_title;
 use serde_json::json;
 use std::collections::BTreeMap;
 

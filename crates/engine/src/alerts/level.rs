@@ -9,7 +9,7 @@ use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::metrics::episode_comparison::find_crossings;
+use analysis_base::metrics::episode_comparison::find_crossings;
 use api::error::ApiError;
 use evidence::display::format_count;
 use evidence::import::paste::FiringAlert;

@@ -14,7 +14,7 @@ use crate::parsing::compute;
 use crate::queries::runs::RunRequest;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use analysis::metrics::episodes::{LookbackPlan, LookbackRule};
+use analysis_base::metrics::episodes::{LookbackPlan, LookbackRule};
 use api::error::ApiError;
 use evidence::query::Query;
 use evidence::reading::Series;

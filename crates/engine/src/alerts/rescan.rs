@@ -7,7 +7,6 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::changes::measure_coverage;
 use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
@@ -17,6 +16,7 @@ use ledger::model::actor::Actor;
 use ledger::model::state::State;
 use ledger::model::webhook::is_notification;
 use ledger::rules::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use scan::changes::measure_coverage;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 const OPERATION: &str = "could not scan";

@@ -10,7 +10,7 @@ use crate::failed;
 use crate::following::{ask_at, describe_rule, fit_event, write_survey};
 use crate::queries::peek::Reader;
 use crate::queries::targets::{SourceFacts, Target};
-use analysis::metrics::episodes::{RuleMetric, Survey, add_labels};
+use analysis_base::metrics::episodes::{RuleMetric, Survey, add_labels};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;

@@ -15,7 +15,6 @@ use crate::queries::scope::ScopeLookup;
 use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
-use analysis::changes::{choose_scope_windows, measure_coverage};
 use api::backend::Session;
 use api::error::ApiError;
 use api::scope::{Elsewhere, NextScan, ScopeChoices, ScopeReport, Scopes};
@@ -24,6 +23,7 @@ use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::Actor;
 use ledger::model::state::State;
 use ledger::rules::scope::{Extent, RuleChoice, ScopeChange};
+use scan::changes::{choose_scope_windows, measure_coverage};
 
 #[async_trait]
 impl Scopes for Engine {

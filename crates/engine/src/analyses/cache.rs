@@ -1,6 +1,6 @@
 //! Keeps the last values that analyses computed, for the requests that follow a page.
 
-use analysis::framework::registry::Shared;
+use analysis_base::framework::registry::Shared;
 use ledger::id::LedgerId;
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;

@@ -14,11 +14,7 @@ use crate::queries::views::to_answer;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::calculation::{
-    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
-    build_comparison, has_workers,
-};
-use analysis::framework::views::ResultView;
+use analysis_base::framework::views::ResultView;
 use api::backend::Session;
 use api::calculations::{Catalog, Formula, NewCalculation};
 use api::error::ApiError;
@@ -39,6 +35,10 @@ use ledger::model::command::Command;
 use ledger::model::event::Event;
 use ledger::model::state::State;
 use ledger::rules::evidence_title::title_evidence;
+use numbers::calculation::{
+    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
+    build_comparison, has_workers,
+};
 use std::time::Duration;
 
 const FAILED: &str = "could not calculate";

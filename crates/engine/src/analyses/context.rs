@@ -5,7 +5,7 @@ use crate::parsing::{
     parse_response, require_reads,
 };
 use crate::{Engine, failed};
-use analysis::framework::registry::{
+use analysis_base::framework::registry::{
     BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
     Shared, SharedParser, Work,
 };
@@ -137,11 +137,14 @@ impl Context for IncidentContext<'_> {
         &self.times
     }
 
-    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<analysis::FileAnalysis>, ApiError> {
+    async fn analyze_file(
+        &self,
+        id: EvidenceId,
+    ) -> Result<Arc<file_readers::FileAnalysis>, ApiError> {
         self.engine.analyze_file(self.stored.ledger, self.stored.state, id).await
     }
 
-    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<analysis::FileAnalysis>)> {
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<file_readers::FileAnalysis>)> {
         self.engine.analyze_files(self.stored.ledger, self.stored.state).await
     }
 

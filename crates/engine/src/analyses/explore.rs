@@ -1,4 +1,4 @@
-//! Sends the log explorer's requests, and reads their results. [`analysis::log_explorer`] builds the
+//! Sends the log explorer's requests, and reads their results. [`analysis_base::log_explorer`] builds the
 //! requests and the results, and describes how a task is divided into parts.
 
 mod job;
@@ -10,7 +10,7 @@ use crate::queries::runs::source_of;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::log_explorer::{self, LogScope};
+use analysis_base::log_explorer::{self, LogScope};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Task};

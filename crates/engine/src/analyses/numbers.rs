@@ -4,7 +4,7 @@
 //! A claim is first checked against the indexes of the evidence that it cites (`indexes`). Only if
 //! a number stays unconfirmed are the analyses run on that evidence, and their results searched too
 //! (`analyses`). For example, a sample of a cited chart is confirmed in the first step, and a
-//! figure from the page "What changed" in the second. [`analysis::checked_numbers`] does the matching.
+//! figure from the page "What changed" in the second. [`numbers::checked_numbers`] does the matching.
 
 mod analyses;
 mod indexes;
@@ -17,7 +17,6 @@ use crate::parsing::{FairQueue, track_reads};
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use analysis::checked_numbers::{Check, Cited, Support, has_measurements};
 use api::backend::Session;
 use api::error::ApiError;
 use api::numbers::{CheckedNumber, Claim, Numbers, TracedNumber};
@@ -26,6 +25,7 @@ use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use numbers::checked_numbers::{Check, Cited, Support, has_measurements};
 use passages::Passage;
 use points::ReportCheck;
 use std::sync::Arc;

@@ -9,7 +9,6 @@ mod run;
 
 use crate::Engine;
 use crate::requests::refusal::refuse;
-use analysis::playbooks::{CheckQuery, Playbook, alerting_rules, built_in};
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
@@ -18,6 +17,7 @@ use async_trait::async_trait;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
+use playbooks::{CheckQuery, Playbook, alerting_rules, built_in};
 
 #[async_trait]
 impl Playbooks for Engine {

@@ -12,7 +12,6 @@ use crate::Engine;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response, track_reads,
 };
-use analysis::changes::Report;
 use analysis::framework::views::{self, ResultView, Rows, View};
 use api::batch::{Batch, CitedEvidence};
 use api::changes::Event;
@@ -24,6 +23,7 @@ use evidence::time::Micros;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::result_views::CODE;
 use ledger::model::state::State;
+use scan::changes::Report;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One change reaches the instances of a service within about this time.

@@ -12,7 +12,7 @@ use crate::parsing::{parse_evidence, parse_measurement};
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::requests::zones::zone;
-use analysis::framework::selection::step_of;
+use analysis_base::framework::selection::step_of;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};

@@ -9,7 +9,7 @@
 
 use crate::exports::proofs::{ProofContext, prove_with, prove_with_analysis};
 use crate::parsing::hold_memory;
-use analysis::framework::excerpts::ClaimTerms;
+use analysis_base::framework::excerpts::ClaimTerms;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
 use std::cmp::Ordering;
 

@@ -22,7 +22,7 @@ use crate::files::preview;
 use crate::parsing::{hold_memory, parse_evidence, parse_measurement, parse_response};
 use crate::queries::effects::series_namer;
 use crate::{Engine, failed};
-use analysis::framework::selection::{reduce_for_chart, step_of};
+use analysis_base::framework::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
 use charts::{Chart, ChartParams, EffectChart, Side};
 use evidence::query::{Query, promql};

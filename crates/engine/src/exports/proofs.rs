@@ -17,8 +17,8 @@ pub(super) use documents::load_excerpts;
 
 use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, track_reads};
-use analysis::framework::proofs::{add_detail, format_window};
 use analysis::framework::views::View;
+use analysis_base::framework::proofs::{add_detail, format_window};
 use evidence::secrets::mask;
 use ledger::id::LedgerId;
 use ledger::model::event::Profile;

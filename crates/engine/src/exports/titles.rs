@@ -3,7 +3,6 @@
 
 use super::proofs::ProofOptions;
 use crate::Engine;
-use analysis::changes::find_catalog_title;
 use evidence::query::promql::metric_names;
 use evidence::query::title_described_query;
 use evidence::query::zero_fill::strip_zero_fill;
@@ -15,6 +14,7 @@ use ledger::proof::{CitedEvidence, Claim, ProofRequest};
 use ledger::rules::evidence_title::{
     find_given_title, is_named_by_response, title_evidence, title_without_query,
 };
+use scan::changes::find_catalog_title;
 
 impl Engine {
     /// The title on the result's card, unless `options` hide the parts of the query that it may have.

@@ -1,12 +1,12 @@
 //! Groups an incident's thread dumps into series, and compares the dumps of one.
 
 use super::StoredFile;
-use analysis::FileAnalysis;
-use analysis::files::dumps::{Changes, Dump};
-use analysis::framework::selection::captured_at;
+use analysis_base::framework::selection::captured_at;
 use api::analyses::Draft;
 use api::thread_dumps::{DumpCard, DumpComparison, DumpDetails, FramePrediction};
 use evidence::time::Micros;
+use file_readers::FileAnalysis;
+use file_readers::files::dumps::{Changes, Dump};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, State};
 use std::sync::Arc;
@@ -120,7 +120,7 @@ fn list_dumps<'a>(
     id: EvidenceId,
     analysis: &'a FileAnalysis,
 ) -> Option<Vec<StoredDump<'a>>> {
-    let dumps = analysis::files::readers::list_dumps(analysis);
+    let dumps = file_readers::files::readers::list_dumps(analysis);
     let StoredFile { record, title, name, .. } = StoredFile::find(state, id).ok()?;
     let (stated, first) = (captured_at(state, record), dumps.first()?.taken_at());
     let dumps = (1..).zip(dumps).map(|(number, dump)| {

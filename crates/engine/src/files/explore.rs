@@ -5,7 +5,7 @@ use super::{Corrections, StoredFile};
 use crate::Engine;
 use crate::parsing::{SEARCHES, hold_memory, require_reads};
 use crate::requests::refusal::refuse;
-use analysis::log_explorer::{FileExplorer, FileRequest};
+use analysis_base::log_explorer::{FileExplorer, FileRequest};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, LogQuery, Task};

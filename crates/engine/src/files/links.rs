@@ -2,18 +2,18 @@
 
 use super::StoredFile;
 use crate::Engine;
-use analysis::changes::find_deployment;
-use analysis::files::readers::list_dumps;
-use analysis::framework::selection::captured_at;
-use analysis::{FileAnalysis, SectionContent};
+use analysis_base::framework::selection::captured_at;
 use api::analyses::{Analyses, Params};
 use api::backend::Session;
 use api::changes::{self, ChangesView};
 use api::files::FileLinks;
 use evidence::query::code::find_frame;
 use evidence::reading::Cell;
+use file_readers::files::readers::list_dumps;
+use file_readers::{FileAnalysis, SectionContent};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
+use scan::changes::find_deployment;
 use std::collections::BTreeSet;
 
 impl Engine {

@@ -1,12 +1,12 @@
 //! Presents a file like a query result: as a preview, a table to download and a chart.
 
-use analysis::{FileAnalysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::Chart;
 use charts::inline::{Bar, BarChart};
 use evidence::kafka::Broker;
 use evidence::logs::entries::Entry;
 use evidence::reading::{Table, Total};
+use file_readers::{FileAnalysis, Options, Report, SectionContent, analyze};
 use ledger::model::command::MAX_TIMELINE_ENTRIES;
 
 /// Rows in a preview. Downloads are complete.

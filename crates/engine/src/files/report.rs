@@ -1,10 +1,10 @@
 //! Converts an analysis to the record that the file view shows.
 
 use super::Corrections;
-use analysis::files::readers::READERS;
-use analysis::{FileAnalysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};
+use file_readers::files::readers::READERS;
+use file_readers::{FileAnalysis, Histogram, Section};
 use ledger::model::state::{Evidence, State};
 use std::collections::BTreeMap;
 
@@ -41,12 +41,14 @@ pub(super) fn build(state: &State, record: &Evidence, analysis: &FileAnalysis) -
 
 fn convert_section(section: Section<'_>) -> FileSection {
     let content = match section.content {
-        analysis::SectionContent::Table(mut table) => {
+        file_readers::SectionContent::Table(mut table) => {
             let total = table.rows.len();
             table.rows.truncate(MAX_ROWS);
             SectionContent::Table { table, total }
         }
-        analysis::SectionContent::Chart(histogram) => SectionContent::Bars(build_bars(histogram)),
+        file_readers::SectionContent::Chart(histogram) => {
+            SectionContent::Bars(build_bars(histogram))
+        }
     };
     FileSection { title: section.title, content }
 }

@@ -4,11 +4,11 @@ use super::{Corrections, StoredFile};
 use crate::Engine;
 use crate::parsing::{ParseCache, SEARCHES};
 use crate::requests::refusal::refuse;
-use analysis::files::readers::log::Level;
-use analysis::files::viewer::{FileLayout, Filter};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
 use evidence::time::{Micros, TimeContext};
+use file_readers::files::readers::log::Level;
+use file_readers::files::viewer::{FileLayout, Filter};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
 

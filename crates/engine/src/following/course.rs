@@ -10,7 +10,7 @@ use crate::queries::peek::{Reader, find_flaw};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
-use analysis::metrics::recovery::{Course, Plan, Reference, Results};
+use analysis_base::metrics::recovery::{Course, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::error::ApiError;
 use api::records::RunStarted;

@@ -12,7 +12,7 @@ use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::framework::selection::within;
+use analysis_base::framework::selection::within;
 use api::actions::MIN_EARLY_SECS;
 use api::backend::Session;
 use api::error::ApiError;

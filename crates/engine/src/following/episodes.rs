@@ -12,7 +12,7 @@ use crate::queries::peek::Reader;
 use crate::queries::shared_reading::{ReadingTurn, SharedReading};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use analysis::metrics::episodes::{Batch, Limits};
+use analysis_base::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, TimelineEntryId};

@@ -7,7 +7,7 @@ use super::measure::{Setup, choose_better_metric};
 use super::subject::{Reading, Subject};
 use crate::parsing::compute;
 use crate::queries::targets::SourceFacts;
-use analysis::metrics::recovery::Course;
+use analysis_base::metrics::recovery::Course;
 use api::alerts::{Outage, Present};
 use api::error::ApiError;
 use async_trait::async_trait;

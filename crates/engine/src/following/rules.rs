@@ -10,7 +10,7 @@ use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
-use analysis::metrics::episodes::{
+use analysis_base::metrics::episodes::{
     RuleMetric, StateSurvey, Survey, add_labels, identify_rule, widens_rule,
 };
 use api::error::ApiError;

@@ -1,7 +1,7 @@
 //! Parses the stored response to a query.
 
 use super::replies;
-use analysis::framework::selection::drop_context_series;
+use analysis_base::framework::selection::drop_context_series;
 use evidence::logs::entries::find_message;
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading};
@@ -16,7 +16,7 @@ pub(crate) fn parse_response<'a>(
 ) -> Option<(&'a Query, Reading)> {
     let run = record.run()?;
     let answered = run.answer()?;
-    if let Some(reading) = analysis::changes::read_response(&run.query, bytes) {
+    if let Some(reading) = scan::changes::read_response(&run.query, bytes) {
         return Some((&run.query, reading));
     }
     if let Some(reading) = replies::read_rows(record, bytes) {

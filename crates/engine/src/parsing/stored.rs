@@ -2,7 +2,9 @@
 
 use super::replies::Parsable;
 use super::{LimitedBlob, compute, parse_blob, parse_response, parse_text, scan_blob};
-use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Scanner, Work};
+use analysis_base::framework::registry::{
+    BlobContent, Erased, EvidenceStore, Parser, Scanner, Work,
+};
 use api::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{BlobId, EvidenceId, LedgerId};

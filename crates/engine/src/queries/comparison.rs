@@ -7,7 +7,7 @@ use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_me
 use crate::queries::runs::RunRequest;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use analysis::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
+use analysis_base::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;

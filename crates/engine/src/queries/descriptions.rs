@@ -1,11 +1,11 @@
 //! Finds the title and unit that are recorded with a query of metrics.
 
 use crate::Engine;
-use analysis::changes::describe_metric;
 use evidence::query::promql::{share_unit_of, unit_of};
 use evidence::query::{MetricDescription, MetricUse, QuerySpec};
 use ledger::id::EvidenceId;
 use ledger::model::event::{Attribute, Event};
+use scan::changes::describe_metric;
 
 impl Engine {
     /// The catalog comes before the source's metadata. Returns `None` if neither adds to the query.

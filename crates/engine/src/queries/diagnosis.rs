@@ -7,7 +7,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use analysis::query_diagnosis::{Case, FoundCause, ProbeResult, Response, Step, plan};
+use analysis_base::query_diagnosis::{Case, FoundCause, ProbeResult, Response, Step, plan};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;

@@ -9,9 +9,8 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{
     apply_roles, is_redacted, parse_blob, parse_response, raw_of, read_failed, skim_blob,
 };
-use analysis::framework::selection::{reduce_for_chart, step_of};
 use analysis::framework::views::{Rows, View};
-use analysis::input::Decoder;
+use analysis_base::framework::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart, list_display_names};
@@ -21,6 +20,7 @@ use evidence::responses::tool_reply::fit_query;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use file_readers::input::Decoder;
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};

@@ -3,12 +3,12 @@
 use super::runs::find_initiator;
 use crate::Engine;
 use crate::tasks::spawn_blocking;
-use analysis::changes::{
+use evidence::reading::Reason;
+use ledger::id::{EvidenceId, LedgerId};
+use scan::changes::{
     self, CustomEntries, EarlierSearch, Interruption, Limits, Reply, Report, Request, ScanRequest,
     Transport,
 };
-use evidence::reading::Reason;
-use ledger::id::{EvidenceId, LedgerId};
 use sources::connectors::Response;
 use sources::{Answer, QueryOutcome, QueryRejection, QueryRequest, ScanStep};
 use std::time::{Duration, Instant};

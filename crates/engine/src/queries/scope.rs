@@ -6,7 +6,6 @@ use crate::queries::targets::SourceFacts;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use analysis::changes::{Neighbour, ScopeSearch, Transport};
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::query::{Query, QuerySpec};
@@ -15,6 +14,7 @@ use ledger::id::{ActorId, LedgerId, StreamKey};
 use ledger::model::state::State;
 use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::rules::scope::Scope;
+use scan::changes::{Neighbour, ScopeSearch, Transport};
 use sources::QueryRequest;
 use tokio_util::sync::CancellationToken;
 

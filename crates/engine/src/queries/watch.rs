@@ -6,7 +6,7 @@
 
 use crate::tasks::Rounds;
 use crate::{Engine, failed};
-use analysis::metrics::recovery::fill_absent_errors;
+use analysis_base::metrics::recovery::fill_absent_errors;
 use api::error::ApiError;
 use evidence::query::mcp::ToolCall;
 use evidence::query::{Query, QueryKind, QuerySpec};

@@ -1,12 +1,12 @@
 //! Follows a redaction to the evidence that was derived from the content.
 
 use super::reruns::Reruns;
-use analysis::changes::ScanRequest;
-use analysis::log_explorer::{counts_patterns, find_quoted_line};
+use analysis_base::log_explorer::{counts_patterns, find_quoted_line};
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::record::Secret;
 use ledger::model::state::{Evidence, Run, State};
+use scan::changes::ScanRequest;
 use std::collections::BTreeSet;
 
 /// What a redaction does to each piece of evidence. Each set is part of the one before it, except

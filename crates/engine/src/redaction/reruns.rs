@@ -3,7 +3,7 @@
 
 use crate::queries::runs::WIDER_STEP;
 use crate::requests::ids::SYSTEM;
-use analysis::metrics::episode_comparison::is_widening;
+use analysis_base::metrics::episode_comparison::is_widening;
 use evidence::query::Query;
 use evidence::query::zero_fill::strip_zero_fill;
 use ledger::id::{ActionId, EvidenceId};

@@ -3,8 +3,8 @@
 use super::list_blobs;
 use crate::Engine;
 use crate::parsing::scan_for_redaction;
-use analysis::input::Decoder;
 use api::error::ApiError;
+use file_readers::input::Decoder;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::Material;
 use ledger::model::state::{EvidenceKind, State};

@@ -6,9 +6,6 @@ use super::tools::write_tools;
 use crate::cli::error::CliError;
 use crate::cli::serve::SourceUrls;
 use crate::cli::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
-use analysis::changes::{
-    self, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
-};
 use api::changes::{Interpretation, Windows};
 use clap::Args;
 use evidence::display::format_count;
@@ -17,6 +14,7 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{ActorId, LedgerId, StreamKey};
+use scan::changes::{self, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport};
 use sources::clock::Clock;
 use sources::config::{Config, SourceConfig};
 use sources::{QueryRequest, ScanStep, Source, Sources};

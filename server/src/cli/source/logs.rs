@@ -2,7 +2,7 @@
 
 use super::describe::{escape_controls, explain, name_in_queue};
 use crate::cli::error::CliError;
-use analysis::log_explorer::{RoleUse, describe_fields};
+use analysis_base::log_explorer::{RoleUse, describe_fields};
 use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Line;

@@ -3,7 +3,7 @@
 use super::Incident;
 use super::colleagues::{Colleague, DEVELOPER, KAFKA_ON_CALL, METRICS, OPS_ON_CALL};
 use crate::demo::cluster::DRILL_METRICS;
-use analysis::metrics::episodes::RuleMetric;
+use analysis_base::metrics::episodes::RuleMetric;
 use api::error::ApiError;
 use ledger::id::{ActionId, AnyId};
 use ledger::model::command::{ActionCommand, Command};

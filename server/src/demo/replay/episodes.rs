@@ -1,7 +1,7 @@
 //! Replays the entries that set a level or compare with its episodes, by the engine's own analyses.
 
 use super::{Place, ReplayError, Replayer, locate};
-use analysis::metrics::episode_comparison::{self, Signals, StoredTally};
+use analysis_base::metrics::episode_comparison::{self, Signals, StoredTally};
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;

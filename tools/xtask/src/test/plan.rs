@@ -66,7 +66,7 @@ const SLOW_JOBS: [&str; 5] = [
     "tests/browser/doors.test.mjs",
     "tests/browser/live.test.mjs",
     "tests/browser/hypotheses.test.mjs",
-    "crates/analysis/tests/readers/main.rs",
+    "crates/file-readers/tests/readers/main.rs",
 ];
 
 /// Tells `tests/support/time-limits.mjs` how long one Node test or hook may take.

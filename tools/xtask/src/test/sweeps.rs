@@ -24,7 +24,8 @@ pub const SWEEPS: [Sweeps; 5] = [
     Sweeps {
         group: Group::Servers,
         files: &[
-            "crates/analysis/tests/readers/main.rs",
+            "crates/numbers/tests/numbers/main.rs",
+            "crates/scan/tests/scan/main.rs",
             "tests/servers/alert-groups.test.mjs",
             "tests/servers/alert-storms.test.mjs",
             "tests/servers/cluster-crashes.test.mjs",

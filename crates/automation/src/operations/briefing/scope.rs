@@ -1,9 +1,9 @@
 //! The part of a shared source that the incident is about.
 
 use crate::context::non_empty;
-use analysis::changes::measure_coverage;
 use ledger::model::state::State;
 use ledger::rules::scope::Extent;
+use scan::changes::measure_coverage;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -7,7 +7,7 @@ use crate::context::{Context, non_empty};
 use crate::paging::Pager;
 use crate::problem::Problem;
 use crate::share::round_share;
-use analysis::log_explorer::{LogScope, QueryWriter, Schema, find_hint, find_search};
+use analysis_base::log_explorer::{LogScope, QueryWriter, Schema, find_hint, find_search};
 use api::explore::{
     Change, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView, PatternRow,
     PatternsView, SampleSize, Severity, Status, ValueCount, ValuesView,

@@ -1,7 +1,7 @@
 //! An ID or a citation, as a caller sends it.
 
-use analysis::checked_numbers::Pin;
 use ledger::id::{AnyId, EvidenceId};
+use numbers::checked_numbers::Pin;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
 

@@ -5,8 +5,7 @@ use crate::alerts::lanes::Lane;
 use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use analysis::changes::write_commit_search;
-use analysis::framework::registry::Source;
+use analysis_base::framework::registry::Source;
 use api::changes::{NAME, Windows};
 use api::error::ApiError;
 use api::records::RunStarted;
@@ -14,6 +13,7 @@ use evidence::query::Query;
 use evidence::query::connector::View;
 use futures::future::join_all;
 use ledger::id::StreamKey;
+use scan::changes::write_commit_search;
 use std::collections::BTreeMap;
 
 /// The query for one source, and the first stream that uses the source.

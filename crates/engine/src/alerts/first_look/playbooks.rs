@@ -5,13 +5,13 @@ use crate::alerts::lanes::Lane;
 use crate::commands::execute::system_actor;
 use crate::queries::targets::Target;
 use crate::requests::ids;
-use analysis::playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use evidence::time::Window;
 use ledger::model::event::{Attribute, Event};
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
+use playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 
 impl FirstLook {
     /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.

@@ -4,12 +4,12 @@ use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
 use crate::parsing::{hold_memory, require_reads};
 use crate::requests::ids;
-use analysis::changes::list_traced_calls;
 use api::changes::Windows;
 use futures::FutureExt;
 use futures::future::{join_all, ready};
 use ledger::model::state::State;
 use ledger::rules::scope::Origin;
+use scan::changes::list_traced_calls;
 
 impl FirstLook {
     /// Runs after the scans, and repeats them once if the scope has gained members.

@@ -8,10 +8,10 @@
 //! For example, bookings fail from 18:48:09 to 18:50:19 and a proxy reports errors from 18:48:19.
 //! These are one episode. The proxy's next alert, at 18:56:19, begins another.
 
-use analysis::changes::{AlertLocation, ServiceKey};
 use api::alerts::AlertPattern;
 use evidence::telemetry::{LabelRole, Roles, workload_of_pod};
 use evidence::time::{Micros, Window};
+use scan::changes::{AlertLocation, ServiceKey};
 use sources::alert_history::{AlertHistory, AlertLabels, AlertTrack, name_rule};
 use std::collections::BTreeMap;
 

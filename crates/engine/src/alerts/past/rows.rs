@@ -4,11 +4,11 @@ use super::episodes::{Firing, FiringGroup, Workload, list_episodes, locate_alert
 use super::filter::Filter;
 use super::opening::Choice;
 use super::subjects::{MAX_NAME_CHARS, Subjects};
-use analysis::changes::ServiceKey;
 use api::alerts::{AlertEpisode, AlertPattern, AlertRow, PastAlerts};
 use evidence::display::{format_count, shorten};
 use evidence::telemetry::{LabelRole, Roles};
 use evidence::time::{Micros, Window};
+use scan::changes::ServiceKey;
 use sources::alert_history::AlertHistory;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,9 +1,9 @@
 //! Names what each past alert is about, so that different alerts of one rule do not read alike.
 
 use super::episodes::Firing;
-use analysis::changes::AlertLocation;
 use evidence::display::shorten;
 use evidence::telemetry::name_subject;
+use scan::changes::AlertLocation;
 use sources::alert_history::{AlertHistory, AlertLabels, name_rule};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,9 +1,9 @@
 //! Tells whether an incident that began at about the same time lies in another's scope.
 
 use crate::incidents::alert_facts::Whereabouts;
-use analysis::changes::AlertLocation;
 use evidence::telemetry::Roles;
 use ledger::rules::scope::Extent;
+use scan::changes::AlertLocation;
 
 /// One of the two scopes must hold the other incident's alert, so a database and its caller list each
 /// other. Two callers of one database do not.

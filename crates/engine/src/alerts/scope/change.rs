@@ -11,7 +11,6 @@ use crate::queries::redacted::reject_redacted_text;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use analysis::changes::{check_label_filter, check_log_filter, measure_coverage};
 use api::backend::Session;
 use api::changes::NAME;
 use api::error::ApiError;
@@ -22,6 +21,7 @@ use ledger::model::event::{Event, QueryEnd};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 use ledger::rules::scope::{Extent, RuleChoice, ScopeChange};
+use scan::changes::{check_label_filter, check_log_filter, measure_coverage};
 use std::future::pending;
 use std::sync::{Mutex, PoisonError};
 

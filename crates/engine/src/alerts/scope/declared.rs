@@ -4,7 +4,6 @@ use crate::Engine;
 use crate::access::command_line_session;
 use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::requests::refusal::refuse;
-use analysis::changes::DeclaredScopes;
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
@@ -12,6 +11,7 @@ use ledger::id::LedgerId;
 use ledger::model::state::State;
 use ledger::rules::alert::Alert;
 use ledger::rules::scope::{RuleKey, Scope};
+use scan::changes::DeclaredScopes;
 use std::collections::BTreeMap;
 
 const OPERATION: &str = "could not change the scope of the alert rule";

@@ -5,7 +5,6 @@
 use crate::alerts::first_look::Skip;
 use crate::queries::scope::ScopeLookup;
 use crate::tasks::Tasks;
-use analysis::changes::{Neighbour, measure_coverage};
 use api::scope::{Candidate, Elsewhere};
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, LedgerId};
@@ -13,6 +12,7 @@ use ledger::model::state::State;
 use ledger::rules::scope::Extent;
 use moka::Expiry;
 use moka::future::Cache;
+use scan::changes::{Neighbour, measure_coverage};
 use serde_json::json;
 use std::time::{Duration, Instant};
 

@@ -7,13 +7,13 @@ use crate::Engine;
 use crate::queries::redacted::reject_redacted_text;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use analysis::changes::choose_scope_windows;
 use api::analyses::QueryRequest;
 use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION};
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use ledger::model::actor::Actor;
 use ledger::model::state::State;
+use scan::changes::choose_scope_windows;
 use std::sync::Arc;
 use std::time::Duration;
 

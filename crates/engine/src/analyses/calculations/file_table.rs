@@ -4,10 +4,10 @@ use crate::Engine;
 use crate::analyses::calculations::Turn;
 use crate::files::StoredFile;
 use crate::parsing::scan_blob;
-use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
+use numbers::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 
 impl Engine {
     pub(crate) async fn read_file_table(

@@ -8,7 +8,6 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{apply_roles, is_redacted, parse_blob, parse_measurement, raw_of};
 use crate::queries::runs::RunRequest;
 use crate::requests::refusal::refuse;
-use analysis::calculation::{CalculationError, InputTable, read_response};
 use api::error::ApiError;
 use evidence::query::Query;
 use evidence::query::calculation::MAX_PAGE_SIZE;
@@ -16,6 +15,7 @@ use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::actor::Actor;
 use ledger::model::state::{Evidence, State};
+use numbers::calculation::{CalculationError, InputTable, read_response};
 
 /// The table of a body up to this size takes a few MiB at most.
 pub(super) const SMALL_INPUT_BYTES: u64 = 1024 * 1024;

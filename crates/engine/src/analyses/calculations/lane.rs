@@ -4,10 +4,10 @@ use super::FAILED;
 use crate::failed;
 use crate::parsing::{FairQueue, LargeShare};
 use crate::tasks::spawn_blocking;
-use analysis::calculation::MEMORY_LIMIT;
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use ledger::model::refusal::{Refusal, RefusalKind};
+use numbers::calculation::MEMORY_LIMIT;
 use std::sync::Arc;
 use std::time::Duration;
 

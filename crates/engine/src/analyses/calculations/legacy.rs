@@ -5,12 +5,12 @@ use super::lane::Turn;
 use crate::Engine;
 use crate::files::StoredFile;
 use crate::parsing::{LimitedBlob, parse_blob};
-use analysis::calculation::{
-    CalculationError, Database, InputTable, UnknownColumn, read_legacy_reply,
-};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
+use numbers::calculation::{
+    CalculationError, Database, InputTable, UnknownColumn, read_legacy_reply,
+};
 
 /// Whether reading this evidence again needs the large lane. The raw reply of a tool can be far
 /// larger than its stored rows, by which the lane was chosen.

@@ -9,7 +9,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids::derive_command;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
+use analysis_base::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;

@@ -15,7 +15,7 @@ use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use analysis::log_explorer::{self, LogScope, Plan, Planner, Schema};
+use analysis_base::log_explorer::{self, LogScope, Plan, Planner, Schema};
 use api::error::ApiError;
 use api::explore::{LogSearch, Task};
 use api::records::RunStarted;

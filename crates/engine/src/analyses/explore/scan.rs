@@ -7,7 +7,7 @@ use crate::queries::runs::source_of;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::log_explorer::{Schema, list_supporting};
+use analysis_base::log_explorer::{Schema, list_supporting};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};

@@ -6,7 +6,7 @@ use crate::Engine;
 use crate::queries::runs::{find_initiator, source_of};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use analysis::log_explorer::{LogScope, Schema, ScopeSurvey};
+use analysis_base::log_explorer::{LogScope, Schema, ScopeSurvey};
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
 use evidence::query::Query;

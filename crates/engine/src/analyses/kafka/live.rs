@@ -5,8 +5,7 @@ use crate::following::QUERY_TIMEOUT;
 use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use analysis::framework::selection::query_of;
-use analysis::kafka::leadership;
+use analysis_base::framework::selection::query_of;
 use api::analyses::{Analyses, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;
@@ -14,6 +13,7 @@ use api::kafka_readings::{FollowedPage, PageReading, ReadingTime, ShownReading, 
 use api::leaders::Leaders;
 use api::records::RunStarted;
 use evidence::time::Micros;
+use kafka_analysis::leadership;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;

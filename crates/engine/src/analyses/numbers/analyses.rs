@@ -5,13 +5,13 @@ use super::Checker;
 use super::indexes::Input;
 use crate::files::{Corrections, list_dump_drafts};
 use crate::tasks::spawn_blocking;
-use analysis::checked_numbers::{Index, Support, Typed};
 use analysis::framework::views::View;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params};
 use api::error::ApiError;
 use ledger::id::EvidenceId;
 use ledger::model::linked_runs::RunLink;
 use ledger::model::state::State;
+use numbers::checked_numbers::{Index, Support, Typed};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

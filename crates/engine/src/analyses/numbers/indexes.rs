@@ -8,13 +8,13 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{
     LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob,
 };
-use analysis::checked_numbers::{Index, Typed};
 use analysis::framework::views::{self, View};
-use analysis::log_explorer;
+use analysis_base::log_explorer;
 use api::error::ApiError;
 use evidence::query::{QuerySpec, promql};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, State};
+use numbers::checked_numbers::{Index, Typed};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -4,7 +4,6 @@
 use super::passages::{self, Passage};
 use super::{CHECK_MIB, CHECKS, Checker, run_until};
 use crate::parsing::{check_reads, has_read_all};
-use analysis::checked_numbers::{Support, has_measurements, list_claims};
 use api::error::ApiError;
 use api::numbers::{Claim, NumberStatus, Reason, TracedNumber};
 use futures::FutureExt;
@@ -14,6 +13,7 @@ use ledger::post_mortem::{Doubt, DoubtfulNumber, NumberPoints};
 use ledger::text::citations;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
+use numbers::checked_numbers::{Support, has_measurements, list_claims};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use tokio::time::Instant;
 

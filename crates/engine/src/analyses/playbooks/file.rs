@@ -3,7 +3,6 @@
 use crate::Engine;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use analysis::playbooks::{Playbook, StreamRole, Test};
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
@@ -11,6 +10,7 @@ use ledger::access::authorization::{Act, may};
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::command::{Command, CommandResult, NewRefuter};
 use ledger::model::state::State;
+use playbooks::{Playbook, StreamRole, Test};
 
 const MAX_CITATIONS: usize = 12;
 

@@ -4,11 +4,8 @@ use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::parsing::{parse_evidence, parse_response, require_reads};
 use crate::requests::actors::signed_in;
-use analysis::framework::registry::PlaybookMatch;
-use analysis::framework::selection::captured_at;
-use analysis::playbooks::{
-    Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
-};
+use analysis_base::framework::registry::PlaybookMatch;
+use analysis_base::framework::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
@@ -19,6 +16,9 @@ use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::state::{Progress, State};
 use ledger::view::chip::{Chips, chip};
+use playbooks::{
+    Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
+};
 use std::collections::BTreeMap;
 
 impl Engine {

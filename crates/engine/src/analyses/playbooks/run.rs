@@ -5,10 +5,6 @@ use crate::queries::runs::source_of;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use analysis::playbooks::{
-    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries,
-    plan_log_searches_within,
-};
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
@@ -18,6 +14,10 @@ use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
+use playbooks::{
+    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries,
+    plan_log_searches_within,
+};
 use std::collections::BTreeSet;
 
 impl Engine {

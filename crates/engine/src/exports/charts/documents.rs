@@ -7,9 +7,9 @@ use super::markers::{generalize, list_markers};
 use crate::exports::drawing::{ChartRenderer, Size};
 use crate::parsing::{ParseCache, StoredEvidence};
 use crate::{Engine, failed};
-use analysis::kafka::leadership::load_document_figure;
 use api::error::ApiError;
 use charts::{Chart, LeadershipLayout, Marker, Palette};
+use kafka_analysis::leadership::load_document_figure;
 use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::model::state::State;
 use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
@@ -101,7 +101,8 @@ impl DocumentCharts<'_> {
     pub async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {
         let StoredEvidence { blobs, ledger, state } = self.stored;
         if let AnyId::EvidenceId(id) = id
-            && let Some(chart) = analysis::build_document_chart(&self.stored, id).await
+            && let Some(chart) =
+                kafka_analysis::leadership::build_document_chart(&self.stored, id).await
         {
             return Ok(chart);
         }

@@ -3,7 +3,7 @@
 use super::read_for_chart;
 use crate::files::preview;
 use crate::parsing::{StoredEvidence, parse_evidence, parse_response};
-use analysis::framework::selection::within;
+use analysis_base::framework::selection::within;
 use api::error::ApiError;
 use charts::inline::{Figure, FigureOptions};
 use charts::{Chart, ChartParams};

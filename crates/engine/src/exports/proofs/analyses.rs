@@ -1,9 +1,9 @@
 //! Proofs that are an analysis's own row, table or chart.
 
 use super::{ProofContext, apply_chosen_title};
-use analysis::framework::proofs::{is_name_lookup, prove_with_file};
-use analysis::framework::registry::Analysis;
 use analysis::framework::views::{self, View};
+use analysis_base::framework::proofs::{is_name_lookup, prove_with_file};
+use analysis_base::framework::registry::Analysis;
 use ledger::model::state::{Evidence, State};
 use ledger::proof::{CitedEvidence, Claim, Proof};
 

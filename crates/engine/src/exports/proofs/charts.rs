@@ -4,7 +4,7 @@ use super::ProofContext;
 use super::analyses::prove_with_view;
 use crate::exports::charts::{load_figure, prove_effect};
 use crate::exports::drawing::{add_title_and_caption, to_standalone_svg};
-use analysis::framework::proofs::add_detail;
+use analysis_base::framework::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;

@@ -7,8 +7,8 @@ use super::excerpts::prove_with_lines;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response,
 };
-use analysis::framework::excerpts::{ClaimTerms, Selection, repeats_field};
 use analysis::framework::views::{self, View};
+use analysis_base::framework::excerpts::{ClaimTerms, Selection, repeats_field};
 use evidence::display::{format_count, shorten};
 use evidence::reading::{Data, Line};
 use evidence::secrets::{Masker, mask_data};

@@ -6,8 +6,8 @@
 use super::excerpts::{prove_with_lines, prove_with_outcome};
 use super::{ProofContext, analyses, charts};
 use crate::parsing::hold_memory;
-use analysis::framework::excerpts::{ClaimTerms, Selection};
-use analysis::framework::proofs::add_detail;
+use analysis_base::framework::excerpts::{ClaimTerms, Selection};
+use analysis_base::framework::proofs::add_detail;
 use api::error::ApiError;
 use evidence::display::format_count;
 use evidence::reading::Outcome;

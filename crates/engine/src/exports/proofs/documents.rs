@@ -2,7 +2,7 @@
 
 use super::excerpts::prove_with_lines;
 use crate::parsing::{StoredEvidence, hold_memory};
-use analysis::framework::excerpts::{ClaimTerms, Selection};
+use analysis_base::framework::excerpts::{ClaimTerms, Selection};
 use ledger::id::{AnyId, LedgerId};
 use ledger::model::state::State;
 use ledger::post_mortem::Document;

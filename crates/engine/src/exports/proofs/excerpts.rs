@@ -5,11 +5,11 @@ use crate::parsing::{
     LimitedBlob, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
     parse_response, scan_blob,
 };
-use analysis::framework::excerpts::{
+use analysis::framework::views::{self, Rows, View};
+use analysis_base::framework::excerpts::{
     Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
     excerpt_table, excerpt_text_file,
 };
-use analysis::framework::views::{self, Rows, View};
 use api::error::ApiError;
 use evidence::query::SCAN;
 use evidence::reading::{Cell, Data, Outcome, Reading};

@@ -2,7 +2,7 @@
 //! be shown.
 
 use super::{ProofContext, prove};
-use analysis::framework::proofs::add_detail;
+use analysis_base::framework::proofs::add_detail;
 use evidence::display::format_count;
 use evidence::reading::Outcome;
 use ledger::model::state::State;

@@ -1,7 +1,7 @@
 //! Says where the data of a proof came from, and which time it covers.
 
 use super::{ProofContext, counts_in_window};
-use analysis::framework::proofs::format_window;
+use analysis_base::framework::proofs::format_window;
 use evidence::time::Window;
 use ledger::id::AnyId;
 use ledger::model::simulated::label_origin;

@@ -3,9 +3,9 @@
 use super::{MetricStream, Topic, find_onset};
 use crate::following::{AlertFollower, MAX_DELAY_SECS};
 use crate::requests::ids;
-use analysis::kafka::leadership;
 use api::error::ApiError;
 use api::records::LeadershipQueryForm;
+use kafka_analysis::leadership;
 use ledger::id::{CommandId, EvidenceId, LedgerId};
 use ledger::model::event::IncidentState;
 use ledger::model::state::{LifecycleChange, Stamp, State};

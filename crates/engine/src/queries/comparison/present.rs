@@ -1,7 +1,7 @@
 //! Turns a comparison into charts and a table.
 
 use super::Comparison;
-use analysis::metrics::result_comparison::{Change, Row, Side};
+use analysis_base::metrics::result_comparison::{Change, Row, Side};
 use api::results::{ComparisonView, Figure};
 use charts::inline::{Bar, BarChart, Overlay};
 use evidence::display::{format_relative_change, format_value};

@@ -3,7 +3,7 @@
 use crate::context::Context;
 use crate::operations::results::{Citer, LogPattern, find_query_writer, number_differences};
 use crate::problem::Problem;
-use analysis::log_explorer::QueryWriter;
+use analysis_base::log_explorer::QueryWriter;
 use api::changes::{ChangesView, Event, FieldLead, MetricLead, PatternLead, ScanKind, Sentence};
 use api::error::ApiError;
 use api::explore::{Content, Explorer};

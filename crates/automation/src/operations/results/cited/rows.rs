@@ -8,11 +8,11 @@ use crate::operations::results::data::{
 use crate::operations::results::reference::{Part, write_rows};
 use crate::paging::{Pager, measure};
 use crate::problem::Problem;
-use analysis::checked_numbers::Pin;
 use evidence::query::code::{LineKind, field};
 use evidence::reading::{Cell, Line, Table};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use numbers::checked_numbers::Pin;
 use std::collections::BTreeSet;
 
 /// As many as git shows around a change.

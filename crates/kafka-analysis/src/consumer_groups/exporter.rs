@@ -1,0 +1,217 @@
+//! Reads consumer groups from the series of kafka_exporter, KMinion, OpenTelemetry or Amazon MSK.
+
+use super::Reading;
+use analysis_base::framework::registry::BlobContent;
+use analysis_base::framework::selection::{keep_within, query_of, series_of};
+use evidence::query::{QueryKind, promql};
+use evidence::reading::{Data, Series};
+use evidence::telemetry::spellings::GroupExporter;
+use evidence::time::{Micros, Window};
+use file_readers::files::readers::groups::{Group, LagTotals, PartitionOffset};
+use ledger::model::state::{Evidence, EvidenceKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The exporter's offset and lag for a partition without a commit.
+const NO_COMMIT: i64 = -1;
+const MEMBER_CAVEAT: &str =
+    " kafka_exporter can miss the members of groups on the new consumer protocol (KIP-848).";
+
+/// A group, a topic and a partition. The last two are absent for a member count.
+type Key<'a> = (&'a str, Option<(&'a str, u32)>);
+
+/// Whether the evidence selects the exporter's series without aggregating them.
+pub(super) fn is_snapshot(record: &Evidence) -> bool {
+    let EvidenceKind::Run(run) = &record.what else { return false };
+    let first = run.query.ask.text().trim_start().split(['{', '(', ' ', '\n']).next();
+    first.and_then(find_exporter).is_some()
+}
+
+/// The exporter that has this metric of lag or members, which a source may have given a prefix.
+fn find_exporter(metric: &str) -> Option<&'static GroupExporter> {
+    let mut exporters = GroupExporter::ALL.iter();
+    exporters.find(|exporter| metric.ends_with(exporter.lag) || metric.ends_with(exporter.members))
+}
+
+/// The exporter whose lag a query or a metric's name mentions.
+fn find_lag_exporter(text: &str) -> Option<&'static GroupExporter> {
+    GroupExporter::ALL.iter().find(|exporter| text.contains(exporter.lag))
+}
+
+/// Whether a snapshot's query asks for lag, rather than only for members.
+pub(super) fn selects_lag(record: &Evidence) -> bool {
+    matches!(&record.what, EvidenceKind::Run(run) if find_lag_exporter(run.query.ask.text()).is_some())
+}
+
+/// Whether the evidence is a sum of lag over time.
+pub(super) fn is_history(record: &Evidence) -> bool {
+    let Some(QueryKind::PromqlRange { text, .. }) =
+        query_of(record).map(|(query, _)| query.ask.kind())
+    else {
+        return false;
+    };
+    // A range selector would make it a rate of change.
+    text.starts_with("sum")
+        && !text.contains('[')
+        && matches!(promql::metric_names(text).as_slice(), [name] if find_lag_exporter(name).is_some())
+}
+
+/// The group, time and value of the highest lag in a history, during the impact if it covers that.
+pub(super) fn find_peak(
+    blob: BlobContent<'_>,
+    impact: Option<Window>,
+) -> Option<(String, Micros, f64)> {
+    let (_, series) = series_of(blob)?;
+    find_peak_in(&series, impact)
+}
+
+/// Like [`find_peak`], in the series of a response.
+pub(super) fn find_peak_in(
+    series: &[Series],
+    impact: Option<Window>,
+) -> Option<(String, Micros, f64)> {
+    let times = list_times(series, impact);
+    let points = series.iter().flat_map(|one| one.points.iter().map(move |point| (one, point)));
+    let (one, point) = points
+        .filter(|(_, point)| times.contains(&point.at) && point.value.value().is_finite())
+        .max_by(|(_, one), (_, other)| one.value.value().total_cmp(&other.value.value()))?;
+    let group = GroupExporter::ALL.iter().find_map(|exporter| one.label(exporter.group_label))?;
+    Some((group.to_owned(), point.at, point.value.value()))
+}
+
+/// The sample times during the impact, or all if there are none.
+fn list_times(series: &[Series], impact: Option<Window>) -> BTreeSet<Micros> {
+    let mut times = series.iter().flat_map(|one| &one.points).map(|point| point.at).collect();
+    keep_within(&mut times, impact);
+    times.into_iter().collect()
+}
+
+/// The time with the most lag in total. Ties go to the latest.
+fn find_worst_time(series: &[Series], lag: &str, impact: Option<Window>) -> Option<Micros> {
+    let mut totals: BTreeMap<Micros, f64> =
+        list_times(series, impact).into_iter().map(|at| (at, 0.0)).collect();
+    let lags =
+        series.iter().filter(|one| one.label("__name__").is_some_and(|name| name.ends_with(lag)));
+    for point in lags.flat_map(|one| &one.points) {
+        totals.entry(point.at).and_modify(|total| *total += point.value.value().max(0.0));
+    }
+    totals.into_iter().max_by(|one, other| one.1.total_cmp(&other.1)).map(|(at, _)| at)
+}
+
+/// Reads the groups at the time of a response that has the most lag during the impact.
+pub(super) fn read(blob: BlobContent<'_>, impact: Option<Window>) -> Option<Reading> {
+    let (query, response) = blob.response()?;
+    let Data::Series { series } = &response.data else { return None };
+    let (id, text) = (blob.record.id, query.ask.text());
+    let exporter = find_lag_exporter(text)
+        .or_else(|| promql::metric_names(text).iter().find_map(|name| find_exporter(name)))?;
+    let Exported { at, groups, shows_commits, member_caveat, conflict } =
+        read_series(series, exporter, impact)?;
+    let omissions = response.truncated.iter().chain(&response.missing);
+    let mut warnings: Vec<String> =
+        omissions.map(|reason| format!("{id} is incomplete: {reason}.")).collect();
+    if [exporter.topic_label, exporter.partition_label]
+        .iter()
+        .any(|label| promql::has_matcher_on(text, label))
+        || text.contains(['<', '>'])
+    {
+        warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
+    }
+    warnings.extend(conflict);
+    Some(Reading {
+        id,
+        at,
+        origin: exporter.name,
+        groups,
+        totals: LagTotals::default(),
+        shows_commits,
+        member_caveat,
+        warnings,
+    })
+}
+
+/// The part of a [`Reading`] that follows from the series alone.
+pub(super) struct Exported {
+    pub at: Micros,
+    pub groups: Vec<Group>,
+    pub shows_commits: bool,
+    pub member_caveat: &'static str,
+    /// A warning that exporters disagree.
+    pub conflict: Option<String>,
+}
+
+pub(super) fn read_series(
+    series: &[Series],
+    exporter: &GroupExporter,
+    impact: Option<Window>,
+) -> Option<Exported> {
+    let at = find_worst_time(series, exporter.lag, impact)?;
+    let mut has_conflicts = false;
+    let mut read_values = |metric| read_metric(series, exporter, metric, at, &mut has_conflicts);
+    let [lags, members] = [exporter.lag, exporter.members].map(&mut read_values);
+    let offsets = exporter.offset.map(read_values).unwrap_or_default();
+    Some(Exported {
+        at,
+        groups: build_groups(&lags, &offsets, &members),
+        shows_commits: !offsets.is_empty(),
+        member_caveat: if *exporter == GroupExporter::STANDARD { MEMBER_CAVEAT } else { "" },
+        conflict: has_conflicts
+            .then(|| "Several exporters report different values. The highest is shown.".to_owned()),
+    })
+}
+
+fn read_metric<'a>(
+    series: &'a [Series],
+    exporter: &GroupExporter,
+    metric: &str,
+    at: Micros,
+    has_conflicts: &mut bool,
+) -> BTreeMap<Key<'a>, i64> {
+    let sample = |one: &'a Series| {
+        one.label("__name__").filter(|name| name.ends_with(metric))?;
+        if exporter.lag_name.is_some_and(|name| one.label("name") != Some(name)) {
+            return None;
+        }
+        let value = one.points.iter().find(|point| point.at == at)?.value.value();
+        let partition = one.label(exporter.partition_label).and_then(|number| number.parse().ok());
+        let key =
+            (one.label(exporter.group_label)?, one.label(exporter.topic_label).zip(partition));
+        #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]
+        value.is_finite().then_some((key, value as i64))
+    };
+    let mut values = BTreeMap::new();
+    for (key, value) in series.iter().filter_map(sample) {
+        let known = values.entry(key).or_insert(value);
+        *has_conflicts |= *known != value;
+        *known = value.max(*known);
+    }
+    values
+}
+
+fn build_groups<'a>(
+    lags: &BTreeMap<Key<'a>, i64>,
+    offsets: &BTreeMap<Key<'a>, i64>,
+    members: &BTreeMap<Key<'a>, i64>,
+) -> Vec<Group> {
+    let keys: BTreeSet<_> = lags.keys().chain(offsets.keys()).chain(members.keys()).collect();
+    let mut groups: BTreeMap<&str, Group> = BTreeMap::new();
+    for key in keys {
+        let group = groups.entry(key.0).or_default();
+        let Some((topic, partition)) = key.1 else {
+            group.member_count = members.get(key).and_then(|count| u64::try_from(*count).ok());
+            continue;
+        };
+        let committed = offsets.get(key).copied().filter(|offset| *offset != NO_COMMIT);
+        let lag = lags.get(key).copied().filter(|lag| committed.is_some() || *lag != NO_COMMIT);
+        let end = committed.zip(lag).map(|(offset, lag)| offset.saturating_add(lag));
+        let topic = topic.to_owned();
+        group.partitions.push(PartitionOffset {
+            topic,
+            partition,
+            committed,
+            end,
+            lag,
+            member: None,
+        });
+    }
+    groups.into_iter().map(|(name, group)| Group { name: name.to_owned(), ..group }).collect()
+}

@@ -1,0 +1,579 @@
+//! Partition leadership per broker, beside the signals that show a stall.
+
+mod analysis;
+pub(super) mod answer;
+mod cards;
+mod chart;
+mod compat;
+mod disagreement;
+mod display;
+mod dumps;
+mod fallback;
+mod groups;
+mod headline;
+mod history;
+mod kinds;
+mod leaders;
+pub(crate) mod live;
+mod marks;
+mod model;
+mod populations;
+mod proof;
+mod queries;
+mod ranked;
+mod reading;
+mod scrapes;
+mod screen_tables;
+mod sections;
+mod shifts;
+mod stored_wording;
+#[cfg(test)]
+mod tests;
+mod views;
+mod worst_time;
+
+pub use self::chart::build_document_chart;
+#[doc(hidden)]
+pub use self::compat::draw_document_lanes;
+pub use self::display::build_screen;
+pub(super) use self::dumps::dumps_near;
+use self::dumps::find_dependent_findings;
+use self::kinds::{
+    counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
+};
+pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
+pub use self::live::draw_page_reading;
+pub use self::model::chart_leaders;
+pub use self::proof::load_document_figure;
+pub use self::queries::{is_available, run_queries};
+use self::ranked::SignalSnapshot;
+use self::reading::LeadershipReading;
+pub use self::views::{View, build_page, load_view};
+use crate::clusters::find_other_clusters;
+use analysis_base::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
+use analysis_base::framework::selection::{
+    captured_at, format_label, is_broker_info, query_of, series_of, step_of,
+};
+use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
+use api::charts::ChartCard;
+use api::error::ApiError;
+use api::records::{
+    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted,
+};
+use async_trait::async_trait;
+use evidence::kafka::{
+    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
+    largest, origin_of, stalls, worst_per_broker,
+};
+use evidence::query::Query;
+use evidence::reading::Series;
+use evidence::time::{Micros, TimeContext, Window};
+use evidence::values::number::Number;
+use ledger::id::{AnyId, EvidenceId};
+use ledger::model::event::Pin;
+use ledger::model::state::{Evidence, EvidenceKind, State};
+use ledger::proof::{Claim, Proof};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+pub const NAME: &str = "leadership";
+
+/// How many of the newest pasted texts are checked for tool output.
+const MAX_PASTES: usize = 20;
+/// How many signals are tried in search of one with broker labels.
+const MAX_SIGNALS_TRIED: usize = 8;
+/// Readings this close together count as simultaneous: numbers of different times are not
+/// compared.
+const CLOSE_SECS: i64 = 300;
+/// The fewest timestamps that make a history.
+const MIN_HISTORY_SAMPLES: usize = 3;
+/// Tables are truncated on the page, but not in CSV downloads.
+const MAX_ROWS: usize = 100;
+
+pub struct LeadershipAnalysis;
+
+#[async_trait]
+impl Analysis for LeadershipAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new(NAME, "Leadership", "How many partitions each broker leads.")
+            .option("topics", "Topics (regex)")
+            .unlisted()
+    }
+
+    async fn run_queries(
+        &self,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let QueryRequest { stream, from, to, matchers: only, options } = request;
+        let (what, topics, group) = ("overview".to_owned(), options.get("topics"), String::new());
+        let form = LeadershipQueryForm { stream, what, topics, group, only, from, to };
+        Ok(vec![run_queries(source, &form).await?])
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let (screen, passed_over) = display::build_display(context, read_params(params)).await?;
+        let mut result = with_details(&screen)?;
+        // Earlier releases drafted findings from the page that was passed over, and those still trace.
+        let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
+        for section in pages().flat_map(|page| &page.sheets) {
+            if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
+                result.drafts.push(Draft::new(claim, *evidence, None));
+                // Findings of earlier releases quote the caption's ranking, even of three brokers.
+                result.drafts.push(Draft::new(&section.said, *evidence, None));
+            }
+        }
+        for page in std::iter::once(&screen.dashboard.page).chain(&passed_over) {
+            result.drafts.extend(stored_wording::list_drafts(context, page).await);
+        }
+        Ok(result)
+    }
+
+    async fn build_default_card(&self, context: &dyn Context) -> (Option<ChartCard>, String) {
+        cards::build_card(context, None).await
+    }
+
+    async fn build_pinned_card(&self, context: &dyn Context, pin: &Pin) -> Option<ChartCard> {
+        let store = context.evidence();
+        let is_ours = match pin.view.as_str() {
+            "" => kinds::is_snapshot(store.state(), pin.evidence),
+            view => !view.starts_with(super::consumer_groups::GROUPS_VIEW),
+        };
+        if is_ours { cards::build_card(context, Some(pin)).await.0 } else { None }
+    }
+
+    fn is_input(&self, record: &Evidence) -> bool {
+        kinds::is_analysis_input(record)
+    }
+
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        !proof::list_readings(state, claim).is_empty()
+    }
+
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        proof::prove(context, claim).await
+    }
+}
+
+fn is_listing(text: &[u8]) -> bool {
+    str::from_utf8(text).is_ok_and(Listing::recognizes)
+}
+
+fn read_params(params: &Params) -> LeadershipParams {
+    LeadershipParams {
+        of: params.get("of"),
+        // In a URL, `at` selects an earlier state of the whole incident.
+        at: params.get("minute"),
+        topics: params.get("topics"),
+        signal: params.get("signal"),
+        beside: params.get("beside"),
+        names: params.get("names"),
+        over: params.get("over"),
+        with: params.get("with"),
+        then: params.get("then"),
+        groups: params.get("groups"),
+    }
+}
+
+/// Builds the page and the data behind its charts and tables. The page reports the defaults it
+/// used.
+async fn page(
+    store: &dyn EvidenceStore,
+    mut params: LeadershipParams,
+    now: Micros,
+) -> Result<(LeadershipPage, Option<View>), ApiError> {
+    let (loader, state) = (Loader::new(store), store.state());
+    let readings = loader.list_readings().await;
+    let submitted = params.clone();
+    if params.of.is_empty()
+        && params.at.is_empty()
+        && let Some(end) = readings.first().and_then(|id| worst_time::find_resolved_end(state, *id))
+    {
+        params.at = end.rfc3339();
+    }
+    let ((view, mut sentences), input_error) = match loader.view(params, &readings, now).await {
+        Err(refused @ ApiError::Refused { .. }) => {
+            (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused))
+        }
+        view => (view?, None),
+    };
+    let dumps = match &view {
+        Some(view) => dumps_near(store, view.analysis.snapshot.at, None).await,
+        None => Vec::new(),
+    };
+    let dump_findings = find_dependent_findings(state, &dumps);
+    let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
+    let list_choices = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
+        state
+            .primary_evidence_except_checks()
+            .rev()
+            .filter(|one| is_active(state, one.id) && wanted(one))
+            .map(choice)
+            .collect()
+    };
+    let (signals, names) = (list_choices(is_signal), list_choices(is_broker_info));
+    let readings: Vec<Choice> =
+        readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
+    let truncate_table = |section: &LeadershipSection| {
+        let mut section = section.clone();
+        if let Some(table) = &mut section.table {
+            table.rows.truncate(MAX_ROWS);
+        }
+        section
+    };
+    let sections: Vec<LeadershipSection> =
+        view.iter().flat_map(|view| &view.sections).map(truncate_table).collect();
+    let cited = sections.iter().flat_map(|section| &section.cites);
+    let offered = readings.iter().map(|choice| &choice.id);
+    let marked = sections.iter().flat_map(|section| &section.marked).map(|(id, ..)| *id);
+    let analysis = view.as_ref().map(|view| &view.analysis);
+    let recovery_changes = analysis
+        .map(|analysis| headline::find_changes_at_recovery(state, analysis.stalls()))
+        .unwrap_or_default();
+    let evidence = cited.chain(offered).chain(&dumps).map(|id| AnyId::from(*id));
+    let ids: BTreeSet<AnyId> = evidence
+        .chain(marked)
+        .chain(dump_findings.iter().chain(&recovery_changes).copied())
+        .collect();
+    let chips =
+        ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
+    let stream = analysis
+        .and_then(|analysis| state.evidence.get(&analysis.snapshot.id))
+        .map(|record| record.stream.clone());
+    sentences.extend(analysis.into_iter().flat_map(headline::summarize));
+    let (summary, advice) = (
+        sentences.join(" "),
+        analysis.map_or_else(|| headline::advise_without_data(&sentences), headline::advise),
+    );
+    let (params, missed) =
+        analysis.map(|analysis| (analysis.params.clone(), analysis.missed)).unwrap_or_default();
+    let params = if input_error.is_some() { submitted } else { params };
+    Ok((
+        LeadershipPage {
+            ask: params,
+            unread: input_error,
+            missed,
+            said: summary,
+            advice,
+            dumps,
+            shown_by: dump_findings,
+            ended_with: recovery_changes,
+            readings,
+            signals,
+            names,
+            sheets: sections,
+            stream,
+            chips,
+        },
+        view,
+    ))
+}
+
+/// Replica problems reported by other results from the same time.
+struct ReplicaProblems {
+    /// Leaderless partitions.
+    leaderless: Option<(EvidenceId, Number)>,
+    /// Whether that count is a zero without a control.
+    is_unverified_zero: bool,
+    /// Under-replicated partitions per leader.
+    missing_followers: Option<MissingFollowers>,
+}
+
+/// Missing followers per leader.
+struct MissingFollowers {
+    id: EvidenceId,
+    missing: Missing,
+    rows: Vec<Row>,
+}
+
+impl MissingFollowers {
+    fn count_for(&self, broker: &str) -> Option<&Number> {
+        self.rows.iter().find(|row| row.broker == broker).map(|row| &row.value)
+    }
+}
+
+/// Broker stalls found in one piece of evidence.
+pub(super) struct StallEvidence {
+    pub id: EvidenceId,
+    pub signal: Signal,
+    /// The interval between samples.
+    pub step_secs: u32,
+    pub stalls: Vec<Stall>,
+    pub conditions: Conditions,
+}
+
+/// Finds the stalls in a window, preferring the evidence that covers the most brokers for longest.
+/// Evidence in `other_clusters` is ignored.
+pub(super) async fn stalls_in(
+    store: &dyn EvidenceStore,
+    other_clusters: &BTreeSet<EvidenceId>,
+    window: Window,
+) -> Option<StallEvidence> {
+    let state = store.state();
+    let score = |record: &Arc<Evidence>| {
+        let is_candidate = is_active(state, record.id)
+            && !other_clusters.contains(&record.id)
+            && shows_stalls(record);
+        let (query, series) = query_of(record).filter(|_| is_candidate)?;
+        let overlap = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
+        Some((u64::try_from(overlap).ok()?.saturating_mul(series), record.id))
+            .filter(|(score, _)| *score > 0)
+    };
+    let candidates: BTreeSet<(u64, EvidenceId)> =
+        state.primary_evidence_except_checks().filter_map(score).collect();
+    let mut without_stalls = None;
+    for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
+        let Ok((query, series)) = store.parse(id, series_of).await else {
+            continue;
+        };
+        let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
+        let stalled = StallEvidence {
+            id,
+            stalls: stalls(&signal, &series, step_secs),
+            conditions: Conditions::assess(&signal, &series),
+            signal,
+            step_secs,
+        };
+        if !stalled.stalls.is_empty() {
+            return Some(stalled);
+        }
+        without_stalls.get_or_insert(stalled);
+    }
+    without_stalls
+}
+
+/// The evidence of an incident.
+struct Loader<'a> {
+    store: &'a dyn EvidenceStore,
+    state: &'a State,
+    /// Evidence from clusters other than the selected reading's.
+    other_clusters: BTreeSet<EvidenceId>,
+}
+
+impl<'a> Loader<'a> {
+    fn new(store: &'a dyn EvidenceStore) -> Self {
+        Self { store, state: store.state(), other_clusters: BTreeSet::new() }
+    }
+
+    /// Returns a loader limited to the reading's cluster.
+    fn limit_to_cluster(&self, id: EvidenceId) -> Self {
+        Self { other_clusters: find_other_clusters(self.state, id), ..*self }
+    }
+
+    fn parse_time(
+        &self,
+        field: &'static str,
+        text: &str,
+        now: Micros,
+    ) -> Result<Option<Micros>, ApiError> {
+        let times = self.state.anchor_times(TimeContext::new(now));
+        Ok(times.parse_optional(field, text)?)
+    }
+
+    /// The page's content, or `None` without leader data, and notices about readings that could not
+    /// be shown.
+    async fn view(
+        &self,
+        params: LeadershipParams,
+        readings: &[EvidenceId],
+        now: Micros,
+    ) -> Result<(Option<View>, Vec<String>), ApiError> {
+        let selection = self
+            .select_reading(
+                analysis::parse_id(&params.of)?,
+                self.parse_time("minute", &params.at, now)?,
+                readings,
+            )
+            .await?;
+        let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
+        let (mut analysis, loader) = self.analyze(reading, params, readings, now).await?;
+        analysis.disagreements = loader.find_disagreements(&analysis, readings).await;
+        Ok((
+            Some(View {
+                sections: loader.build_sections(&analysis).await,
+                analysis,
+                notices: selection.notices.clone(),
+            }),
+            selection.notices,
+        ))
+    }
+
+    async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
+        let taken_at = captured_at(self.state, self.state.evidence.get(&id)?);
+        self.store.parse(id, move |body| LeadershipReading::read(body, taken_at)).await.ok()
+    }
+
+    async fn load_series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
+        self.store.parse(id, series_of).await.ok()
+    }
+
+    /// Evidence with leader counts, newest first. Pinned evidence comes before that, unless the
+    /// analysis has been run since it was recorded.
+    async fn list_readings(&self) -> Vec<EvidenceId> {
+        self.list_readings_up_to(u64::MAX).await
+    }
+
+    /// Like [`Self::list_readings`], but skips larger files.
+    async fn list_readings_up_to(&self, max_file_bytes: u64) -> Vec<EvidenceId> {
+        let mut found = Vec::new();
+        let mut pastes = 0;
+        for record in self.state.primary_evidence_except_checks().rev() {
+            let has_leader_counts = match &record.what {
+                EvidenceKind::Run(run) => match query_of(record)
+                    .filter(|(query, _)| origin_of(query.ask.text()).is_some())
+                {
+                    // A single series may be a total or one broker's count, and NaN padding may be
+                    // all there is.
+                    Some((_, series)) if series == 1 || run.query.ask.text().contains("NaN") => {
+                        self.load_reading(record.id).await.is_some()
+                    }
+                    query => query.is_some(),
+                },
+                EvidenceKind::Material { raw: Some(raw), .. }
+                    if raw.size_bytes > max_file_bytes =>
+                {
+                    false
+                }
+                EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
+                    pastes += 1;
+                    self.store.test_file(record.id, "leader listing", is_listing).await
+                }
+                EvidenceKind::Material { .. } => false,
+            };
+            if has_leader_counts && is_active(self.state, record.id) {
+                found.push(record.id);
+            }
+        }
+        let is_generated = |id: &EvidenceId| {
+            let query = self.state.evidence.get(id).and_then(|record| query_of(record));
+            query.is_some_and(|(query, _)| has_context(query.ask.text()))
+        };
+        let newest_run = found.iter().copied().find(is_generated);
+        found
+            .sort_by_key(|id| Some(*id) < newest_run || !self.state.pinned.contains(&(*id).into()));
+        found
+    }
+
+    /// The reading to draw over time: the selected one if it has a history, else the first that
+    /// has.
+    async fn load_first_history(
+        &self,
+        ids: &[EvidenceId],
+        selected: LeadershipReading,
+    ) -> Option<LeadershipReading> {
+        if selected.times().len() >= MIN_HISTORY_SAMPLES {
+            return Some(selected);
+        }
+        for id in ids.iter().filter(|id| !self.other_clusters.contains(id)) {
+            let is_range_query =
+                |record: &Arc<Evidence>| record.run().is_some_and(|run| run.query.ask.is_range());
+            if !self.state.evidence.get(id).is_some_and(is_range_query) {
+                continue;
+            }
+            let reading = self.load_reading(*id).await;
+            if let Some(reading) =
+                reading.filter(|reading| reading.times().len() >= MIN_HISTORY_SAMPLES)
+            {
+                return Some(reading);
+            }
+        }
+        None
+    }
+
+    /// Finds evidence of scrape health during a history's window.
+    async fn load_scrapes(&self, window: Window) -> Option<(EvidenceId, Query, Vec<Series>)> {
+        let id = *self.list_closest(window.start, is_scrape_health).first()?;
+        let (query, series) = self.load_series(id).await?;
+        query.window.overlaps(window).then_some((id, query, series))
+    }
+
+    /// The number of leaderless partitions, if a result from that time reports it.
+    async fn count_leaderless(&self, at: Micros) -> Option<(EvidenceId, Number)> {
+        let id = *self.list_closest(at, counts_leaderless).first()?;
+        let (_, series) = self.load_series(id).await?;
+        largest(&series, at).filter(|(time, _)| is_close(*time, at)).map(|(_, count)| (id, count))
+    }
+
+    async fn load_missing_followers(
+        &self,
+        leadership: &Leadership,
+        known: &KnownBrokers,
+        at: Micros,
+    ) -> Option<MissingFollowers> {
+        let snapshot = self
+            .load_closest_signal(at, counts_missing_followers, 2)
+            .await
+            .filter(|snapshot| is_close(snapshot.at, at))?;
+        let missing = Missing::of(query_of(self.state.evidence.get(&snapshot.id)?)?.0.ask.text())?;
+        Some(MissingFollowers {
+            id: snapshot.id,
+            missing,
+            rows: join(leadership, &snapshot.values, known).0,
+        })
+    }
+
+    /// Lists matching evidence by the distance of its window from `at`.
+    fn list_closest(&self, at: Micros, wanted: fn(&Evidence) -> bool) -> Vec<EvidenceId> {
+        let distance = |window: Window| {
+            let to = |other: Micros| other.0.saturating_sub(at.0).saturating_abs();
+            if window.start <= at && at <= window.end {
+                0
+            } else {
+                to(window.start).min(to(window.end))
+            }
+        };
+        let wanted = self.state.primary_evidence_except_checks().filter(|record| {
+            is_active(self.state, record.id)
+                && !self.other_clusters.contains(&record.id)
+                && wanted(record)
+        });
+        let mut found: Vec<_> = wanted
+            .filter_map(|record| Some((distance(query_of(record)?.0.window), record.id)))
+            .collect();
+        found.sort_unstable();
+        found.into_iter().map(|(_, id)| id).collect()
+    }
+
+    /// The closest evidence of a kind with values for at least `brokers` brokers.
+    async fn load_closest_signal(
+        &self,
+        at: Micros,
+        wanted: fn(&Evidence) -> bool,
+        brokers: usize,
+    ) -> Option<SignalSnapshot> {
+        for id in self.list_closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
+            if let Some(snapshot) =
+                self.load_signal(id, at).await.filter(|snapshot| snapshot.values.len() >= brokers)
+            {
+                return Some(snapshot);
+            }
+        }
+        None
+    }
+
+    async fn load_signal(&self, id: EvidenceId, at: Micros) -> Option<SignalSnapshot> {
+        let (query, series) = self.load_series(id).await?;
+        let signal = Signal::of_answer(query.ask.text(), &series);
+        let (at, values) = worst_per_broker(&signal, &series, at)?;
+        Some(SignalSnapshot {
+            id,
+            conditions: Conditions::assess(&signal, &series),
+            signal,
+            at,
+            values,
+        })
+    }
+}
+
+/// Whether the evidence has not been retracted.
+fn is_active(state: &State, id: EvidenceId) -> bool {
+    !state.is_retracted(id)
+}
+
+fn is_close(one: Micros, other: Micros) -> bool {
+    (one.0.saturating_sub(other.0)).saturating_abs() <= CLOSE_SECS * 1_000_000
+}

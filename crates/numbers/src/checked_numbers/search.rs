@@ -1,0 +1,275 @@
+//! Looks for one measurement in the evidence.
+//!
+//! Each value that rounds to the number is a candidate. `rater` gives it a relevance, from how well
+//! it fits the sentence, and a doubt. The best candidate confirms the number if it has no doubt,
+//! and if few values that are as relevant would have matched other numbers (`chance`). Otherwise
+//! the best few are offered. Without a candidate, the number is ambiguous if a value makes its
+//! bound true or if a calculation gives it (`implied`), and else missing.
+//!
+//! For example, the pods `web-a` and `web-b` have a queue of 41 and 57 at 12:01.
+//! `web-b had 57 at 12:01` is confirmed. In `web-b had 41 at 12:01`, the only match is contradicted
+//! by the pod's name, so the number is missing, and 57 contradicts it (`contradiction`).
+
+mod candidate;
+mod contradiction;
+mod conversion;
+mod implied;
+mod rater;
+mod scope;
+mod spelling;
+mod statistics;
+#[cfg(test)]
+mod tests;
+
+use super::NumberMatch;
+use super::chance::Rivals;
+use super::index::{Index, Kind};
+use super::subject::list_mentions;
+use crate::calculation::Provenance;
+use analysis_base::framework::series_citations::Pin;
+use api::numbers::{Offer, Origin};
+use candidate::{Candidate, Doubt};
+use claims::measurement::Measurement;
+use claims::unit::Unit;
+use claims::wording::FALLS;
+use ledger::id::EvidenceId;
+use scope::Scope;
+use std::cmp::Reverse;
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// How many places are offered for an ambiguous number.
+const MAX_OFFERS: usize = 4;
+/// A number with fewer significant digits is somewhere in nearly every incident.
+const MIN_SPECIFIC_DIGITS: i32 = 3;
+/// One or two zeros at the end of a series may be an interval that is still incomplete.
+const MIN_FINAL_ZEROS: usize = 3;
+/// The relative error that converting a unit in floating point may cause.
+const CONVERSION_ERROR: f64 = 1e-9;
+
+pub(super) struct Search<'a> {
+    wanted: &'a Measurement,
+    /// One for each piece of evidence.
+    scopes: Vec<Scope<'a>>,
+}
+
+impl<'a> Search<'a> {
+    pub fn new(
+        wanted: &'a Measurement,
+        indexes: &'a [Arc<Index>],
+        lines: &[(EvidenceId, u32)],
+        pins: &'a [Pin],
+    ) -> Self {
+        let known = indexes.iter().flat_map(|index| index.names.subjects.iter());
+        let mentions = Rc::new(list_mentions(&wanted.wording.clauses, &known));
+        let scopes = indexes
+            .iter()
+            .map(|index| Scope::new(wanted, index, lines, pins, Rc::clone(&mentions)));
+        Self { wanted, scopes: scopes.collect() }
+    }
+
+    pub fn judge(&self) -> NumberMatch {
+        let mut matches = self.list_matches(&self.scopes);
+        if let Some(best) = matches.first()
+            && self.is_convincing(best, &self.scopes)
+        {
+            return best.confirm(self.wanted, &matches);
+        }
+        let is_evident = |candidate: &&Candidate<'_>| {
+            self.was_shown(candidate) || self.is_fall_to_zero(candidate)
+        };
+        if let Some(evident) = matches.iter().find(is_evident) {
+            return evident.confirm(self.wanted, &matches);
+        }
+        if matches.is_empty() {
+            matches.extend(self.find_support_for_bound());
+        }
+        if !matches.is_empty() {
+            // None is convincing, so a value with the very digits of the text is offered first.
+            matches.sort_by_key(|place| !self.has_written_digits(place));
+            let offer =
+                |place: &Candidate<'a>| place.offer(self.wanted, self.is_distinct_if_cited(place));
+            return NumberMatch::Ambiguous(matches.iter().map(offer).collect());
+        }
+        let implied = implied::list(self.wanted, &self.scopes);
+        if implied.is_empty() {
+            let nearest = contradiction::find(self.wanted, &self.scopes);
+            return NumberMatch::Missing { nearest, elsewhere: Vec::new() };
+        }
+        let offers = implied.into_iter().take(MAX_OFFERS).map(|origin| Offer::new(origin, None));
+        NumberMatch::Ambiguous(offers.collect())
+    }
+
+    /// Whether it matches without the tolerance of a bound, an approximation or trailing zeros.
+    fn has_written_digits(&self, candidate: &Candidate<'_>) -> bool {
+        let quantity = &self.wanted.quantity;
+        (candidate.converted().abs() - quantity.magnitude).abs() <= quantity.step / 2.0
+    }
+
+    /// The place that fits best, however likely it is to be chance.
+    pub fn locate(&self) -> Option<Origin> {
+        self.list_matches(&self.scopes).first().map(|best| best.to_origin(self.wanted))
+    }
+
+    /// Whether the evidence has the number only for another thing or time than the sentence names.
+    pub fn is_misattributed(&self) -> bool {
+        let mut has_own = false;
+        let mut has_other = false;
+        for scope in &self.scopes {
+            scope.visit(&self.wanted.range, &mut |candidate| {
+                has_other |= candidate.is_other_named || candidate.is_at_other_time;
+                has_own |= !candidate.is_other_named && candidate.doubt == Doubt::None;
+            });
+        }
+        has_other && !has_own
+    }
+
+    /// The pieces of evidence that would each confirm the number, best first. Across a whole
+    /// incident a short number is always somewhere, so the sentence must also name it.
+    pub fn find_in_each(&self, limit: usize) -> Vec<Origin> {
+        let find = |scope: &'_ Scope<'a>| {
+            let scope = std::slice::from_ref(scope);
+            let best = self.list_matches(scope).into_iter().next()?;
+            let is_specific = best.own_words != 0
+                || self.wanted.count_significant_digits() >= MIN_SPECIFIC_DIGITS;
+            let is_quoted = best.statistic.is_none()
+                && best.column.kind.is_result()
+                && best.find_provenance() == Provenance::Read;
+            if is_specific && is_quoted && self.is_convincing(&best, scope) {
+                Some(best)
+            } else {
+                None
+            }
+        };
+        let mut found: Vec<_> = self.scopes.iter().filter_map(find).collect();
+        found.sort_by_key(|best| Reverse(best.relevance));
+        found.iter().take(limit).map(|best| best.to_origin(self.wanted)).collect()
+    }
+
+    /// The best few candidates: those with the least doubt, then those that were read from data,
+    /// then the most relevant, then the closest.
+    fn list_matches(&self, scopes: &[Scope<'a>]) -> Vec<Candidate<'a>> {
+        let rank = |candidate: &Candidate<'_>| {
+            let error = (candidate.converted().abs() - self.wanted.quantity.magnitude).abs();
+            let is_typed = candidate.may_be_typed_in_sql();
+            // The bits of a non-negative number sort as its value does.
+            (candidate.doubt, is_typed, Reverse(candidate.relevance), error.to_bits())
+        };
+        let mut best: Vec<Candidate<'a>> = Vec::new();
+        let mut keep = |candidate: Candidate<'a>| {
+            // Only the best sample of a series is kept, because the others would be no real choice.
+            match best.iter_mut().find(|known| known.has_same_source(&candidate)) {
+                Some(known) if rank(&candidate) < rank(known) => *known = candidate,
+                Some(_) => return,
+                None => best.push(candidate),
+            }
+            best.sort_by_key(rank);
+            best.truncate(MAX_OFFERS);
+        };
+        for scope in scopes {
+            scope.visit(&self.wanted.range, &mut |candidate| {
+                if candidate.doubt != Doubt::Contradicted {
+                    keep(candidate);
+                }
+            });
+        }
+        best
+    }
+
+    /// Whether a match has no doubt, and few rivals among the values that are as relevant.
+    fn is_convincing(&self, best: &Candidate<'_>, scopes: &[Scope<'a>]) -> bool {
+        if best.doubt != Doubt::None {
+            return false;
+        }
+        let is_rival =
+            |other: &Candidate<'_>| other.doubt == Doubt::None && other.relevance >= best.relevance;
+        let mut rivals = Rivals::new(self.wanted, best.is_cited);
+        let range = rivals.range.clone();
+        for scope in scopes {
+            scope.visit_unrated(None, &range, &mut |value, rate| {
+                rivals.add_if(value.converted, || is_rival(&rate()));
+            });
+        }
+        rivals.are_few()
+    }
+
+    /// Whether the author had this very value before their eyes, so that its match is no chance: in
+    /// Inquest's summary, or as a setting such as `ttl: 0s` in a line that they cite or name.
+    fn was_shown(&self, candidate: &Candidate<'_>) -> bool {
+        let quantity = &self.wanted.quantity;
+        let is_zero_setting = candidate.value.value == 0.0
+            && candidate.column.kind == Kind::Text
+            && candidate.column.unit == quantity.unit
+            && (candidate.is_cited || (candidate.own_words != 0 && quantity.unit != Unit::PLAIN));
+        candidate.doubt == Doubt::None
+            && (is_zero_setting || (self.wanted.has_several_digits() && candidate.is_displayed()))
+    }
+
+    /// Whether the text says that something fell to 0, and its only evidence is one series that
+    /// ends at exactly 0 and stays there. A series has one final level, so that is not chance.
+    fn is_fall_to_zero(&self, candidate: &Candidate<'_>) -> bool {
+        let [scope] = self.scopes.as_slice() else { return false };
+        let Measurement { quantity, wording, .. } = self.wanted;
+        let column = candidate.column;
+        let is_claimed = quantity.magnitude == 0.0
+            && wording.word_before == "to"
+            && wording.mentions(&FALLS)
+            && !self.wanted.is_timed
+            && !self.wanted.is_period_own;
+        // A bare 0 is the same in every unit.
+        let is_meant = candidate.doubt <= Doubt::Uncited
+            && !candidate.is_other_named
+            && (!candidate.is_unrelated || quantity.unit == Unit::PLAIN);
+        let is_only_series = column.kind == Kind::Samples
+            && candidate.statistic.is_none()
+            && scope.index.is_complete
+            && scope.list_series().count() == 1;
+        let zeros = column.values.iter().rev().take_while(|sample| sample.value == 0.0);
+        is_claimed
+            && is_meant
+            && is_only_series
+            && column.highest > 0.0
+            && zeros.count() >= MIN_FINAL_ZEROS
+    }
+
+    /// Whether a match would have few rivals among the values that a citation of it covers.
+    fn is_distinct_if_cited(&self, place: &Candidate<'_>) -> bool {
+        let mut rivals = Rivals::new(self.wanted, true);
+        let range = rivals.range.clone();
+        for scope in &self.scopes {
+            scope.visit_unrated(Some(place), &range, &mut |value, rate| {
+                rivals.add_if(value.converted, || place.has_same_citation(&rate()));
+            });
+        }
+        rivals.are_few()
+    }
+
+    /// A value that makes a bound true, however far from it.
+    fn find_support_for_bound(&self) -> Option<Candidate<'a>> {
+        let bound = self.wanted.wording.bound?;
+        let magnitude = self.wanted.quantity.magnitude;
+        // The number itself is included, because it may be a threshold that the evidence states.
+        let side = if bound.is_lower {
+            magnitude * (1.0 - CONVERSION_ERROR)..f64::INFINITY
+        } else {
+            0.0..magnitude * (1.0 + CONVERSION_ERROR)
+        };
+        let distance = |value: f64| (value.abs() - magnitude).abs();
+        let rank = |candidate: &Candidate<'_>| {
+            (candidate.doubt, Reverse(candidate.relevance), distance(candidate.converted()))
+        };
+        let mut best: Option<Candidate<'a>> = None;
+        for scope in &self.scopes {
+            scope.visit(&side, &mut |candidate| {
+                if candidate.column.kind.is_result()
+                    && !candidate.is_unrelated
+                    && candidate.doubt != Doubt::Contradicted
+                    && best.is_none_or(|best| rank(&candidate) < rank(&best))
+                {
+                    best = Some(candidate);
+                }
+            });
+        }
+        best
+    }
+}

@@ -1,0 +1,29 @@
+//! Compares an incident's metrics, logs and traces with a baseline, and lists leads.
+//!
+//! Start at [`changes`], which names the stages of a scan. What a metric measures is data, in
+//! `crates/scan/catalog/`.
+//!
+//! Each module imports only those above it in this table, and the crates `file-readers` and
+//! `analysis-base`.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | [`traces`] | Compares traces with a baseline, and explains one trace |
+//! | [`changes`] | "What changed": finds an incident's scope, and ranks what differs in it |
+//! | `kafka_cluster` | Notes in a scope which Kafka cluster belongs to the incident |
+//!
+//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
+
+pub mod changes;
+mod kafka_cluster;
+pub mod traces;
+
+/// Notes in a scope where particular systems run, which `changes` does not know by name. The released
+/// `ScopeSearch::measure` includes this step, so it cannot be passed in from a later crate.
+fn add_specialist_contents(surveyor: &mut changes::Surveyor<'_>) {
+    let cluster = kafka_cluster::find_cluster(surveyor);
+    if let Some(cluster) = &cluster {
+        surveyor.add_system(&cluster.parts);
+    }
+    surveyor.scope.contents.get_or_insert_default().kafka = cluster;
+}
