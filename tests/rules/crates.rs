@@ -63,13 +63,14 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the arrows that leave it in the diagram of ARCHITECTURE.md.
-const LAYERS: [(&str, &[&str]); 21] = [
+const LAYERS: [(&str, &[&str]); 22] = [
     ("chart-script", &[]),
     ("simulator", &[]),
     ("assets", &["chart-script"]),
     ("evidence", &[]),
     ("traps", &["evidence"]),
-    ("ledger", &["evidence"]),
+    ("safe-html", &[]),
+    ("ledger", &["evidence", "safe-html"]),
     ("api", &["ledger"]),
     ("claims", &["evidence"]),
     ("charts", &["claims", "ledger"]),

@@ -1,41 +1,69 @@
-//! The ways around the escaping of `app/src/markup/html.rs`, which the compiler cannot close.
+//! The ways around the escaping of the crate `safe-html`, which the compiler cannot close.
 
 use crate::{read_text, tracked_files};
 
-const HOME: &str = "app/src/markup/html.rs";
+const MAUD_HOME: &str = "app/src/markup/html.rs";
 
 #[test]
-fn only_markup_that_another_crate_has_escaped_is_trusted() {
+fn only_markup_that_was_escaped_elsewhere_is_trusted() {
     let callers = [
+        // Maud has escaped its template.
+        (MAUD_HOME, 2),
         // The engine draws the chart of leadership.
-        "app/src/markup/leadership.rs",
+        ("app/src/markup/leadership.rs", 1),
         // The ledger renders the sections of the post-mortem.
-        "app/src/markup/report_editor.rs",
+        ("app/src/markup/report_editor.rs", 1),
         // `Scope::describe` puts fixed words between the names that its caller escapes.
-        "app/src/markup/scope.rs",
+        ("app/src/markup/scope.rs", 1),
         // These two show drawings of `charts::inline`.
-        "app/src/markup/tally.rs",
-        "app/src/markup/wall/course.rs",
+        ("app/src/markup/tally.rs", 1),
+        ("app/src/markup/wall/course.rs", 1),
+        // A `ChartProof` is stored, and so holds strings.
+        ("crates/charts/src/inline/figure/leadership.rs", 2),
+        // These two take the SVG that ECharts has drawn.
+        ("crates/charts/src/leadership_chart/plan.rs", 1),
+        ("crates/engine/src/exports/drawing.rs", 1),
+        // The style sheet, and the charts and drawings of released types.
+        ("crates/ledger/src/post_mortem/html.rs", 3),
+        // The released trait `DraftControls` returns strings.
+        ("crates/ledger/src/post_mortem/html/report/editing.rs", 2),
+        // `crates/engine/src/exports/stored_markup.rs` checks a chart that comes from storage.
+        ("crates/ledger/src/proof/html.rs", 2),
+        // The released trait `Resolver` returns strings.
+        ("crates/ledger/src/text/html.rs", 2),
     ];
-    assert_eq!(list_uses("::trust"), callers);
+    let expected: Vec<&str> =
+        callers.into_iter().flat_map(|(file, count)| vec![file; count]).collect();
+    assert_eq!(list_uses("Html::trust"), expected);
+}
+
+#[test]
+fn no_markup_is_escaped_by_hand() {
+    assert_eq!(list_uses("escape_html("), [""; 0], "use `safe_html::format_html!` instead");
 }
 
 /// Maud's `PreEscaped` and `Render` accept any string as markup.
 #[test]
-fn only_the_type_for_markup_names_maud() {
+fn only_the_macro_for_templates_names_maud() {
     for name in ["maud", "from_template"] {
         let mut files = list_uses(name);
         files.dedup();
-        assert_eq!(files, [HOME], "use `markup::html::html!` instead of `{name}`");
+        assert_eq!(files, [MAUD_HOME], "use `markup::html::html!` instead of `{name}`");
     }
 }
 
-/// The file of each occurrence of `name` in the code of `app`.
+/// The file of each occurrence of `name` in the product's code outside `safe-html`.
 fn list_uses(name: &str) -> Vec<String> {
     let mut files = Vec::new();
-    for path in tracked_files().iter().filter(|path| path.starts_with("app/src")) {
-        let source = read_text(path);
-        let code = source.lines().filter(|line| !line.trim_start().starts_with("//"));
+    for path in tracked_files() {
+        let is_product = path.iter().any(|part| part == "src")
+            && path.extension().is_some_and(|extension| extension == "rs");
+        if !is_product || path.starts_with("crates/safe-html") {
+            continue;
+        }
+        let source = read_text(&path);
+        let lines = source.lines().take_while(|line| !line.ends_with("mod tests {"));
+        let code = lines.filter(|line| !line.trim_start().starts_with("//"));
         files.extend(code.flat_map(|line| line.matches(name)).map(|_| path.display().to_string()));
     }
     files.sort();

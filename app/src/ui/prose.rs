@@ -3,9 +3,10 @@
 use super::cautions::PageCautions;
 use super::markdown::{Parser, ToHtml, parser};
 use ledger::id::{EvidenceId, Slug};
-use ledger::text::{Citation, Prose as Text, Resolver, escape_html, is_ambiguous};
+use ledger::text::{Citation, Prose as Text, Resolver, is_ambiguous};
 use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;
+use safe_html::{Html, format_html};
 
 /// Markdown with paragraphs, lists, tables and code blocks.
 #[component]
@@ -32,7 +33,7 @@ pub(super) fn render(
         Some(parser) => choose(parser)(&text.0, &resolver),
         None => {
             track_mentioned(text.0.clone(), chips);
-            escape_html(&text.0)
+            Html::from(&text.0).into_string()
         }
     }
 }
@@ -67,22 +68,22 @@ impl Resolver for PageResolver {
             Some(ItemStatus::CitesFallen) => (" flagged", Some("depends on a retracted claim")),
             _ => ("", None),
         };
-        let label = label.map(|label| format!("<span class=\"sr-only\"> ({label})</span>"));
-        let url = escape_html(&format!("{}{id}", self.base));
+        let label = label.map(|label| format_html!("<span class=\"sr-only\"> ({label})</span>"));
+        let url = format!("{}{id}", self.base);
         let target = match line {
-            Some(line) => format!("data-line=\"{line}\" href=\"{url}#line-{line}\""),
-            None => format!("href=\"{url}\""),
+            Some(line) => format_html!("data-line=\"{line}\" href=\"{url}#line-{line}\""),
+            None => format_html!("href=\"{url}\""),
         };
         let label = label.unwrap_or_default();
         let (title, symbol) = match self.cautions.find_supply(id) {
             Some(mark) => (
-                format!(" title=\"{}\"", escape_html(&mark.description)),
-                format!("<span class=\"{}\"></span>", mark.icon().class()),
+                format_html!(" title=\"{}\"", mark.description),
+                format_html!("<span class=\"{}\"></span>", mark.icon().class()),
             ),
             None => Default::default(),
         };
-        let start = format!("<a class=\"chip{class}\" data-item=\"{id}\"{title} {target}>");
-        format!("{start}{symbol}{citation}{label}</a>")
+        let start = format_html!("<a class=\"chip{class}\" data-item=\"{id}\"{title} {target}>");
+        format_html!("{start}{symbol}{citation}{label}</a>").into_string()
     }
 
     /// The label and the fragment both end in the line's number.

@@ -29,7 +29,7 @@ pub use crate::compat::released_inline::*;
 #[doc(hidden)]
 pub use compat::lanes::{Lane, LaneChart};
 
-use ledger::text::{escape_html, printable};
+use safe_html::{Html, format_html};
 
 /// A compact chart with its key figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,23 +40,18 @@ pub struct ChartSummary {
     pub html: String,
 }
 
-fn escape(text: &str) -> String {
-    escape_html(&printable(text).collect::<String>())
-}
-
-fn wrap_svg(shapes: &str, height: f64, axis_width: usize, description: &str) -> String {
+fn wrap_svg(shapes: &Html, height: f64, axis_width: usize, description: &str) -> Html {
     let svg = draw_svg(shapes, height, description);
-    format!("<div class=\"chart\" style=\"--axis:{axis_width}px\">{svg}</div>")
+    format_html!("<div class=\"chart\" style=\"--axis:{axis_width}px\">{svg}</div>")
 }
 
-fn draw_svg(shapes: &str, height: f64, description: &str) -> String {
-    let label = escape(description);
-    format!(
-        "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"{label}\">{shapes}</svg>"
+fn draw_svg(shapes: &Html, height: f64, description: &str) -> Html {
+    format_html!(
+        "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"{description}\">{shapes}</svg>"
     )
 }
 
-fn wrap_legend(items: impl Iterator<Item = String>) -> String {
-    let items: String = items.map(|item| format!("<li>{item}</li>")).collect();
-    if items.is_empty() { items } else { format!("<ul class=\"legend\">{items}</ul>") }
+fn wrap_legend(items: impl Iterator<Item = Html>) -> Html {
+    let items: Html = items.map(|item| format_html!("<li>{item}</li>")).collect();
+    if items.is_empty() { items } else { format_html!("<ul class=\"legend\">{items}</ul>") }
 }

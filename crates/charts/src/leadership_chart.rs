@@ -33,6 +33,7 @@ use crate::Marker;
 use crate::inline::Status;
 use evidence::kafka::Circumstances;
 use evidence::time::{Micros, Window};
+use safe_html::Html;
 use std::ops::Range;
 
 /// How many partitions each broker leads at a chosen time, and how many it led before and after.
@@ -104,9 +105,9 @@ pub enum LeadershipLayout {
 #[non_exhaustive]
 pub struct DrawnLeadership {
     /// The drawing in a few widths, its key and its table of values.
-    pub html: String,
+    pub html: Html,
     /// One drawing that includes its key. Only [`LeadershipLayout::Figure`] has it.
-    pub svg: String,
+    pub svg: Html,
     /// Where the lanes of the widest drawing begin and end, in percent of its width. On the wall, that
     /// holds for every width. `None` without lanes.
     pub lanes_percent: Option<Range<f64>>,

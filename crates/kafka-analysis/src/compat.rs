@@ -16,7 +16,11 @@ pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option
 
 /// Without a renderer, the chart is only its table of values.
 pub fn draw_reading(state: &State, leaders: &Leaders) -> PageReading {
-    describe_reading(leaders, timeline::onset(state), chart_reading(state, leaders).draw_table())
+    describe_reading(
+        leaders,
+        timeline::onset(state),
+        chart_reading(state, leaders).draw_table().into_string(),
+    )
 }
 
 impl View {

@@ -23,6 +23,7 @@ pub use lead::{abridge, drop_citations, headline, lead, skip_cited_lines};
 pub(crate) use log_line::summarize_log_line;
 pub(crate) use markdown::{code_block, code_span, markdown_table, to_source, write_markdown};
 pub use markdown::{escape_markdown, to_markdown};
+pub use safe_html::{escape_html, printable};
 
 #[doc(hidden)]
 pub use crate::compat::text::*;
@@ -154,38 +155,6 @@ pub fn quote_unknown_ids(source: &str, is_known: impl Fn(AnyId) -> bool) -> Stri
     let quoted = parts.join("`");
     // A stray backtick or an underscore can hide an ID from the scan, but not from the parser.
     if cites_unknown(&quoted) { code_span(source) } else { quoted }
-}
-
-/// The characters of `text` without terminal colour codes and without the characters that XML
-/// forbids.
-pub fn printable(text: &str) -> impl Iterator<Item = char> {
-    fn skip_colour_code(after_escape: &str) -> Option<&str> {
-        after_escape
-            .strip_prefix('[')?
-            .trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';')
-            .strip_prefix('m')
-    }
-    let mut parts = text.split('\u{1b}');
-    let uncoloured =
-        parts.next().into_iter().chain(parts.map(|part| skip_colour_code(part).unwrap_or(part)));
-    uncoloured
-        .flat_map(str::chars)
-        .filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
-}
-
-/// Escapes text for HTML or SVG content and double-quoted attributes.
-pub fn escape_html(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for letter in printable(text) {
-        match letter {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            letter => out.push(letter),
-        }
-    }
-    out
 }
 
 /// Strips markup and line breaks, and truncates to `limit` characters plus an ellipsis.

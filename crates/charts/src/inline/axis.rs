@@ -1,11 +1,11 @@
 //! The time axis, and the labels of the markers above it.
 
-use super::escape;
 use crate::model::{MarkerKind, TimeMarker};
 use crate::shading::{EpisodeShade, list_shades};
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
 use ledger::rules::episodes::Episode;
+use safe_html::{Html, format_html};
 use std::collections::BTreeSet;
 
 /// The least distance between ticks, in pixels.
@@ -44,12 +44,12 @@ impl TimeMarker {
     }
 
     /// Its vertical line. `top` and `bottom` are in pixels.
-    pub(super) fn draw_rule(&self, axis: TimeAxis, top: f64, bottom: f64) -> String {
+    pub(super) fn draw_rule(&self, axis: TimeAxis, top: f64, bottom: f64) -> Html {
         let class = if self.kind == MarkerKind::Trigger { "trigger" } else { "reference" };
-        format!(
+        format_html!(
             "<line class=\"{class}\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{bottom}\" \
              data-marker=\"{}\"/>",
-            escape(&self.describe(axis)),
+            self.describe(axis),
             x = axis.x(self.at),
         )
     }
@@ -95,11 +95,11 @@ impl TimeAxis {
     }
 
     /// Draws the times below `y`, for each layout width.
-    pub fn draw_ticks(self, y: f64) -> String {
+    pub fn draw_ticks(self, y: f64) -> Html {
         for_each_width(|width| self.draw_ticks_for(width, y))
     }
 
-    pub fn draw_ticks_for(self, width: u16, y: f64) -> String {
+    pub fn draw_ticks_for(self, width: u16, y: f64) -> Html {
         let width = f64::from(width);
         // A label that would not be centred on its time is left out.
         let fits = |tick: &Tick| {
@@ -108,13 +108,15 @@ impl TimeAxis {
         };
         let draw = |Tick { x, label, .. }| {
             let x = x / width * 100.0;
-            format!("<text x=\"{x:.2}%\" y=\"{y}\" dy=\"17\" text-anchor=\"middle\">{label}</text>")
+            format_html!(
+                "<text x=\"{x:.2}%\" y=\"{y}\" dy=\"17\" text-anchor=\"middle\">{label}</text>"
+            )
         };
         list_ticks(self.to_window(), width, TICK_SPACING, fits).into_iter().map(draw).collect()
     }
 
     /// Draws a strip for each episode within the axis. `bottom` is its lower edge, in pixels.
-    pub fn draw_episodes(self, episodes: &[Episode], bottom: f64) -> String {
+    pub fn draw_episodes(self, episodes: &[Episode], bottom: f64) -> Html {
         /// In percent. Some viewers draw no ends for a line without a length.
         const MIN_WIDTH: f64 = 0.01;
         let y = bottom - STRIP_HEIGHT / 2.0;
@@ -122,7 +124,7 @@ impl TimeAxis {
         let draw = |EpisodeShade { window, .. }| {
             let left = self.x(window.start.millis());
             let right = self.x(window.end.millis()).max(left + MIN_WIDTH);
-            format!(
+            format_html!(
                 "<line x1=\"{left:.2}%\" x2=\"{right:.2}%\" y1=\"{y}\" y2=\"{y}\" \
                  stroke=\"var(--danger)\" stroke-width=\"{STRIP_HEIGHT}\" stroke-linecap=\"square\"/>"
             )
@@ -139,29 +141,32 @@ impl TimeAxis {
     }
 
     /// A row of labels for each layout width; empty without markers.
-    pub fn draw_marker_labels(self, markers: &[TimeMarker]) -> String {
+    pub fn draw_marker_labels(self, markers: &[TimeMarker]) -> Html {
         if markers.is_empty() {
-            return String::new();
+            return Html::default();
         }
         let draw_row = |width: u16| {
             let percent = |x: f64| x / f64::from(width) * 100.0;
             let draw = |MarkerLabel { x, left, right, lines, title }| {
-                format!(
+                format_html!(
                     "<span style=\"--left:{:.2}%;--right:{:.2}%;--x:{:.2}cqw\">\
                      <span title=\"{}\">{}</span></span>",
                     percent(left),
                     percent(right),
                     percent(x - left),
-                    title.lines().map(escape).collect::<Vec<_>>().join("&#10;"),
-                    lines.iter().map(|line| escape(line)).collect::<Vec<_>>().join("&#10;")
+                    join_lines(title.lines()),
+                    join_lines(lines.iter().map(String::as_str))
                 )
             };
-            let labels: String =
+            let labels: Html =
                 self.lay_out(markers, f64::from(width)).into_iter().map(draw).collect();
-            format!("<div class=\"from-{width}\">{labels}</div>")
+            format_html!("<div class=\"from-{width}\">{labels}</div>")
         };
         let class = if count_label_lines(markers) > 1 { "markers two-lines" } else { "markers" };
-        format!("<div class=\"{class}\">{}</div>", LAYOUT_WIDTHS.map(draw_row).concat())
+        format_html!(
+            "<div class=\"{class}\">{}</div>",
+            LAYOUT_WIDTHS.into_iter().map(draw_row).collect::<Html>()
+        )
     }
 
     /// Clusters markers, which must be in time order. Neighbouring labels share the empty columns
@@ -230,8 +235,13 @@ fn wrap(text: &str, suffix: &str, width: f64, max_lines: u8) -> Vec<String> {
 }
 
 /// Draws one SVG group per layout width.
-pub(super) fn for_each_width(draw: impl Fn(u16) -> String) -> String {
-    LAYOUT_WIDTHS.map(|width| format!("<g class=\"from-{width}\">{}</g>", draw(width))).concat()
+pub(super) fn for_each_width(draw: impl Fn(u16) -> Html) -> Html {
+    let wrap = |width| format_html!("<g class=\"from-{width}\">{}</g>", draw(width));
+    LAYOUT_WIDTHS.into_iter().map(wrap).collect()
+}
+
+fn join_lines<'a>(lines: impl Iterator<Item = &'a str>) -> Html {
+    Html::join(lines.map(Html::from), format_html!("&#10;"))
 }
 
 /// Estimates the width of a text in pixels. Characters from East Asian scripts count double.

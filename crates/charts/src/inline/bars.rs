@@ -2,10 +2,11 @@
 
 use super::axis::{NAME_WIDTH, NameFitter, measure, strip_shared_words};
 use super::shapes::draw_horizontal_line;
-use super::{escape, wrap_legend, wrap_svg};
+use super::{wrap_legend, wrap_svg};
 use crate::model::{BarPlot, Chart, Panel, Plot, Row};
 use evidence::display::format_value;
 use evidence::display::geometry::ValueRange;
+use safe_html::{Html, format_html};
 use std::collections::BTreeSet;
 
 const MAX_COLUMNS: usize = 12;
@@ -46,9 +47,9 @@ pub struct Status {
 }
 
 impl Status {
-    pub(super) fn to_html(self) -> String {
+    pub(super) fn to_html(self) -> Html {
         let (class, shape) = self.tone.style();
-        format!("<span class=\"status {class}\" data-shape=\"{shape}\">{}</span>", self.label)
+        format_html!("<span class=\"status {class}\" data-shape=\"{shape}\">{}</span>", self.label)
     }
 }
 
@@ -91,41 +92,45 @@ impl BarChart {
 
     /// Draws the first `limit` bars as rows, and counts the rest.
     pub fn to_rows(&self, limit: usize) -> String {
+        self.draw_rows(limit).into_string()
+    }
+
+    pub(super) fn draw_rows(&self, limit: usize) -> Html {
         let range = self.range();
         let percent = |value: f64| range.share(value) * 100.0;
         let row = |bar: &Bar| {
             let value = bar.value.unwrap_or(0.0);
             let (start, end) = (percent(value.min(0.0)), percent(value.max(0.0)));
-            format!(
+            format_html!(
                 "<li><span class=\"truncate\" title=\"{name}\">{name}</span> <span>{}</span> \
                  <span class=\"bar-track {}\" style=\"--start:{start:.1}%;--end:{end:.1}%\">\
                  {}<span>{}</span></span></li>",
                 bar.status.map(Status::to_html).unwrap_or_default(),
                 bar.class(),
-                if value == 0.0 { "" } else { "<i></i>" },
-                escape(&self.format(bar)),
-                name = escape(&bar.name),
+                if value == 0.0 { Html::default() } else { format_html!("<i></i>") },
+                self.format(bar),
+                name = bar.name,
             )
         };
-        let rows: String = self.bars.iter().take(limit).map(row).collect();
+        let rows: Html = self.bars.iter().take(limit).map(row).collect();
         let style =
             self.reference.as_ref().map(|(_, at)| format!("--reference:{:.1}%", percent(*at)));
         let style = style.unwrap_or_default();
         let omitted = self.bars.len().saturating_sub(limit);
-        let omitted = (omitted > 0).then(|| format!("{omitted} more not shown"));
-        format!(
+        let omitted = (omitted > 0).then(|| format_html!("{omitted} more not shown"));
+        format_html!(
             "<ul class=\"bar-rows\" style=\"{style}\" aria-label=\"{}\">{rows}</ul>{}",
-            escape(&self.title),
+            self.title,
             wrap_legend(self.reference_legend().into_iter().chain(omitted))
         )
     }
 
     /// Draws columns if their labels fit a card, and otherwise as many rows as do.
     pub fn to_compact(&self) -> String {
-        self.to_compact_with(strip_shared_words)
+        self.to_compact_with(strip_shared_words).into_string()
     }
 
-    pub(super) fn to_compact_with(&self, fit_names: NameFitter) -> String {
+    pub(super) fn to_compact_with(&self, fit_names: NameFitter) -> Html {
         let names = || self.bars.iter().map(|bar| bar.name.as_str()).collect();
         let width = CARD_WIDTH / self.bars.len() as f64 - LABEL_GAP;
         let name_width = width - measure("■ ");
@@ -147,10 +152,11 @@ impl BarChart {
             bars.sort_by_key(|bar| bar.status.is_none_or(|status| status.tone > Tone::Warning));
         }
         // The style sheet shows only the shapes in the rows of a card.
-        Self { bars, ..self.clone() }.to_rows(MAX_COMPACT_ROWS) + &wrap_legend(self.list_statuses())
+        Self { bars, ..self.clone() }.draw_rows(MAX_COMPACT_ROWS)
+            + wrap_legend(self.list_statuses())
     }
 
-    fn to_columns(&self, names: &[&str]) -> String {
+    fn to_columns(&self, names: &[&str]) -> Html {
         let range = self.range();
         let top = |value: f64| BASELINE - range.share(value) * COLUMN_HEIGHT;
         let mut shapes = draw_horizontal_line("grid", BASELINE);
@@ -162,48 +168,46 @@ impl BarChart {
         for (index, (bar, name)) in self.bars.iter().zip(names).enumerate() {
             let (x, y) = ((index as f64 + 0.5) * slot, top(bar.value.unwrap_or(0.0)));
             let shape = bar.status.map(|status| status.tone.style().1.to_string());
-            shapes.push_str(&format!(
+            shapes += format_html!(
                 "<g text-anchor=\"middle\">\
                  <rect class=\"bar {class}\" x=\"{:.2}%\" y=\"{y:.1}\" width=\"{width:.2}%\" \
                  height=\"{:.1}\" rx=\"2\"/>\
                  <text class=\"label halo\" x=\"{x:.2}%\" y=\"{y:.1}\" dy=\"-5\">{}</text>\
                  <text class=\"label\" x=\"{x:.2}%\" y=\"{BASELINE}\" dy=\"17\">\
-                 <tspan class=\"shape {class}\">{}</tspan><tspan dx=\"2\">{}</tspan></text></g>",
+                 <tspan class=\"shape {class}\">{}</tspan><tspan dx=\"2\">{name}</tspan></text></g>",
                 x - width / 2.0,
                 BASELINE - y,
-                bar.value.map_or_else(|| "n/a".to_owned(), |_| escape(&self.format(bar))),
+                bar.value.map_or_else(|| "n/a".to_owned(), |_| self.format(bar)),
                 shape.unwrap_or_default(),
-                escape(name),
-                class = bar.class(),
-            ));
+                class = bar.class()
+            );
         }
         let label = self.label_reference(top);
         let reference = self.reference_legend().filter(|_| label.is_none());
         let legend = self.list_statuses().chain(reference);
         shapes.extend(label);
-        wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + &wrap_legend(legend)
+        wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + wrap_legend(legend)
     }
 
     /// Labels the right end of the reference line, unless the columns there would cover it.
-    fn label_reference(&self, top: impl Fn(f64) -> f64) -> Option<String> {
+    fn label_reference(&self, top: impl Fn(f64) -> f64) -> Option<Html> {
         let (label, at) = self.reference.as_ref()?;
         let (y, mut last) = (top(*at), self.bars.iter().skip(self.bars.len() * 2 / 3));
         last.all(|bar| top(bar.value.unwrap_or(0.0)) > y + LABEL_HEIGHT).then(|| {
-            format!(
-                "<text x=\"100%\" y=\"{y:.1}\" dy=\"-5\" text-anchor=\"end\">{}</text>",
-                escape(label)
+            format_html!(
+                "<text x=\"100%\" y=\"{y:.1}\" dy=\"-5\" text-anchor=\"end\">{label}</text>"
             )
         })
     }
 
-    fn list_statuses(&self) -> impl Iterator<Item = String> {
+    fn list_statuses(&self) -> impl Iterator<Item = Html> {
         let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
         statuses.into_iter().map(Status::to_html)
     }
 
-    fn reference_legend(&self) -> Option<String> {
+    fn reference_legend(&self) -> Option<Html> {
         let (label, _) = self.reference.as_ref()?;
-        Some(format!("<span class=\"swatch dashed neutral\"></span>{}", escape(label)))
+        Some(format_html!("<span class=\"swatch dashed neutral\"></span>{label}"))
     }
 
     fn describe(&self) -> String {

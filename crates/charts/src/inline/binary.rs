@@ -3,10 +3,11 @@
 use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_series_names};
 use super::lane_frame::LaneFrame;
 use super::shapes::{stretch_paths, trace_rectangle};
-use super::{draw_svg, escape, wrap_legend};
+use super::{draw_svg, wrap_legend};
 use crate::binary::{KEY, is_set};
 use crate::model::{Line, TimeMarker};
 use ledger::rules::episodes::Episode;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const HEIGHT: f64 = 16.0;
@@ -28,55 +29,55 @@ pub(super) fn draw_lanes(
     lines: &[Line],
     markers: &[TimeMarker],
     episodes: &[Episode],
-) -> String {
+) -> Html {
     let names = lines.iter().map(Line::label).collect();
     let names = strip_series_names(names, NAME_WIDTH);
     let name_width = names.iter().copied().map(measure).fold(0.0, f64::max) + NAME_PADDING;
-    let rules: String = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
+    let rules: Html = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
     let strips = axis.draw_episodes(episodes, BAR_TOP - 1.0);
+    let no_strips = Html::default();
     let draw = |(position, (line, name)): (usize, (&Line, &str))| {
-        draw_lane(axis, line, name, if position == 0 { &strips } else { "" }, &rules)
+        draw_lane(axis, line, name, if position == 0 { &strips } else { &no_strips }, &rules)
     };
     let frame = LaneFrame {
         axis,
         class: "lanes binary",
         style: format!("--name:min({name_width:.0}px,40cqw)"),
         markers: axis.draw_marker_labels(markers),
-        heading: String::new(),
-        lanes: format!(
+        heading: Html::default(),
+        lanes: format_html!(
             "<ul>{}</ul>",
-            lines.iter().zip(names).enumerate().map(draw).collect::<String>()
+            lines.iter().zip(names).enumerate().map(draw).collect::<Html>()
         ),
-        legend: wrap_legend(std::iter::once(KEY.to_owned())),
+        legend: wrap_legend(std::iter::once(KEY.into())),
     };
     frame.to_html()
 }
 
-fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &str, rules: &str) -> String {
+fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &Html, rules: &Html) -> Html {
     let stretches = list_stretches(axis, line);
     let mut strokes = String::new();
     let mut bars = String::new();
     let mut steps = Vec::new();
     for Stretch { from, to, is_set } in &stretches {
         let y = if *is_set { BAR_TOP } else { HEIGHT - 1.0 };
-        strokes.push_str(&format!("M{from:.2} {y}H{to:.2}"));
+        strokes += &format!("M{from:.2} {y}H{to:.2}");
         if *is_set {
-            bars.push_str(&trace_rectangle(*from, *to, y, HEIGHT));
+            bars += &trace_rectangle(*from, *to, y, HEIGHT);
         }
         steps.push(format!("{from:.2}|{to:.2}|{}", u8::from(*is_set)));
     }
     let paths =
-        format!("<path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/>");
-    let shapes = format!("{strips}{}{rules}", stretch_paths(&paths, HEIGHT));
-    format!(
+        format_html!("<path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/>");
+    let shapes = format_html!("{strips}{}{rules}", stretch_paths(&paths, HEIGHT));
+    format_html!(
         "<li class=\"lane\" style=\"--height:{HEIGHT}px;--fill:{}\">\
-         <span class=\"lane-name truncate\" title=\"{}\">{}</span>\
+         <span class=\"lane-name truncate\" title=\"{}\">{name}</span>\
          <div class=\"lane-plot chart\" data-counts=\"{}\">{}</div></li>",
-        escape(&line.colour),
-        escape(line.label()),
-        escape(name),
+        line.colour,
+        line.label(),
         steps.join(";"),
-        draw_svg(&shapes, HEIGHT, &describe(&stretches)),
+        draw_svg(&shapes, HEIGHT, &describe(&stretches))
     )
 }
 

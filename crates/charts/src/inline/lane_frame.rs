@@ -1,23 +1,23 @@
 //! The markup around the lanes on a page: the markers above them, and the times below.
 
 use super::axis::TimeAxis;
+use safe_html::{Html, format_html};
 
-/// All texts are markup.
 pub(super) struct LaneFrame<'a> {
     pub axis: TimeAxis,
     pub class: &'a str,
     pub style: String,
-    pub markers: String,
+    pub markers: Html,
     /// Stands above the column of current values. May be empty.
-    pub heading: String,
-    pub lanes: String,
-    pub legend: String,
+    pub heading: Html,
+    pub lanes: Html,
+    pub legend: Html,
 }
 
 impl LaneFrame<'_> {
-    pub fn to_html(&self) -> String {
+    pub fn to_html(&self) -> Html {
         let Self { axis, class, style, markers, heading, lanes, legend } = self;
-        format!(
+        format_html!(
             "<div class=\"{class}\" data-range=\"{} {}\" style=\"{style}\">\
              <div class=\"lane lane-head\"><div class=\"lane-markers\">{markers}</div>{heading}</div>\
              {lanes}<div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\

@@ -56,6 +56,7 @@ fn draw(window: Window, unit: &str, lines: Vec<&Line>, description: &str) -> Str
         description,
     }
     .to_html()
+    .into_string()
 }
 
 fn break_at_gaps(samples: &[(Micros, f64)], step_secs: Option<u32>) -> Vec<Point> {

@@ -6,6 +6,7 @@ use crate::model::{Line, Sample};
 use evidence::display::geometry::{Position, ValueRange};
 use evidence::display::{format_rounded, format_tick};
 use evidence::values::units::Unit;
+use safe_html::{Html, format_html};
 
 /// The space between the label of a value and the plot, in pixels.
 const TICK_PADDING: f64 = 6.0;
@@ -52,9 +53,9 @@ impl<'a> PlotArea<'a> {
     }
 
     /// Draws a labelled horizontal line for each tick.
-    pub fn draw_grid(&self) -> String {
+    pub fn draw_grid(&self) -> Html {
         let draw = |(tick, label): (&f64, String)| {
-            format!(
+            format_html!(
                 "<line x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\" stroke=\"var(--border)\"/>\
                  <text x=\"-{TICK_PADDING}\" y=\"{y:.1}\" dy=\"4\" text-anchor=\"end\">{}</text>",
                 escape_text(&label),

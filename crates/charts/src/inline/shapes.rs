@@ -1,16 +1,17 @@
 //! The pieces of SVG that several kinds of plot share. Horizontal positions run from 0 to 100.
 
-use super::escape;
 use evidence::display::geometry::Position;
+use safe_html::{Html, format_html, printable};
 
 /// Escapes text, and keeps it from being taken for a colour when a file's variables are replaced.
-pub(super) fn escape_text(text: &str) -> String {
-    escape(text).replace("var(", "var&#40;")
+pub(super) fn escape_text(text: &str) -> Html {
+    let text: String = printable(text).collect();
+    Html::join(text.split("var(").map(Html::from), format_html!("var&#40;"))
 }
 
 /// Stretches paths over the width of the plot.
-pub(super) fn stretch_paths(paths: &str, height: f64) -> String {
-    format!(
+pub(super) fn stretch_paths(paths: &Html, height: f64) -> Html {
+    format_html!(
         "<svg width=\"100%\" height=\"{height}\" viewBox=\"0 0 100 {height}\" \
          preserveAspectRatio=\"none\" overflow=\"visible\">{paths}</svg>"
     )
@@ -36,6 +37,6 @@ pub(super) fn trace_bars(runs: &[Vec<Position>], zero: f64, max_width: f64) -> S
 }
 
 /// A line across the plot, which the style sheet colours by its class.
-pub(super) fn draw_horizontal_line(class: &str, y: f64) -> String {
-    format!("<line class=\"{class}\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>")
+pub(super) fn draw_horizontal_line(class: &str, y: f64) -> Html {
+    format_html!("<line class=\"{class}\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>")
 }

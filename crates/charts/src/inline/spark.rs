@@ -1,9 +1,9 @@
 //! A chart without axes, as high as a line of text.
 
 use super::axis::TimeAxis;
-use super::escape;
 use crate::model::{Chart, Line, Plot};
 use evidence::display::geometry::ValueRange;
+use safe_html::{Html, format_html};
 
 const MAX_LINES: usize = 8;
 const MAX_POINTS: usize = 200;
@@ -16,7 +16,7 @@ impl Chart {
         let lines = plot.lines.iter().take(MAX_LINES);
         let values = lines.clone().flat_map(Line::samples).map(|(_, value)| value);
         let range = ValueRange::with_zero(values);
-        let mut paths = String::new();
+        let mut paths = Html::default();
         for line in lines {
             let (mut path, bucket) = (String::new(), line.points.len().div_ceil(MAX_POINTS).max(1));
             for segment in line.segments() {
@@ -29,14 +29,15 @@ impl Chart {
                 }
                 path.push_str("h0");
             }
-            let colour = escape(&line.colour);
-            paths.push_str(&format!("<path style=\"stroke:{colour}\" d=\"{path}\"/>"));
+            let colour = &line.colour;
+            paths += format_html!("<path style=\"stroke:{colour}\" d=\"{path}\"/>");
         }
         (!paths.is_empty()).then(|| {
-            format!(
+            format_html!(
                 "<svg class=\"spark\" viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\" \
                  aria-hidden=\"true\">{paths}</svg>"
             )
+            .into_string()
         })
     }
 }

@@ -3,12 +3,13 @@
 use super::axis::{TimeAxis, strip_series_names};
 use super::binary::draw_lanes;
 use super::time::TimeChart;
-use super::{Bar, BarChart, ChartSummary, escape};
+use super::{Bar, BarChart, ChartSummary};
 use crate::binary::arrange_lanes;
 use crate::model::{BarPlot, Chart, Line, LineKind, MarkerKind, Panel, Plot, Row, TimePlot};
 use crate::shading::name_shades;
 use evidence::display::format_value;
 use evidence::time::Micros;
+use safe_html::{Html, format_html};
 use std::cmp::Ordering;
 
 /// Of more lines, those with the highest peaks are drawn.
@@ -31,17 +32,19 @@ impl Chart {
                 _ => return None,
             },
         };
+        let mut notes = Html::default();
         if let Plot::Time(plot) = &self.plot
             && !plot.left_out.is_empty()
         {
-            summary.html.push_str(&format!("<p class=\"meta\">No samples {}</p>", plot.left_out));
+            notes += format_html!("<p class=\"meta\">No samples {}</p>", plot.left_out);
         }
         if let Plot::Time(plot) = &self.plot
             && let Some(names) = name_shades(&plot.episodes, plot.range)
         {
-            summary.html.push_str(&format!("<p class=\"meta\">Red strip: {names}</p>"));
+            notes += format_html!("<p class=\"meta\">Red strip: {names}</p>");
         }
-        summary.html.push_str(&note_omitted(&self.omissions.describe(false)));
+        notes += note_omitted(&self.omissions.describe(false));
+        summary.html.push_str(notes.as_str());
         Some(summary)
     }
 }
@@ -56,11 +59,11 @@ fn list_bars(plot: &BarPlot, panel: &Panel) -> Vec<Bar> {
 fn summarize_pairs(plot: &BarPlot) -> ChartSummary {
     let draw = |panel: &Panel| {
         let (title, bars) = (panel.name.clone(), list_bars(plot, panel));
-        let rows = BarChart { title, bars, ..BarChart::default() }.to_rows(MAX_PAIRS);
-        format!("<div><p class=\"meta truncate\">{}</p>{rows}</div>", escape(&panel.name))
+        let rows = BarChart { title, bars, ..BarChart::default() }.draw_rows(MAX_PAIRS);
+        format_html!("<div><p class=\"meta truncate\">{}</p>{rows}</div>", panel.name)
     };
-    let sides: String = plot.panels.iter().map(draw).collect();
-    let html = format!("<div class=\"columns\">{sides}</div>");
+    let sides: Html = plot.panels.iter().map(draw).collect();
+    let html = format_html!("<div class=\"columns\">{sides}</div>").into_string();
     ChartSummary { html, ..ChartSummary::default() }
 }
 
@@ -73,8 +76,11 @@ fn summarize_bars(plot: &BarPlot, panel: &Panel, unit: &str) -> Option<ChartSumm
     let chart =
         BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned(), reference: None };
     let are_series = plot.rows.iter().any(|row| row.display_name.is_some());
-    let html =
-        if are_series { chart.to_compact_with(strip_series_names) } else { chart.to_compact() };
+    let html = if are_series {
+        chart.to_compact_with(strip_series_names).into_string()
+    } else {
+        chart.to_compact()
+    };
     Some(ChartSummary { figure, detail, html })
 }
 
@@ -85,9 +91,9 @@ fn summarize_lanes(plot: &TimePlot) -> ChartSummary {
     let mut html =
         draw_lanes(axis, &lanes.lines, &axis.select(plot.markers.iter().cloned()), &plot.episodes);
     if lanes.omitted > 0 {
-        html.push_str(&note_omitted(&format!("{} more series that changed", lanes.omitted)));
+        html += note_omitted(&format!("{} more series that changed", lanes.omitted));
     }
-    let total = plot.lines.len();
+    let (html, total) = (html.into_string(), plot.lines.len());
     // Series that all began or ended together are not counted, so "no change" could be false.
     if lanes.changed == 0 {
         return ChartSummary { figure: total.to_string(), detail: "series".to_owned(), html };
@@ -109,13 +115,13 @@ fn summarize_lines(plot: &TimePlot, unit: &str, description: &str) -> Option<Cha
     };
     let (figure, detail) = describe_last_value(&chart)?;
     let omitted = chart.lines.len().saturating_sub(MAX_LINES);
-    let mut note = String::new();
+    let mut note = Html::default();
     if omitted > 0 {
         chart.lines.sort_by(|one, other| find_peak(other).total_cmp(&find_peak(one)));
         chart.lines.truncate(MAX_LINES);
         note = note_omitted(&format!("{omitted} lower series"));
     }
-    Some(ChartSummary { figure, detail, html: chart.to_html() + &note })
+    Some(ChartSummary { figure, detail, html: (chart.to_html() + note).into_string() })
 }
 
 /// The latest value of the line that varies most, with its name and its extreme.
@@ -152,9 +158,9 @@ fn find_low(line: &Line) -> f64 {
     line.samples().map(|(_, value)| value).fold(f64::MAX, f64::min)
 }
 
-fn note_omitted(omitted: &str) -> String {
+fn note_omitted(omitted: &str) -> Html {
     match omitted {
-        "" => String::new(),
-        _ => format!("<p class=\"meta\">Not drawn: {}</p>", escape(omitted)),
+        "" => Html::default(),
+        _ => format_html!("<p class=\"meta\">Not drawn: {omitted}</p>"),
     }
 }

@@ -14,6 +14,7 @@ use super::text::{Pen, add_title, shorten_name};
 use crate::inline::axis::{LABEL_LINE_HEIGHT, MarkerLabel, TimeAxis};
 use evidence::display::{Tick, format_rounded, list_ticks};
 use evidence::time::{Micros, Window};
+use safe_html::{Html, format_html};
 
 const TEXT: &str = "var(--text)";
 const SECONDARY: &str = "var(--text-secondary)";
@@ -22,14 +23,14 @@ const ACCENT: &str = "var(--accent)";
 /// The space between a text and the edge or line beside it, in pixels.
 const PADDING: f64 = 4.0;
 
-pub(super) fn draw_labels(scene: &Scene<'_>, frame: &Frame) -> String {
+pub(super) fn draw_labels(scene: &Scene<'_>, frame: &Frame) -> Html {
     let labels = Labels { scene, frame, font: frame.font };
-    let mut svg = String::new();
+    let mut svg = Html::default();
     if let Some((lanes, axis)) = frame.lanes.zip(scene.axis) {
-        svg += &labels.label_lanes(lanes, axis);
+        svg += labels.label_lanes(lanes, axis);
     }
     if let Some(bars) = frame.bars {
-        svg += &labels.label_bars(bars);
+        svg += labels.label_bars(bars);
     }
     svg
 }
@@ -41,44 +42,44 @@ struct Labels<'a> {
 }
 
 impl Labels<'_> {
-    fn label_lanes(&self, lanes: Area, axis: Window) -> String {
+    fn label_lanes(&self, lanes: Area, axis: Window) -> Html {
         let (rows, is_alone) = (&self.scene.rows, self.frame.bars.is_none());
         let mut svg = self.draw_markers(lanes, axis);
         for (row, lane) in rows.iter().zip(lanes.split_rows(rows.len())) {
-            svg += &self.draw_name(row, lane, is_alone);
+            svg += self.draw_name(row, lane, is_alone);
             let has_share_moved = self.has_share_moved(row);
             let labelled =
                 row.segments.iter().filter(|one| one.level != Level::Even || has_share_moved);
             svg.extend(labelled.map(|one| self.label_segment(row, one, lane, axis)));
             for period in &row.blocked {
-                svg += &self.label_blocked(lane.cover(axis, *period, Paint::Blocked));
+                svg += self.label_blocked(lane.cover(axis, *period, Paint::Blocked));
             }
             if is_alone && !self.scene.is_aligned() {
-                svg += &self.draw_value(row, lane, true);
+                svg += self.draw_value(row, lane, true);
             }
         }
         if self.scene.layout != LeadershipLayout::Wall {
-            svg += &self.draw_ticks(lanes, axis);
+            svg += self.draw_ticks(lanes, axis);
         }
         svg
     }
 
-    fn label_bars(&self, bars: Area) -> String {
+    fn label_bars(&self, bars: Area) -> Html {
         let rows = &self.scene.rows;
         let is_beside_lanes = self.frame.lanes.is_some_and(|lanes| lanes.right < bars.left);
         let mut svg = self.draw_heading(bars, is_beside_lanes);
         for (row, bar) in rows.iter().zip(bars.split_rows(rows.len())) {
             if !is_beside_lanes {
-                svg += &self.draw_name(row, bar, false);
+                svg += self.draw_name(row, bar, false);
             }
-            svg += &self.draw_state(row, bar);
-            svg += &self.draw_value(row, bar, false);
+            svg += self.draw_state(row, bar);
+            svg += self.draw_value(row, bar, false);
         }
         svg
     }
 
     /// The brokers with the most serious concern in the chart are bold.
-    fn draw_name(&self, row: &Row, area: Area, has_state: bool) -> String {
+    fn draw_name(&self, row: &Row, area: Area, has_state: bool) -> Html {
         let most_serious = self.scene.rows.iter().map(|row| row.concern).min();
         let is_bold = row.concern != Concern::Unremarkable && Some(row.concern) == most_serious;
         let (pen, width) = (Pen::new(self.font, TEXT).bold(is_bold), area.left - self.font / 2.0);
@@ -91,12 +92,12 @@ impl Labels<'_> {
             let colour = if row.has_fault { "var(--danger)" } else { SECONDARY };
             let state_pen = Pen::new(small, colour).fit(&state, width);
             pen.write(&name, 0.0, area.middle() - small / 2.0)
-                + &state_pen.write(&state, 0.0, area.middle() + self.font / 2.0)
+                + state_pen.write(&state, 0.0, area.middle() + self.font / 2.0)
         };
         if name == row.name { svg } else { add_title(&svg, &row.name) }
     }
 
-    fn draw_value(&self, row: &Row, area: Area, names_absence: bool) -> String {
+    fn draw_value(&self, row: &Row, area: Area, names_absence: bool) -> Html {
         let (text, left) = (self.scene.describe_value(row, names_absence), self.indent(area));
         let is_over = row.level == Level::Over;
         let colour = if is_over { "var(--share-over-text)" } else { SECONDARY };
@@ -120,7 +121,7 @@ impl Labels<'_> {
 
     /// A label ends where a stall begins, and is left out unless it fits. It avoids the line of the
     /// chosen time if there is room after that.
-    fn label_segment(&self, row: &Row, segment: &Segment, lane: Area, axis: Window) -> String {
+    fn label_segment(&self, row: &Row, segment: &Segment, lane: Area, axis: Window) -> Html {
         let paint = Paint::of_level(segment.level);
         let counts = segment.find_usual_counts().map(Counts::describe).unwrap_or_default();
         let (text, pen) = match segment.level {
@@ -139,23 +140,23 @@ impl Labels<'_> {
         let left = after_cursor.filter(is_better).unwrap_or(first);
         let room = last - left;
         if width * SMALL_TEXT > room {
-            return String::new();
+            return Html::default();
         }
         pen.fit(&text, room).write(&text, left, lane.middle())
     }
 
-    fn label_blocked(&self, area: Area) -> String {
+    fn label_blocked(&self, area: Area) -> Html {
         let text = Paint::Blocked.explain();
         let font = (SMALL_TEXT * self.font).min(0.85 * area.height());
         let pen = Pen::new(font, "var(--surface)").bold(true);
         if pen.measure(&text) + PADDING > area.width() {
-            return String::new();
+            return Html::default();
         }
         pen.write_centred(&text, area.left.midpoint(area.right), area.middle())
     }
 
     /// A fault looks like a stall in a lane. A stall is not repeated if the lanes show it.
-    fn draw_state(&self, row: &Row, bar: Area) -> String {
+    fn draw_state(&self, row: &Row, bar: Area) -> Html {
         let is_in_lane = |state: &String| {
             let is_under_cursor =
                 |at: Micros| row.blocked.iter().any(|one| (one.start..=one.end).contains(&at));
@@ -176,13 +177,13 @@ impl Labels<'_> {
             let pen = pen("var(--surface)").bold(true);
             let (left, width) = (bar.left + PADDING, pen.measure(&text) + 2.0 * PADDING);
             let height = (1.2 * pen.font).min(0.6 * bar.height());
-            let plate = format!(
+            let plate = format_html!(
                 "<rect x=\"{left}\" y=\"{:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" rx=\"2\" \
                  fill=\"{}\"/>",
                 bar.middle() - height / 2.0,
                 Paint::Blocked.fill()
             );
-            return plate + &pen.write_centred(&text, left + width / 2.0, bar.middle());
+            return plate + pen.write_centred(&text, left + width / 2.0, bar.middle());
         }
         let colour = if row.level == Level::Over { "var(--on-solid)" } else { TEXT };
         let left = if row.counts.is_some() { bar.left + PADDING } else { bar.left };
@@ -190,18 +191,18 @@ impl Labels<'_> {
     }
 
     /// The even share is as close to its line as the chosen time allows.
-    fn draw_heading(&self, bars: Area, is_beside_lanes: bool) -> String {
+    fn draw_heading(&self, bars: Area, is_beside_lanes: bool) -> Html {
         let middle = bars.top - 0.85 * self.font;
         let time = self.scene.describe_time().unwrap_or_default();
         let time_pen = Pen::new(self.font, ACCENT).bold(true);
         let (mut least, mut most) = (0.0, self.frame.width);
-        let mut svg = String::new();
+        let mut svg = Html::default();
         if is_beside_lanes {
-            svg += &time_pen.write_up_to(&time, most, middle);
+            svg += time_pen.write_up_to(&time, most, middle);
             (least, most) =
                 (bars.left - self.font, most - time_pen.measure(&time) - self.font / 2.0);
         } else {
-            svg += &time_pen.write(&time, least, middle);
+            svg += time_pen.write(&time, least, middle);
             least += time_pen.measure(&time) + self.font / 2.0;
         }
         if let Some(share) = self.scene.even_share {
@@ -209,20 +210,20 @@ impl Labels<'_> {
             let pen = Pen::new(self.font, SECONDARY).fit(&text, most - least);
             let line = bars.left + bars.width() * share / self.scene.find_scale();
             let half = pen.measure(&text) / 2.0;
-            svg += &pen.write_centred(&text, line.min(most - half).max(least + half), middle);
+            svg += pen.write_centred(&text, line.min(most - half).max(least + half), middle);
         }
         svg
     }
 
     /// The chosen time takes the place of the ticks around it.
-    fn draw_ticks(&self, lanes: Area, axis: Window) -> String {
+    fn draw_ticks(&self, lanes: Area, axis: Window) -> Html {
         let (pen, middle) = (Pen::new(SMALL_TEXT * self.font, MUTED), lanes.bottom + self.font);
-        let mut svg = String::new();
+        let mut svg = Html::default();
         let mut end = self.frame.width;
         if self.frame.bars.is_none() {
             let time = self.scene.describe_time().unwrap_or_default();
             end = self.indent(lanes) - PADDING;
-            svg += &Pen::new(self.font, SECONDARY).write(&time, self.indent(lanes), middle);
+            svg += Pen::new(self.font, SECONDARY).write(&time, self.indent(lanes), middle);
         }
         let mut taken = 0.0..0.0;
         if let Some(at) = self.scene.find_cursor() {
@@ -230,7 +231,7 @@ impl Labels<'_> {
             let half = pen.measure(&time) / 2.0;
             let centre = lanes.locate(axis, at).min(end - half).max(half);
             taken = centre - half - PADDING..centre + half + PADDING;
-            svg += &Pen::new(pen.font, ACCENT).bold(true).write_centred(&time, centre, middle);
+            svg += Pen::new(pen.font, ACCENT).bold(true).write_centred(&time, centre, middle);
         }
         let fits = |tick: &Tick| {
             let (centre, half) = (lanes.left + tick.x, pen.measure(&tick.label) / 2.0);
@@ -239,21 +240,21 @@ impl Labels<'_> {
         for tick in list_ticks(axis, lanes.width(), 5.0 * self.font, fits) {
             let (centre, half) = (lanes.left + tick.x, pen.measure(&tick.label) / 2.0);
             if centre + half <= taken.start || centre - half >= taken.end {
-                svg += &pen.write_centred(&tick.label, centre, middle);
+                svg += pen.write_centred(&tick.label, centre, middle);
             }
         }
         svg
     }
 
     /// Every marker has a short line. The one that names a cluster has a long one, beside its label.
-    fn draw_markers(&self, lanes: Area, axis: Window) -> String {
+    fn draw_markers(&self, lanes: Area, axis: Window) -> Html {
         let (axis, markers) = (TimeAxis::of_window(axis), &self.scene.markers);
         let draw_line = |offset: f64, top: f64| {
             let x = (lanes.left + offset).round().min(lanes.right - 1.0) + 0.5;
-            format!("<path d=\"M{x} {top}V{}\" stroke=\"{MUTED}\"/>", lanes.top + 2.0)
+            format_html!("<path d=\"M{x} {top}V{}\" stroke=\"{MUTED}\"/>", lanes.top + 2.0)
         };
         let pen = Pen::new(self.font, SECONDARY);
-        let mut svg: String = markers
+        let mut svg: Html = markers
             .iter()
             .map(|marker| draw_line(axis.x(marker.at) / 100.0 * lanes.width(), lanes.top - PADDING))
             .collect();
@@ -262,10 +263,10 @@ impl Labels<'_> {
             let top = lanes.top - PADDING - LABEL_LINE_HEIGHT * lines.len() as f64;
             let is_after = x + width <= right;
             let is_before = !is_after && x - width >= left;
-            let mut label = if is_after || is_before { draw_line(x, top) } else { String::new() };
+            let mut label = if is_after || is_before { draw_line(x, top) } else { Html::default() };
             for (number, line) in lines.iter().enumerate() {
                 let middle = top + LABEL_LINE_HEIGHT * (number as f64 + 0.5);
-                label += &if is_after {
+                label += if is_after {
                     pen.write(line, lanes.left + x + PADDING, middle)
                 } else if is_before {
                     pen.write_up_to(line, lanes.left + x - PADDING, middle)
@@ -274,7 +275,7 @@ impl Labels<'_> {
                     pen.write_centred(line, lanes.left + centre, middle)
                 };
             }
-            svg += &add_title(&label, &title);
+            svg += add_title(&label, &title);
         }
         svg
     }

@@ -1,6 +1,7 @@
 //! The colours of the chart, and their key.
 
 use super::levels::{Level, OVER_RATIO, UNDER_RATIO};
+use safe_html::{Html, format_html};
 
 /// The script that draws an option turns this colour into a pattern.
 pub(super) const HATCH: &str = "hatch";
@@ -71,16 +72,18 @@ impl Paint {
     }
 
     /// SVG shapes that are 14 by 10 pixels in size.
-    pub fn draw_swatch(self) -> String {
+    pub fn draw_swatch(self) -> Html {
         let (fill, hatch) = match self.fill() {
             HATCH => (
                 "none",
-                "<path d=\"M0 7L7 0M3 10L13 0M9 10L14 5\" stroke=\"var(--neutral-fill)\"/>",
+                format_html!(
+                    "<path d=\"M0 7L7 0M3 10L13 0M9 10L14 5\" stroke=\"var(--neutral-fill)\"/>"
+                ),
             ),
-            fill => (fill, ""),
+            fill => (fill, Html::default()),
         };
         let outline = self.outline().unwrap_or(fill);
-        format!(
+        format_html!(
             "<rect x=\"0.5\" y=\"0.5\" width=\"13\" height=\"9\" fill=\"{fill}\" \
              stroke=\"{outline}\"/>{hatch}"
         )

@@ -9,7 +9,7 @@ use super::table::draw_table;
 use super::text::Pen;
 use super::{DrawnLeadership, LeadershipChart, LeadershipLayout};
 use crate::inline::wrap_aligned_plot;
-use ledger::text::escape_html;
+use safe_html::{Html, format_html};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ pub struct LeadershipPlan {
     /// The widest comes last.
     sheets: Vec<Sheet>,
     paints: BTreeSet<Paint>,
-    table: String,
+    table: Html,
 }
 
 /// An ECharts option that is laid out for one size in pixels. It has no text.
@@ -45,7 +45,7 @@ struct Sheet {
     frame: Frame,
     option: SizedOption,
     /// SVG shapes that go on top of the drawing.
-    labels: String,
+    labels: Html,
 }
 
 impl LeadershipChart {
@@ -89,7 +89,7 @@ impl Sheet {
         if let Some((lanes, axis)) = frame.lanes.zip(scene.axis)
             && scene.layout == LeadershipLayout::Page
         {
-            labels += &format!(
+            labels += format_html!(
                 "<rect class=\"leadership-lanes\" data-range=\"{} {}\" x=\"{}\" y=\"{}\" width=\"{}\" \
                  height=\"{}\" fill=\"transparent\"/>",
                 axis.start.millis(),
@@ -112,11 +112,11 @@ impl LeadershipPlan {
     /// `drawings` has the SVG element of each option, in their order.
     pub fn assemble(&self, drawings: &[Arc<str>]) -> DrawnLeadership {
         let mut drawn = DrawnLeadership::default();
-        let mut pictures = String::new();
+        let mut pictures = Html::default();
         for (sheet, drawing) in self.sheets.iter().zip(drawings) {
             let Frame { width, height, lanes, .. } = sheet.frame;
-            let shapes = format!("{}{}", unwrap_svg(drawing), sheet.labels);
-            pictures += &self.wrap_picture(sheet, &shapes);
+            let shapes = Html::trust(unwrap_svg(drawing).to_owned()) + &sheet.labels;
+            pictures += self.wrap_picture(sheet, &shapes);
             drawn.lanes_percent =
                 lanes.map(|lanes| 100.0 * lanes.left / width..100.0 * lanes.right / width);
             if self.layout == LeadershipLayout::Figure {
@@ -127,82 +127,85 @@ impl LeadershipPlan {
             pictures = wrap_aligned_plot(&pictures);
         }
         let (key, table) = (self.draw_key(), &self.table);
-        let hidden_table = || format!("<div class=\"sr-only\">{table}</div>");
+        let hidden_table = || format_html!("<div class=\"sr-only\">{table}</div>");
         let (class, below) = match self.layout {
             LeadershipLayout::Page => (
                 "in-page",
-                format!("{key}<details><summary>Table of values</summary>{table}</details>"),
+                format_html!("{key}<details><summary>Table of values</summary>{table}</details>"),
             ),
-            LeadershipLayout::Card => ("in-card", key + &hidden_table()),
+            LeadershipLayout::Card => ("in-card", key + hidden_table()),
             LeadershipLayout::Wall => ("in-wall", hidden_table()),
             // A document describes its figures itself.
             LeadershipLayout::Figure => ("in-figure", key),
         };
-        drawn.html = format!("<div class=\"leadership-chart {class}\">{pictures}{below}</div>");
+        drawn.html =
+            format_html!("<div class=\"leadership-chart {class}\">{pictures}{below}</div>");
         drawn
     }
 
     /// Aligned lanes fill their box at any scale, and their names stand out into the figure's margin.
-    fn wrap_picture(&self, sheet: &Sheet, shapes: &str) -> String {
+    fn wrap_picture(&self, sheet: &Sheet, shapes: &Html) -> Html {
         let Sheet { class, frame, .. } = sheet;
         let Some(lanes) = frame.lanes.filter(|_| self.is_aligned) else {
             let svg = self.wrap_svg(shapes, frame.width, frame.height);
-            return format!("<div class=\"leadership-drawing {class}\">{svg}</div>");
+            return format_html!("<div class=\"leadership-drawing {class}\">{svg}</div>");
         };
-        format!(
+        format_html!(
             "<div class=\"{class}\"><svg width=\"100%\" viewBox=\"{} 0 {} {}\" role=\"img\" \
              aria-label=\"{}\">{shapes}</svg></div>",
             lanes.left,
             lanes.width(),
             frame.height,
-            escape_html(&self.description)
+            self.description
         )
     }
 
-    fn wrap_svg(&self, shapes: &str, width: f64, height: f64) -> String {
-        format!(
+    fn wrap_svg(&self, shapes: &Html, width: f64, height: f64) -> Html {
+        format_html!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
              viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\" role=\"img\" \
              aria-label=\"{}\">{shapes}</svg>",
-            escape_html(&self.description)
+            self.description
         )
     }
 
     /// The card has room only for the exceptions.
-    fn draw_key(&self) -> String {
+    fn draw_key(&self) -> Html {
         let is_card = self.layout == LeadershipLayout::Card;
         let draw_entry = |paint: &Paint| {
-            format!(
+            format_html!(
                 "<span><svg width=\"14\" height=\"10\" aria-hidden=\"true\">{}</svg>{}</span> ",
                 paint.draw_swatch(),
                 paint.explain()
             )
         };
         let paints = self.paints.iter().filter(|paint| !is_card || **paint != Paint::Even);
-        let mut entries: String = paints.map(draw_entry).collect();
+        let mut entries: Html = paints.map(draw_entry).collect();
         if !is_card {
-            entries += &format!("<span>{SHARE_DEFINITION}</span>");
+            entries += format_html!("<span>{SHARE_DEFINITION}</span>");
         }
         if entries.is_empty() {
             entries
         } else {
-            format!("<p class=\"leadership-key\">{entries}</p>")
+            format_html!("<p class=\"leadership-key\">{entries}</p>")
         }
     }
 
     /// One SVG element with the key below the drawing.
-    fn draw_file(&self, mut shapes: String, width: f64, height: f64) -> String {
+    fn draw_file(&self, mut shapes: Html, width: f64, height: f64) -> Html {
         let pen = Pen::new(11.0, "var(--text-secondary)");
         let (mut left, mut middle) = (0.0, height + KEY_LINE_HEIGHT / 2.0);
         let entries = self.paints.iter().map(|paint| (paint.draw_swatch(), paint.explain()));
-        for (swatch, text) in entries.chain([(String::new(), SHARE_DEFINITION.to_owned())]) {
+        for (swatch, text) in entries.chain([(Html::default(), SHARE_DEFINITION.to_owned())]) {
             let indent = if swatch.is_empty() { 0.0 } else { 20.0 };
             if left + indent + pen.measure(&text) > width {
                 (left, middle) = (0.0, middle + KEY_LINE_HEIGHT);
             }
-            shapes +=
-                &format!("<g transform=\"translate({left:.0} {})\">{swatch}</g>", middle - 5.0);
-            shapes += &pen.write(&text, left + indent, middle);
+            shapes += &format_html!(
+                "<g transform=\"translate({left:.0} {})\">{swatch}</g>",
+                middle - 5.0
+            );
+            shapes += pen.write(&text, left + indent, middle);
             left += indent + pen.measure(&text) + 12.0;
         }
         self.wrap_svg(&shapes, width, middle + KEY_LINE_HEIGHT / 2.0)

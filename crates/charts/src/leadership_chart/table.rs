@@ -8,35 +8,35 @@ use super::segments::list_levels;
 use super::{LeadershipBroker, LeadershipChart};
 use evidence::display::format_grouped;
 use evidence::time::Window;
-use ledger::text::escape_html;
+use safe_html::{Html, format_html};
 
 /// A broker that flaps would fill the page with its periods.
 const MAX_PERIODS: usize = 3;
 
 impl LeadershipChart {
     /// The table alone, for a caller that cannot have the chart drawn.
-    pub fn draw_table(&self) -> String {
+    pub fn draw_table(&self) -> Html {
         draw_table(self, &self.list_stretches())
     }
 }
 
 /// `stretches` are those of each broker.
-pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) -> String {
+pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) -> Html {
     let draw_row = |(broker, stretches): (&LeadershipBroker, &Vec<Stretch>)| {
-        let name = escape_html(&broker.name);
+        let name = &broker.name;
         let led = broker.led.map_or_else(|| Paint::Absent.explain(), format_grouped);
         let mut remarks: Vec<String> = list_states(broker).map(|one| format!("{one}.")).collect();
         if let Some(window) = chart.window {
             remarks.extend(describe_history(broker, stretches, window));
         }
-        format!(
+        format_html!(
             "<tr><th scope=\"row\">{name}</th><td class=\"number\" data-broker=\"{name}\">{led}</td>\
              <td>{}</td></tr>",
             remarks.join(" ")
         )
     };
-    let rows: String = chart.brokers.iter().zip(stretches).map(draw_row).collect();
-    format!(
+    let rows: Html = chart.brokers.iter().zip(stretches).map(draw_row).collect();
+    format_html!(
         "<table class=\"table\"><thead><tr><th scope=\"col\">Broker</th>\
          <th class=\"number\" scope=\"col\">Partitions led at {}</th><th scope=\"col\">Remarks</th>\
          </tr></thead><tbody>{rows}</tbody></table>",

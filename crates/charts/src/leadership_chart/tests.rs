@@ -82,7 +82,7 @@ fn the_survivors_of_a_crash_stay_even_and_show_their_rise() {
     let chart = chart(&[survivor.clone(), survivor, vec![Some(14), None]], 0);
     let levels: Vec<Level> = chart.list_stretches().iter().map(|lane| lane[1].level).collect();
     assert_eq!(levels, [Level::Even, Level::Even, Level::Absent]);
-    assert!(draw(&chart, LeadershipLayout::Card).html.contains(">21</text>"));
+    assert!(draw(&chart, LeadershipLayout::Card).html.as_str().contains(">21</text>"));
 }
 
 #[test]
@@ -121,7 +121,12 @@ fn a_damaged_broker_keeps_its_row_although_its_count_is_even() {
     let mut chart = chart(&vec![vec![Some(9)]; 30], 0);
     chart.brokers[7].state = Some(Status { tone: Tone::Danger, label: "Log directory offline" });
     assert_eq!(list_names(&chart, LeadershipLayout::Wall), ["b7", "29 others"]);
-    assert!(draw(&chart, LeadershipLayout::Wall).html.contains(">Log directory offline</text>"));
+    assert!(
+        draw(&chart, LeadershipLayout::Wall)
+            .html
+            .as_str()
+            .contains(">Log directory offline</text>")
+    );
 }
 
 #[test]
@@ -147,7 +152,9 @@ fn a_snapshot_has_bars_alone() {
 #[test]
 fn the_data_fills_the_axis_except_on_the_wall_which_shares_its_own() {
     let chart = LeadershipChart { window: Some(hours(0, 24)), ..incident(10, 2) };
-    assert!(draw(&chart, LeadershipLayout::Page).html.contains("data-range=\"0 10800000\""));
+    assert!(
+        draw(&chart, LeadershipLayout::Page).html.as_str().contains("data-range=\"0 10800000\"")
+    );
     assert_eq!(view(&chart, LeadershipLayout::Wall).axis, chart.window);
 }
 
@@ -166,7 +173,7 @@ fn a_short_exception_is_kept_and_a_flapping_one_is_joined() {
 
 #[test]
 fn the_table_has_every_broker_and_its_periods() {
-    let html = draw(&incident(100, 2), LeadershipLayout::Card).html;
+    let html = draw(&incident(100, 2), LeadershipLayout::Card).html.into_string();
     assert_eq!(html.matches("data-broker=").count(), 100);
     assert!(html.contains("Over 1.3 times the even share from 01:00 to 02:00."), "{html}");
 }
@@ -182,6 +189,7 @@ fn names_and_markers_stay_text() {
         vec![Marker { place, label: text.to_owned(), is_change: true, is_trigger: false }];
     for layout in LAYOUTS {
         let DrawnLeadership { html, svg, .. } = draw(&chart, layout);
+        let (html, svg) = (html.as_str(), svg.as_str());
         assert!(html.contains(">&lt;b&gt;&quot;{c}&amp;</text>"), "{html}");
         assert!(!html.contains("<b>") && !svg.contains("<b>"), "{html}");
     }
@@ -191,7 +199,7 @@ fn names_and_markers_stay_text() {
 fn a_long_name_keeps_its_end() {
     let mut chart = incident(4, 2);
     chart.brokers[2].name = format!("{}-broker-12", "production".repeat(9));
-    let html = draw(&chart, LeadershipLayout::Card).html;
+    let html = draw(&chart, LeadershipLayout::Card).html.into_string();
     assert_eq!(html.matches("oker-12</text>").count(), html.matches("role=\"img\"").count());
 }
 
@@ -200,6 +208,7 @@ fn a_hidden_broker_is_not_named_but_counts_towards_the_even_share() {
     let mut chart = incident(5, 1);
     chart.brokers[4].is_hidden = true;
     let DrawnLeadership { html, svg, .. } = draw(&chart, LeadershipLayout::Figure);
+    let (html, svg) = (html.as_str(), svg.as_str());
     assert!(!html.contains("b4") && !svg.contains("b4"), "{html}");
     assert!(svg.contains("Even share 125"), "{svg}");
 }

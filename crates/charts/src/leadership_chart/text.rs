@@ -1,7 +1,7 @@
 //! Measures and sets one line of text in SVG.
 
 use crate::inline::axis;
-use ledger::text::escape_html;
+use safe_html::{Html, format_html};
 
 /// The size for which [`axis::measure`] estimates, in pixels.
 const MEASURED_FONT: f64 = 12.0;
@@ -48,34 +48,33 @@ impl Pen {
     }
 
     /// `middle` is the height of the middle of its digits.
-    pub fn write(self, text: &str, left: f64, middle: f64) -> String {
+    pub fn write(self, text: &str, left: f64, middle: f64) -> Html {
         self.write_anchored(text, "start", left, middle)
     }
 
-    pub fn write_centred(self, text: &str, centre: f64, middle: f64) -> String {
+    pub fn write_centred(self, text: &str, centre: f64, middle: f64) -> Html {
         self.write_anchored(text, "middle", centre, middle)
     }
 
-    pub fn write_up_to(self, text: &str, right: f64, middle: f64) -> String {
+    pub fn write_up_to(self, text: &str, right: f64, middle: f64) -> Html {
         self.write_anchored(text, "end", right, middle)
     }
 
-    fn write_anchored(self, text: &str, anchor: &str, x: f64, middle: f64) -> String {
+    fn write_anchored(self, text: &str, anchor: &str, x: f64, middle: f64) -> Html {
         if text.is_empty() {
-            return String::new();
+            return Html::default();
         }
         let Self { font, colour, is_bold } = self;
-        let weight = if is_bold { " font-weight=\"600\"" } else { "" };
-        format!(
+        let weight = if is_bold { format_html!(" font-weight=\"600\"") } else { Html::default() };
+        format_html!(
             "<text x=\"{x:.1}\" y=\"{:.1}\" font-size=\"{font:.1}\" text-anchor=\"{anchor}\" \
-             fill=\"{colour}\"{weight}>{}</text>",
-            middle + 0.36 * font,
-            escape_html(text)
+             fill=\"{colour}\"{weight}>{text}</text>",
+            middle + 0.36 * font
         )
     }
 }
 
 /// Gives shapes a tooltip.
-pub(super) fn add_title(shapes: &str, title: &str) -> String {
-    format!("<g><title>{}</title>{shapes}</g>", escape_html(title))
+pub(super) fn add_title(shapes: &Html, title: &str) -> Html {
+    format_html!("<g><title>{title}</title>{shapes}</g>")
 }

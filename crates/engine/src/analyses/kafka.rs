@@ -152,7 +152,7 @@ impl Kafka for Engine {
             _ => LeadershipLayout::Card,
         };
         let drawing = self.0.renderer.draw_leadership(&chart, layout).await.map_err(failed)?;
-        drawn.html = drawing.html;
+        drawn.html = drawing.html.into_string();
         drawn.lanes_percent = drawing.lanes_percent;
         Ok(drawn)
     }

@@ -4,7 +4,8 @@
 //! One lazily started thread renders charts in order. Recent results are cached.
 
 use charts::SizedOption;
-use ledger::text::escape_html;
+use safe_html::{Html, format_html};
+
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
 use rquickjs::{CatchResultExt, Context, Function, Runtime};
@@ -258,16 +259,13 @@ pub fn add_title_and_caption(
     };
     let typeset = |texts: &[&str], from: f64, weight: u16, char_width: f64| {
         let mut y = from;
-        let mut markup = String::new();
+        let mut markup = Html::default();
         for line in texts.iter().flat_map(|text| wrap_text(text, width / char_width)) {
             y += LINE_HEIGHT;
-            let attributes = format!(
-                "font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--text)\""
+            markup += format_html!(
+                "<text x=\"8\" y=\"{y}\" font-size=\"12\" font-weight=\"{weight}\" \
+                 font-family=\"sans-serif\" fill=\"var(--text)\">{line}</text>"
             );
-            markup.push_str(&format!(
-                "<text x=\"8\" y=\"{y}\" {attributes}>{}</text>",
-                escape_html(&line)
-            ));
         }
         (markup, y)
     };
@@ -275,11 +273,10 @@ pub fn add_title_and_caption(
     let top = if title.is_empty() { 0.0 } else { top + LINE_HEIGHT / 2.0 };
     let (below, end) = typeset(&[description, source], top + height, 400, 6.5);
     let total_height = end + 0.6 * LINE_HEIGHT;
-    let drawing = drawing.replacen("<svg ", &format!("<svg y=\"{top}\" "), 1);
-    format!(
+    let drawing = Html::trust(drawing.replacen("<svg ", &format!("<svg y=\"{top}\" "), 1));
+    format_html!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{total_height}\" viewBox=\"0 0 {width} {total_height}\">\
-        <rect width=\"100%\" height=\"100%\" fill=\"var(--surface)\"/>{above}{drawing}{below}</svg>"
-    )
+        <rect width=\"100%\" height=\"100%\" fill=\"var(--surface)\"/>{above}{drawing}{below}</svg>").into_string()
 }
 
 fn wrap_text(text: &str, max_chars: f64) -> Vec<String> {

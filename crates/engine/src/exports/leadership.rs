@@ -87,7 +87,7 @@ impl Engine {
             let lanes = chart.window.filter(|_| request.part == "history");
             chart.window = lanes.map(|whole| to_window(request.from, request.to).unwrap_or(whole));
             let drawing = self.0.renderer.draw_leadership(&chart, LeadershipLayout::Figure).await;
-            let svg = drawing.map_err(failed)?.svg;
+            let svg = drawing.map_err(failed)?.svg.into_string();
             return Ok(match caption {
                 Some(Caption { title, source }) => add_title_and_caption(&svg, &title, "", &source),
                 None => svg,

@@ -50,14 +50,15 @@ mod tests {
         let count = |element: &str, fill: &str| {
             figure
                 .svg
+                .as_str()
                 .lines()
                 .filter(|line| line.starts_with(element) && line.contains(fill))
                 .count()
         };
         let over = "fill=\"var(--share-over)\"";
         let shapes = [count("<polygon", over), count("<path", over), count("<polygon", "url(#")];
-        assert_eq!(shapes, [1, 1, 1], "{}", figure.svg);
-        assert!(KNOWN_MARKUP.is_match(&figure.svg), "{}", figure.svg);
-        assert!(KNOWN_MARKUP.is_match(&figure.html), "{}", figure.html);
+        assert_eq!(shapes, [1, 1, 1], "{}", figure.svg.as_str());
+        assert!(KNOWN_MARKUP.is_match(figure.svg.as_str()), "{}", figure.svg.as_str());
+        assert!(KNOWN_MARKUP.is_match(figure.html.as_str()), "{}", figure.html.as_str());
     }
 }

@@ -9,8 +9,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use ledger::post_mortem::Block;
 use ledger::post_mortem::report::Content;
 use ledger::proof::{Proof, ProofContent};
-use ledger::text::escape_html;
 use regex::Regex;
+use safe_html::{Html, format_html};
 use std::sync::LazyLock;
 
 /// None of these elements and attributes can run code, link or animate. Stored versions need them all,
@@ -23,8 +23,6 @@ const ATTRIBUTES: &str = "aria-hidden|class|clip-path|cx|cy|d|data-axis|dx|dy|fi
 /// A value has no escapes, and only these functions, so it cannot refer to another file.
 const VALUE: &str = r"(?:[-0-9A-Za-z #%.,/)]|(?:translate|var)\(|url\(#)*";
 const NAMESPACE: &str = r#"xmlns="http://www.w3.org/2000/svg""#;
-/// An image is scaled to fit this box, which is as wide as a chart's file.
-const IMAGE_BOX: &str = r#"width="720" height="360" viewBox="0 0 720 360""#;
 
 /// Every `<` must start a known tag, written exactly as Inquest writes it. That leaves no comment,
 /// declaration or unusual quoting, which the parsers of HTML and XML could read differently.
@@ -45,7 +43,7 @@ impl VersionContent {
             if let Content::Block(Block::Drawing { svg, .. }) = content
                 && !KNOWN_MARKUP.is_match(svg)
             {
-                *svg = embed_as_image(svg, "Timeline");
+                *svg = embed_as_image(svg, "Timeline").into_string();
             }
         }
         for answer in &mut self.proofs {
@@ -58,29 +56,30 @@ fn isolate_charts(proof: &mut Proof) {
     proof.further.iter_mut().for_each(isolate_charts);
     let ProofContent::Chart(chart) = &mut proof.content else { return };
     if !KNOWN_MARKUP.is_match(&chart.html) {
-        chart.html = if chart.svg.is_empty() {
-            format!("<p class=\"proof-note\">{}</p>", escape_html(&chart.description))
+        let markup = if chart.svg.is_empty() {
+            format_html!("<p class=\"proof-note\">{}</p>", chart.description)
         } else {
             let image = embed_as_image(&chart.svg, &chart.description);
-            format!("<div class=\"figure-drawing\">{image}</div>")
+            format_html!("<div class=\"figure-drawing\">{image}</div>")
         };
+        chart.html = markup.into_string();
     }
     if !KNOWN_MARKUP.is_match(&chart.svg) {
-        chart.svg = embed_as_image(&chart.svg, &chart.description);
+        chart.svg = embed_as_image(&chart.svg, &chart.description).into_string();
     }
 }
 
-/// Returns an SVG element that works both in a page and as a file.
-fn embed_as_image(svg: &str, description: &str) -> String {
+/// Returns an SVG element that works both in a page and as a file. It is as wide as a chart's file.
+fn embed_as_image(svg: &str, description: &str) -> Html {
     let mut file = to_standalone_svg(svg);
     // The timeline is drawn for a page, where it needs no namespace.
     if !file.contains(NAMESPACE) {
         file = file.replacen("<svg ", &format!("<svg {NAMESPACE} "), 1);
     }
-    format!(
-        "<svg {NAMESPACE} {IMAGE_BOX} role=\"img\" aria-label=\"{}\">\
+    format_html!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"720\" height=\"360\" viewBox=\"0 0 720 360\" \
+         role=\"img\" aria-label=\"{description}\">\
          <image width=\"100%\" height=\"100%\" href=\"data:image/svg+xml;base64,{}\"/></svg>",
-        escape_html(description),
         BASE64_STANDARD.encode(file)
     )
 }
@@ -88,6 +87,7 @@ fn embed_as_image(svg: &str, description: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use safe_html::escape_html;
 
     #[test]
     fn a_label_may_hold_any_escaped_text() {

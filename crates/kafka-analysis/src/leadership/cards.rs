@@ -47,7 +47,7 @@ pub(super) async fn build_card(
         if is_history { view.analysis.history_card() } else { Some(view.analysis.overview_card()) };
     let Some(mut card) = card else { return (None, String::new()) };
     match context.draw_leadership(&view.analysis.to_chart(), LeadershipLayout::Card).await {
-        Ok(drawing) => card.html = drawing.html,
+        Ok(drawing) => card.html = drawing.html.into_string(),
         Err(error) => return (None, error.to_string()),
     }
     if let Some(title) = store.state().title(card.links.pin.evidence) {

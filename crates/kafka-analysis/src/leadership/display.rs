@@ -97,7 +97,8 @@ async fn draw_page(
         let chart = analysis.to_chart();
         (display.headline, display.caveats) = write_banner(analysis, notices);
         display.has_lanes = chart.window.is_some();
-        display.chart = context.draw_leadership(&chart, LeadershipLayout::Page).await?.html;
+        display.chart =
+            context.draw_leadership(&chart, LeadershipLayout::Page).await?.html.into_string();
     }
     display.caveats.extend(advice);
     Ok(display)

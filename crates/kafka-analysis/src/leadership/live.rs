@@ -30,7 +30,7 @@ pub async fn draw_page_reading(
     let chart = chart_reading(store.state(), &leaders);
     let drawing = context.draw_leadership(&chart, LeadershipLayout::Page).await?;
     let onset = timeline::onset(store.state());
-    store.compute(move || describe_reading(&leaders, onset, drawing.html)).await
+    store.compute(move || describe_reading(&leaders, onset, drawing.html.into_string())).await
 }
 
 /// The chart of a reading, with the incident's actions as markers.

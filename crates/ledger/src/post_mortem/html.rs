@@ -4,17 +4,19 @@ mod report;
 
 pub(super) use report::Editing;
 
+use super::excerpt::draw_excerpt;
 use super::format::{SEVERITY, STATUS, format_severity};
 use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
 use super::report::{Reference, TagTone, tones};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
-    OPEN_POINTS, Section, list_row_ids, render_excerpt,
+    OPEN_POINTS, Section, list_row_ids,
 };
 use crate::id::{AnyId, EvidenceId};
 use crate::text::tokens::{Token, flatten, tokenize};
-use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, printable, write_html};
+use crate::text::{Citation, Prose, Resolver, is_ambiguous, printable, write_html};
 use evidence::display::shorten;
+use safe_html::{Html, format_html};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,18 +42,19 @@ pub fn html_with_attachments(
     let ExportOptions { lint: open_points, charts, .. } = options;
     let article =
         Article { kind: POST_MORTEM, open_points, charts, attachments, incident_url: None }
-            .render(document);
-    let provenance = escape_html(&options.describe_provenance(document));
-    let body = format!("<main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n");
+            .draw(document);
+    let provenance = options.describe_provenance(document);
+    let body =
+        format_html!("<main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n");
     render_file(POST_MORTEM, &document.title, style, &body)
 }
 
 /// `kind` may be empty.
-fn render_file(kind: &str, title: &str, style: &str, body: &str) -> String {
-    let page_style = escape_html(&format_page_style(kind, title));
-    let title = escape_html(title);
-    let title = if kind.is_empty() { title } else { format!("{kind}: {title}") };
-    format!(
+fn render_file(kind: &str, title: &str, style: &str, body: &Html) -> String {
+    let page_style = format_page_style(kind, title);
+    let style = Html::trust(style.to_owned());
+    let title = if kind.is_empty() { title.to_owned() } else { format!("{kind}: {title}") };
+    format_html!(
         "<!DOCTYPE html>\n<html lang=\"en\" style=\"{page_style}\">\n<head>\n\
          <meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -60,6 +63,7 @@ fn render_file(kind: &str, title: &str, style: &str, body: &str) -> String {
          <title>{title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n\
          {body}</body>\n</html>\n"
     )
+    .into_string()
 }
 
 /// Declares the text that the style sheet prints at the foot of each page. All punctuation is
@@ -93,24 +97,28 @@ pub struct Article<'a> {
 
 impl Article<'_> {
     pub fn render(&self, document: &Document) -> String {
+        self.draw(document).into_string()
+    }
+
+    fn draw(&self, document: &Document) -> Html {
         let listed = list_row_ids(&document.sections);
         let mut writer = Writer::new(self.incident_url, &self.attachments.images, listed);
-        let facts: String =
+        let facts: Html =
             document.facts.iter().map(|(name, value)| render_fact(name, value)).collect();
-        let mut out = format!(
+        let mut out = format_html!(
             "<header><p class=\"meta\">{} · All times are UTC</p>\n{}\
              <p class=\"sheet-facts\">{facts}</p></header>\n",
-            escape_html(self.kind),
+            self.kind,
             writer.render_heading(0, "sheet-title", &document.title)
         );
         for section in &document.sections {
             writer.retracted = document.retracted_in(section);
-            out.push_str(&self.render_section(&mut writer, section));
+            out += self.render_section(&mut writer, section);
         }
-        out + &writer.render_open_points(self.open_points, "sheet-heading")
+        out + writer.render_open_points(self.open_points, "sheet-heading")
     }
 
-    fn render_section(&self, writer: &mut Writer<'_>, section: &Section) -> String {
+    fn render_section(&self, writer: &mut Writer<'_>, section: &Section) -> Html {
         let class = match section.anchor.as_str() {
             KEY_FIGURES | LEAD_CHART => "sr-only",
             APPENDIX => "sheet-title",
@@ -124,14 +132,14 @@ impl Article<'_> {
             Block::Chart { of, caption } => writer.render_figure(&self.render_chart(*of), caption),
             _ => writer.render_block(&section.heading, block),
         };
-        let blocks: String = section.blocks.iter().map(render_block).collect();
-        format!("<section id=\"{}\">\n{heading}{blocks}</section>\n", escape_html(&section.anchor))
+        let blocks: Html = section.blocks.iter().map(render_block).collect();
+        format_html!("<section id=\"{}\">\n{heading}{blocks}</section>\n", section.anchor)
     }
 
-    fn render_chart(&self, of: AnyId) -> String {
+    fn render_chart(&self, of: AnyId) -> Html {
         match self.attachments.excerpts.get(&of) {
-            Some(text) => render_excerpt(text),
-            None => self.charts.get(&of).map(ToString::to_string).unwrap_or_default(),
+            Some(text) => draw_excerpt(text),
+            None => Html::trust(self.charts.get(&of).map(ToString::to_string).unwrap_or_default()),
         }
     }
 }
@@ -148,10 +156,9 @@ fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
     }
 }
 
-fn render_fact(name: &str, value: &str) -> String {
+fn render_fact(name: &str, value: &str) -> Html {
     let Some(tone) = find_fact_tone(name, value) else {
-        let text = escape_html(&format!("{name}: {value}"));
-        return format!("<span class=\"meta\">{text}</span>\n");
+        return format_html!("<span class=\"meta\">{name}: {value}</span>\n");
     };
     let class = match tone {
         TagTone::Bad => "danger",
@@ -160,7 +167,7 @@ fn render_fact(name: &str, value: &str) -> String {
         TagTone::Neutral => "neutral",
     };
     let solid = if name == SEVERITY && tone != TagTone::Neutral { "solid " } else { "" };
-    format!("<span class=\"badge {solid}{class}\">{}</span>\n", escape_html(value))
+    format_html!("<span class=\"badge {solid}{class}\">{value}</span>\n")
 }
 
 /// Renders the texts and blocks that documents and reports have in common.
@@ -191,71 +198,75 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn render_heading(&self, depth: u8, class: &str, text: &str) -> String {
-        self.wrap_heading(depth, class, &escape_html(text))
+    fn render_heading(&self, depth: u8, class: &str, text: &str) -> Html {
+        self.wrap_heading(depth, class, &Html::from(text))
     }
 
-    fn wrap_heading(&self, depth: u8, class: &str, markup: &str) -> String {
+    fn wrap_heading(&self, depth: u8, class: &str, markup: &Html) -> Html {
         let level = 1 + depth + u8::from(self.incident_url.is_some());
-        format!("<h{level} class=\"{class}\">{markup}</h{level}>\n")
+        format_html!("<h{level} class=\"{class}\">{markup}</h{level}>\n")
     }
 
-    fn render_open_points(&self, points: &[String], heading_class: &str) -> String {
+    fn render_open_points(&self, points: &[String], heading_class: &str) -> Html {
         if points.is_empty() {
-            return String::new();
+            return Html::default();
         }
-        let points: Vec<String> = points.iter().map(|point| escape_html(point)).collect();
-        format!(
-            "<section id=\"open-points\">{}<ul><li>{}</li></ul></section>\n",
+        let points = points.iter().map(|point| format_html!("<li>{point}</li>"));
+        format_html!(
+            "<section id=\"open-points\">{}<ul>{}</ul></section>\n",
             self.render_heading(1, heading_class, OPEN_POINTS),
-            points.join("</li>\n<li>")
+            Html::join(points, "\n")
         )
     }
 
     /// A chart is drawn by the caller, and is only its caption here.
-    fn render_block(&mut self, section_heading: &str, block: &Block) -> String {
+    fn render_block(&mut self, section_heading: &str, block: &Block) -> Html {
         match block {
             Block::Heading(text) => self.render_heading(2, "sheet-subheading", text),
             Block::Prose(text) => {
                 let text = self.render_tokens(tokenize(&text.0), None);
-                format!("<div class=\"markdown\">{text}</div>\n")
+                format_html!("<div class=\"markdown\">{text}</div>\n")
             }
             Block::Table { columns, rows } => self.render_table(section_heading, columns, rows),
-            Block::Drawing { svg, caption } => self.render_figure(svg, caption),
-            Block::Chart { caption, .. } => self.render_figure("", caption),
+            Block::Drawing { svg, caption } => {
+                self.render_figure(&Html::trust(svg.clone()), caption)
+            }
+            Block::Chart { caption, .. } => self.render_figure(&Html::default(), caption),
         }
     }
 
-    fn render_inline(&self, text: &Prose) -> String {
+    fn render_inline(&self, text: &Prose) -> Html {
         self.render_tokens(flatten(tokenize(&text.0)), None)
     }
 
     /// `shown` is the evidence of a proof beneath the text.
-    fn render_tokens(&self, tokens: Vec<Token>, shown: Option<EvidenceId>) -> String {
+    fn render_tokens(&self, tokens: Vec<Token>, shown: Option<EvidenceId>) -> Html {
         let Some(numbering) = self.numbering else { return write_html(&tokens, self) };
         let cite = |ids: &[EvidenceId]| self.render_references(ids);
         write_html(&mark_doubts(numbering.replace_citations(tokens, shown, "\u{a0}", cite)), self)
     }
 
     /// Links such as `[4, 7]`. Empty if none of the evidence has a number.
-    fn render_references(&self, ids: &[EvidenceId]) -> String {
+    fn render_references(&self, ids: &[EvidenceId]) -> Html {
         let link = |number: usize, reference: &Reference| {
             let id = reference.evidence.into();
-            let title = escape_html(&reference.title);
+            let title = &reference.title;
             let warning = self.warn_if_retracted(id);
-            format!("<a {} title=\"{title}\">{number}</a>{warning}", self.link_to(id))
+            format_html!("<a {} title=\"{title}\">{number}</a>{warning}", self.link_to(id))
         };
         match self.numbering.map(|numbering| numbering.join(ids, self.retracted, link)) {
-            Some(links) if !links.is_empty() => format!("<span class=\"ref\">[{links}]</span>"),
-            _ => String::new(),
+            Some(links) if !links.is_empty() => {
+                format_html!("<span class=\"ref\">[{links}]</span>")
+            }
+            _ => Html::default(),
         }
     }
 
     /// The attributes of a link to an item on a page of Inquest, or to its row in a file.
-    fn link_to(&self, id: AnyId) -> String {
+    fn link_to(&self, id: AnyId) -> Html {
         match self.incident_url {
-            Some(url) => format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(url)),
-            None => format!("href=\"#{id}\""),
+            Some(url) => format_html!("data-item=\"{id}\" href=\"{url}/{id}\""),
+            None => format_html!("href=\"#{id}\""),
         }
     }
 
@@ -263,64 +274,72 @@ impl<'a> Writer<'a> {
         if self.retracted.contains(&id) { " (retracted)" } else { "" }
     }
 
-    fn render_figure(&self, content: &str, caption: &Prose) -> String {
+    fn render_figure(&self, content: &Html, caption: &Prose) -> Html {
         let caption = self.render_inline(caption);
-        format!("<figure>\n{content}\n<figcaption>{caption}</figcaption>\n</figure>\n")
+        format_html!("<figure>\n{content}\n<figcaption>{caption}</figcaption>\n</figure>\n")
     }
 
     /// Takes the label and the value of each figure.
     fn render_key_figures<'b>(
         &self,
         figures: impl Iterator<Item = (&'b Prose, &'b Prose)>,
-    ) -> String {
+    ) -> Html {
         let figures = figures.map(|(label, value)| {
             let [label, value] = [label, value].map(|text| self.render_inline(text));
-            format!("<div><dt>{label}</dt><dd>{value}</dd></div>\n")
+            format_html!("<div><dt>{label}</dt><dd>{value}</dd></div>\n")
         });
-        format!("<dl class=\"key-figures\">{}</dl>\n", figures.collect::<String>())
+        format_html!("<dl class=\"key-figures\">{}</dl>\n", figures.collect::<Html>())
     }
 
-    fn render_table(&mut self, label: &str, columns: &[String], rows: &[Vec<Prose>]) -> String {
+    fn render_table(&mut self, label: &str, columns: &[String], rows: &[Vec<Prose>]) -> Html {
         // On a page, an ID opens its item. In a file, it is the key by which a reader finds the row.
         let has_marks = self.opens_items()
             && columns.len() > 1
             && rows.iter().all(|row| find_row_id(row).is_some());
-        let head: Vec<String> = columns
+        let head: Html = columns
             .iter()
             .skip(usize::from(has_marks))
-            .map(|name| format!("<th scope=\"col\">{}</th>", escape_html(name)))
+            .map(|name| format_html!("<th scope=\"col\">{name}</th>"))
             .collect();
-        let body: String = rows.iter().map(|row| self.render_row(row, has_marks)).collect();
-        format!(
-            "<div class=\"sheet-table\" tabindex=\"0\" role=\"group\" aria-label=\"{}\">\
-             <table><thead><tr>{}</tr></thead>\n<tbody>\n{body}</tbody></table></div>\n",
-            escape_html(label),
-            head.concat()
+        let body: Html = rows.iter().map(|row| self.render_row(row, has_marks)).collect();
+        format_html!(
+            "<div class=\"sheet-table\" tabindex=\"0\" role=\"group\" aria-label=\"{label}\">\
+             <table><thead><tr>{head}</tr></thead>\n<tbody>\n{body}</tbody></table></div>\n"
         )
     }
 
     /// The first row that starts with an ID is the link target for that ID. With `has_mark`, the ID
     /// follows the row's longest text instead of having a column.
-    fn render_row(&mut self, row: &[Prose], has_mark: bool) -> String {
+    fn render_row(&mut self, row: &[Prose], has_mark: bool) -> Html {
         let id = find_row_id(row);
         let mut out = match id {
-            Some(id) if self.anchored.insert(id) => format!("<tr id=\"{id}\">"),
-            _ => "<tr>".to_owned(),
+            Some(id) if self.anchored.insert(id) => format_html!("<tr id=\"{id}\">"),
+            _ => format_html!("<tr>"),
         };
-        let citation = id.map(|id| self.render_citation(Citation { id, line: None }));
+        let citation = id.map(|id| self.draw_citation(Citation { id, line: None }));
         let (header, mark) = if has_mark { (None, citation) } else { (citation, None) };
-        out.extend(header.map(|header| format!("<th scope=\"row\">{header}</th>")));
+        out.extend(header.map(|header| format_html!("<th scope=\"row\">{header}</th>")));
         let cells = || row.iter().enumerate().skip(usize::from(id.is_some()));
         let longest = cells().max_by_key(|(_, cell)| cell.0.len()).map(|(index, _)| index);
         for (index, cell) in cells() {
             let class = if cell.0.chars().count() <= MAX_NOWRAP_CHARS { " short" } else { "" };
             let mut text = self.render_inline(cell);
             if let Some(mark) = mark.as_ref().filter(|_| Some(index) == longest) {
-                text = format!("{text} {mark}");
+                text = format_html!("{text} {mark}");
             }
-            out.push_str(&format!("<td class=\"markdown{class}\">{text}</td>"));
+            out += format_html!("<td class=\"markdown{class}\">{text}</td>");
         }
-        out + "</tr>\n"
+        out + format_html!("</tr>\n")
+    }
+
+    fn draw_citation(&self, citation: Citation) -> Html {
+        let id = citation.id;
+        let warning = self.warn_if_retracted(id);
+        if self.listed.contains(&id) || (self.opens_items() && !is_ambiguous(id)) {
+            format_html!("<a class=\"chip\" {}>{citation}</a>{warning}", self.link_to(id))
+        } else {
+            format_html!("{citation}{warning}")
+        }
     }
 
     /// In a report, an ID without a row is one that the audience cannot open.
@@ -335,13 +354,7 @@ fn find_row_id(row: &[Prose]) -> Option<AnyId> {
 
 impl Resolver for Writer<'_> {
     fn render_citation(&self, citation: Citation) -> String {
-        let id = citation.id;
-        let warning = self.warn_if_retracted(id);
-        if self.listed.contains(&id) || (self.opens_items() && !is_ambiguous(id)) {
-            format!("<a class=\"chip\" {}>{citation}</a>{warning}", self.link_to(id))
-        } else {
-            format!("{citation}{warning}")
-        }
+        self.draw_citation(citation).into_string()
     }
 
     fn image_url(&self, id: EvidenceId) -> Option<String> {
@@ -355,7 +368,7 @@ impl Resolver for Writer<'_> {
     fn render_image_source(&self, id: EvidenceId) -> String {
         let reference = self.render_references(&[id]);
         match AnyId::from(id) {
-            _ if !reference.is_empty() => reference,
+            _ if !reference.is_empty() => reference.into_string(),
             id if self.listed.contains(&id) => self.render_citation(Citation { id, line: None }),
             id if self.retracted.contains(&id) => "(retracted)".to_owned(),
             _ => String::new(),
@@ -408,7 +421,10 @@ mod tests {
             ("Closed", "neutral"),
         ];
         for (state, tone) in tones {
-            assert!(render_fact(STATUS, state).contains(&format!("\"badge {tone}\"")), "{state}");
+            assert!(
+                render_fact(STATUS, state).as_str().contains(&format!("\"badge {tone}\"")),
+                "{state}"
+            );
         }
     }
 
@@ -418,7 +434,7 @@ mod tests {
         let row = ["F-7", "The disk is full.", "10:00"].map(|cell| Prose(cell.to_owned()));
         let images = ImageUrls::default();
         let mut writer = Writer::new(Some("/i/outage"), &images, BTreeSet::new());
-        let out = writer.render_table("News", &columns, &[row.to_vec()]);
+        let out = writer.render_table("News", &columns, &[row.to_vec()]).into_string();
         assert!(!out.contains(">ID<") && !out.contains("scope=\"row\""), "{out}");
         assert!(out.contains("The disk is full. <a class=\"chip\" data-item=\"F-7\""), "{out}");
     }

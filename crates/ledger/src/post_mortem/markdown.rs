@@ -129,7 +129,7 @@ impl<'a> Writer<'a> {
         let mut tokens = self.numbering.replace_citations(tokens, shown, " ", cite);
         for index in 1..tokens.len() {
             // `[4](…)` would be a link, and `[4]: …` the definition of one.
-            if let Some([Token::Rendered(numbers), Token::Text(next)]) =
+            if let Some([Token::Markdown(numbers), Token::Text(next)]) =
                 tokens.get_mut(index - 1..=index)
                 && next.starts_with(['(', ':'])
             {

@@ -5,7 +5,7 @@ use super::{
     CodeLine, CodeLineKind, Interval, LogEntry, MAX_STEP_HEIGHT, Proof, ProofContent, SpanMark,
     SpanRow, TableProof, TableRow,
 };
-use crate::text::escape_html;
+use safe_html::{Html, format_html};
 
 /// The share of a span's track that one character of a label needs on paper, in percent.
 const PERCENT_PER_LETTER: f64 = 2.4;
@@ -20,12 +20,12 @@ const MAX_ROW_CHARS: usize = 72;
 /// What surrounds the content of a proof.
 pub(crate) struct Frame<'a> {
     pub class: &'a str,
-    /// Markup before the title.
-    pub tags: &'a str,
-    /// Plain text after the title.
+    /// Before the title.
+    pub tags: &'a Html,
+    /// After the title.
     pub detail: &'a str,
-    /// Markup at the end of the caption.
-    pub citation: &'a str,
+    /// At the end of the caption.
+    pub citation: &'a Html,
     /// Set on a page of Inquest.
     pub incident_url: Option<&'a str>,
     pub image_url: Option<&'a str>,
@@ -38,42 +38,43 @@ impl Proof {
         let link = self.link_to_evidence(incident_url);
         self.render_in(&Frame {
             class: "proof",
-            tags: "",
+            tags: &Html::default(),
             detail: &self.detail,
-            citation: &format!("<a class=\"chip\" {link}>{id}</a>"),
+            citation: &format_html!("<a class=\"chip\" {link}>{id}</a>"),
             incident_url: Some(incident_url),
             image_url,
         })
+        .into_string()
     }
 
     /// The figures that a report would have beneath the claim, without links.
     pub fn to_preview_html(&self, incident_url: &str) -> String {
         let fitted = self.fit(MAX_STEP_HEIGHT);
         let render = |part: &Self| part.render_without_links(incident_url);
-        let mut html: String = fitted.shown.iter().map(render).collect();
+        let mut html: Html = fitted.shown.iter().map(render).collect();
         if self.content == ProofContent::NoMatchingLines {
-            html.push_str(
+            html += format_html!(
                 "<p class=\"meta\">No line matches these words. Cite the lines that show them.</p>",
             );
         }
         if !fitted.continued.is_empty() {
-            html.push_str("<p class=\"meta\">It continues in the appendix.</p>");
+            html += format_html!("<p class=\"meta\">It continues in the appendix.</p>");
         }
-        html
+        html.into_string()
     }
 
     /// All parts of a figure at full length, without links.
     pub fn to_figure_html(&self, incident_url: &str) -> String {
         let parts = [self].into_iter().chain(&self.further);
-        parts.map(|part| part.render_without_links(incident_url)).collect()
+        parts.map(|part| part.render_without_links(incident_url)).collect::<Html>().into_string()
     }
 
-    fn render_without_links(&self, incident_url: &str) -> String {
+    fn render_without_links(&self, incident_url: &str) -> Html {
         self.render_in(&Frame {
             class: "proof",
-            tags: "",
+            tags: &Html::default(),
             detail: &self.describe(),
-            citation: "",
+            citation: &Html::default(),
             incident_url: None,
             image_url: Some(&format!("{incident_url}/{}/raw", self.evidence)),
         })
@@ -82,25 +83,27 @@ impl Proof {
     /// A figure of one line: the most telling line of the content, or else the title. The markup of
     /// a chart must be a sparkline.
     pub fn to_line_html(&self) -> String {
-        let title = escape_html(&self.title);
+        let title = &self.title;
         let content = match (&self.content, self.find_key_line()) {
             (ProofContent::Chart(chart), _) => {
-                format!(
+                format_html!(
                     "{}<figcaption>{}</figcaption>",
-                    chart.html,
+                    Html::trust(chart.html.clone()),
                     self.render_title(&self.detail)
                 )
             }
             (_, Some(line)) => {
-                format!("<code title=\"{title}\">{}</code>", escape_html(line.trim()))
+                format_html!("<code title=\"{title}\">{}</code>", line.trim())
             }
-            (_, None) => format!("<figcaption>{}</figcaption>", self.render_title(&self.detail)),
+            (_, None) => {
+                format_html!("<figcaption>{}</figcaption>", self.render_title(&self.detail))
+            }
         };
-        format!("<figure class=\"proof proof-line\">{content}</figure>")
+        format_html!("<figure class=\"proof proof-line\">{content}</figure>").into_string()
     }
 
-    pub(crate) fn render_in(&self, frame: &Frame<'_>) -> String {
-        let Frame { class, tags, citation, .. } = frame;
+    pub(crate) fn render_in(&self, frame: &Frame<'_>) -> Html {
+        let Frame { class, tags, citation, .. } = *frame;
         let is_reported = matches!(self.content, ProofContent::Reported(_));
         // The copy as rich text makes a link of this, because some editors drop its pictures.
         let address = match (&self.content, frame.incident_url) {
@@ -108,15 +111,11 @@ impl Proof {
                 ProofContent::Chart(_) | ProofContent::Trace(_) | ProofContent::Picture,
                 Some(url),
             ) => {
-                format!(
-                    "<span hidden data-evidence=\"{}/{}\"></span>",
-                    escape_html(url),
-                    self.evidence
-                )
+                format_html!("<span hidden data-evidence=\"{url}/{}\"></span>", self.evidence)
             }
-            _ => String::new(),
+            _ => Html::default(),
         };
-        format!(
+        format_html!(
             "<figure class=\"{class}{}\"><figcaption><span>{tags}{}</span>{citation}</figcaption>\
              {}{address}</figure>\n",
             if is_reported { " proof-reported" } else { "" },
@@ -125,47 +124,44 @@ impl Proof {
         )
     }
 
-    fn render_title(&self, detail: &str) -> String {
-        let title = format!("<b>{}</b>", escape_html(&self.title));
+    fn render_title(&self, detail: &str) -> Html {
+        let title = format_html!("<b>{}</b>", self.title);
         if detail.is_empty() {
             return title;
         }
-        format!("{title} <span class=\"meta\">{}</span>", escape_html(detail))
+        format_html!("{title} <span class=\"meta\">{detail}</span>")
     }
 
-    fn link_to_evidence(&self, incident_url: &str) -> String {
+    fn link_to_evidence(&self, incident_url: &str) -> Html {
         let id = self.evidence;
-        format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(incident_url))
+        format_html!("data-item=\"{id}\" href=\"{incident_url}/{id}\"")
     }
 
-    fn render_content(&self, frame: &Frame<'_>) -> String {
+    fn render_content(&self, frame: &Frame<'_>) -> Html {
         match &self.content {
-            ProofContent::Chart(chart) => chart.html.clone(),
+            ProofContent::Chart(chart) => Html::trust(chart.html.clone()),
             ProofContent::Code(lines) => render_code(lines),
             ProofContent::Log(entries) => entries.iter().map(render_log_entry).collect(),
             ProofContent::Trace(spans) => render_trace(spans),
             ProofContent::Table(table) => render_table(table),
             ProofContent::Reported(lines) => {
-                format!("<blockquote>“{}”</blockquote>", escape_html(lines.join("\n").trim()))
+                format_html!("<blockquote>“{}”</blockquote>", lines.join("\n").trim())
             }
-            ProofContent::Picture => frame.image_url.map_or_else(String::new, |url| {
-                format!("<img src=\"{}\" alt=\"{}\">", escape_html(url), escape_html(&self.title))
+            ProofContent::Picture => frame.image_url.map_or_else(Html::default, |url| {
+                format_html!("<img src=\"{url}\" alt=\"{}\">", self.title)
             }),
-            ProofContent::Outcome => String::new(),
-            ProofContent::NoMatchingLines => frame.incident_url.map_or_else(String::new, |url| {
-                format!(
+            ProofContent::Outcome => Html::default(),
+            ProofContent::NoMatchingLines => frame.incident_url.map_or_else(Html::default, |url| {
+                format_html!(
                     "<p class=\"proof-note screen-only\">No line matches this statement. \
                      <a {}>Pick the lines that show it</a></p>",
                     self.link_to_evidence(url)
                 )
             }),
             ProofContent::Unavailable(_) => {
-                format!(
-                    "<p class=\"proof-note is-unavailable\">{}</p>",
-                    escape_html(&self.to_text())
-                )
+                format_html!("<p class=\"proof-note is-unavailable\">{}</p>", self.to_text())
             }
-            ProofContent::Unreadable => format!("<p class=\"proof-note\">{UNREADABLE}</p>"),
+            ProofContent::Unreadable => format_html!("<p class=\"proof-note\">{UNREADABLE}</p>"),
         }
     }
 
@@ -202,7 +198,7 @@ fn find_replacement<'a>(lines: &'a [CodeLine], removed: &CodeLine) -> Option<&'a
     })
 }
 
-fn render_code(lines: &[CodeLine]) -> String {
+fn render_code(lines: &[CodeLine]) -> Html {
     let is_code = |line: &&CodeLine| {
         !matches!(line.kind, CodeLineKind::Gap | CodeLineKind::FileName)
             && !line.text.trim().is_empty()
@@ -210,43 +206,40 @@ fn render_code(lines: &[CodeLine]) -> String {
     let measure_indent =
         |line: &CodeLine| line.text.len() - line.text.trim_start_matches([' ', '\t']).len();
     let indent = lines.iter().filter(is_code).map(measure_indent).min().unwrap_or(0);
-    let rows: String = lines.iter().map(|line| render_code_line(line, indent)).collect();
-    format!("<div class=\"proof-code\">{rows}</div>")
+    let rows: Html = lines.iter().map(|line| render_code_line(line, indent)).collect();
+    format_html!("<div class=\"proof-code\">{rows}</div>")
 }
 
 /// `indent` is the number of bytes of indentation that all lines share.
-fn render_code_line(line: &CodeLine, indent: usize) -> String {
+fn render_code_line(line: &CodeLine, indent: usize) -> Html {
     let class = match line.kind {
-        CodeLineKind::Gap => return "<div class=\"is-gap\"><i>⋮</i></div>".to_owned(),
-        CodeLineKind::FileName => return format!("<p>{}</p>", escape_html(&line.text)),
+        CodeLineKind::Gap => return format_html!("<div class=\"is-gap\"><i>⋮</i></div>"),
+        CodeLineKind::FileName => return format_html!("<p>{}</p>", line.text),
         CodeLineKind::Unchanged => "is-unchanged",
         CodeLineKind::Added => "is-added",
         CodeLineKind::Removed => "is-removed",
     };
-    format!(
+    format_html!(
         "<div class=\"{class}{}\"><i>{}</i><i>{}</i><code>{}</code></div>",
         if line.is_cited { " is-cited" } else { "" },
         line.number.map(|number| number.to_string()).unwrap_or_default(),
         line.sign(),
-        escape_html(line.text.get(indent..).unwrap_or_default())
+        line.text.get(indent..).unwrap_or_default()
     )
 }
 
-fn render_log_entry(entry: &LogEntry) -> String {
-    let head = escape_html(&entry.format_head());
+fn render_log_entry(entry: &LogEntry) -> Html {
+    let head = entry.format_head();
     let Some(exception) = &entry.exception else {
-        return format!("<p class=\"proof-log\"><code>{head}</code></p>");
+        return format_html!("<p class=\"proof-log\"><code>{head}</code></p>");
     };
-    let render_minor = |text: &str| format!("<code class=\"is-minor\">{text}</code>");
-    format!(
+    let render_minor = |text: &str| format_html!("<code class=\"is-minor\">{text}</code>");
+    format_html!(
         "<p class=\"proof-log\">{}<code><b>{}</b>{}</code>{}</p>",
         render_minor(&head),
-        escape_html(&exception.name),
-        escape_html(&exception.format_message()),
-        exception
-            .format_frame()
-            .map(|frame| render_minor(&escape_html(&frame)))
-            .unwrap_or_default()
+        exception.name,
+        exception.format_message(),
+        exception.format_frame().map(|frame| render_minor(&frame)).unwrap_or_default()
     )
 }
 
@@ -265,31 +258,31 @@ impl Bar {
         Self { left, width: (place(interval.end) - left).max(0.0) }
     }
 
-    fn render(&self, class: &str, label: &str) -> String {
+    fn render(&self, class: &str, label: &Html) -> Html {
         let Self { left, width } = self;
-        format!("<i class=\"{class}\" style=\"left:{left:.1}%;width:{width:.1}%\">{label}</i>")
+        format_html!("<i class=\"{class}\" style=\"left:{left:.1}%;width:{width:.1}%\">{label}</i>")
     }
 }
 
-fn render_trace(spans: &[SpanRow]) -> String {
+fn render_trace(spans: &[SpanRow]) -> Html {
     let whole = Interval {
         start: spans.iter().map(|span| span.interval.start).min().unwrap_or(0),
         end: spans.iter().map(|span| span.interval.end).max().unwrap_or(0),
     };
     let render = |span: &SpanRow| {
-        format!(
+        format_html!(
             "<div><span style=\"padding-left:{}px\"><b>{}</b> {}</span>\
              <span class=\"proof-track\">{}{}</span><span>{}</span></div>{}",
             span.depth.min(MAX_SPAN_DEPTH) * PIXELS_PER_LEVEL,
-            escape_html(&span.service),
-            escape_html(&span.operation),
-            Bar::new(span.interval, whole).render("is-span", ""),
-            span.marks.iter().map(|mark| render_mark(mark, whole)).collect::<String>(),
+            span.service,
+            span.operation,
+            Bar::new(span.interval, whole).render("is-span", &Html::default()),
+            span.marks.iter().map(|mark| render_mark(mark, whole)).collect::<Html>(),
             span.format_duration(),
             render_labels_below(span, whole)
         )
     };
-    format!("<div class=\"proof-trace\">{}</div>", spans.iter().map(render).collect::<String>())
+    format_html!("<div class=\"proof-trace\">{}</div>", spans.iter().map(render).collect::<Html>())
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -316,41 +309,46 @@ fn place_label(mark: &SpanMark, whole: Interval) -> LabelPlace {
     }
 }
 
-fn render_labels_below(span: &SpanRow, whole: Interval) -> String {
+fn render_labels_below(span: &SpanRow, whole: Interval) -> Html {
     let below = span.marks.iter().filter(|mark| place_label(mark, whole) == LabelPlace::Below);
-    let render = |mark: &SpanMark| format!("<small>{}</small>", escape_html(&mark.label));
+    let render = |mark: &SpanMark| format_html!("<small>{}</small>", mark.label);
     below.map(render).collect()
 }
 
-fn render_mark(mark: &SpanMark, whole: Interval) -> String {
+fn render_mark(mark: &SpanMark, whole: Interval) -> Html {
     let bar = Bar::new(mark.interval, whole);
-    let label = escape_html(&mark.label);
+    let label = Html::from(&mark.label);
     let label = match place_label(mark, whole) {
         LabelPlace::Inside => label,
-        LabelPlace::Before => format!("<span class=\"is-before\">{label}</span>"),
-        LabelPlace::After => format!("<span class=\"is-after\">{label}</span>"),
-        LabelPlace::Below => String::new(),
+        LabelPlace::Before => format_html!("<span class=\"is-before\">{label}</span>"),
+        LabelPlace::After => format_html!("<span class=\"is-after\">{label}</span>"),
+        LabelPlace::Below => Html::default(),
     };
     bar.render(if mark.is_failure { "is-mark is-failure" } else { "is-mark" }, &label)
 }
 
-fn render_table(table: &TableProof) -> String {
-    let render_cells = |cells: &[String], tag: &str| -> String {
+fn render_table(table: &TableProof) -> Html {
+    let render_cells = |cells: &[String], tag: &str| -> Html {
         let render = |(column, cell): (usize, &String)| {
-            let class = if holds_numbers(table, column) { " class=\"is-number\"" } else { "" };
-            format!("<{tag}{class}>{}</{tag}>", escape_html(cell))
+            let class = if holds_numbers(table, column) {
+                format_html!(" class=\"is-number\"")
+            } else {
+                Html::default()
+            };
+            format_html!("<{tag}{class}>{cell}</{tag}>")
         };
         cells.iter().enumerate().map(render).collect()
     };
     let render_row = |row: &TableRow| {
-        let class = if table.stresses(row) { " class=\"is-cited\"" } else { "" };
-        format!("<tr{class}>{}</tr>", render_cells(&row.cells, "td"))
+        let class =
+            if table.stresses(row) { format_html!(" class=\"is-cited\"") } else { Html::default() };
+        format_html!("<tr{class}>{}</tr>", render_cells(&row.cells, "td"))
     };
-    format!(
+    format_html!(
         "<table class=\"proof-table{}\"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
         if words_fit(table) { " keeps-words" } else { "" },
         render_cells(&table.columns, "th"),
-        table.rows.iter().map(render_row).collect::<String>()
+        table.rows.iter().map(render_row).collect::<Html>()
     )
 }
 
@@ -381,6 +379,7 @@ mod tests {
             let mark = SpanMark::new(Interval { start: 0, end: 20 }, label.to_owned(), true);
             let whole = Interval { start: 0, end: 100 };
             render_trace(&[SpanRow::new(0, "web".into(), "call".into(), whole, true, vec![mark])])
+                .into_string()
         };
         assert!(render("Failed here").contains("\"is-after\">Failed here<"));
         let long = "Failed here. Ended 4.9 s before the callee started";

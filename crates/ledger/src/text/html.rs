@@ -1,9 +1,10 @@
 //! Renders Markdown as HTML in which all user text is escaped.
 
+use super::Citation;
 use super::tokens::{Element, Token, flatten, tokenize};
-use super::{Citation, escape_html};
 use crate::id::EvidenceId;
 use pulldown_cmark::Alignment;
+use safe_html::{Html, format_html};
 
 /// Supplies the parts of a text that differ between a page and an export.
 pub trait Resolver {
@@ -25,42 +26,42 @@ pub trait Resolver {
 }
 
 pub fn to_html(source: &str, resolver: &dyn Resolver) -> String {
-    write_html(&tokenize(source), resolver)
+    write_html(&tokenize(source), resolver).into_string()
 }
 
 /// Renders phrasing content only, which is valid inside a paragraph or heading.
 pub fn to_inline_html(source: &str, resolver: &dyn Resolver) -> String {
-    write_html(&flatten(tokenize(source)), resolver)
+    write_html(&flatten(tokenize(source)), resolver).into_string()
 }
 
-pub(crate) fn write_html(tokens: &[Token], resolver: &dyn Resolver) -> String {
-    let mut out = String::new();
+pub(crate) fn write_html(tokens: &[Token], resolver: &dyn Resolver) -> Html {
+    let mut out = Html::default();
     for token in tokens {
-        out.push_str(&match token {
-            Token::Start(element) => format!("<{}{}>", tag(element), attributes(element)),
-            Token::End(element) => format!("</{}>", tag(element)),
-            Token::Text(text) => escape_html(text),
-            Token::Code(code) => format!("<code>{}</code>", escape_html(code)),
+        out += match token {
+            Token::Start(element) => format_html!("<{}{}>", tag(element), attributes(element)),
+            Token::End(element) => format_html!("</{}>", tag(element)),
+            Token::Text(text) | Token::Markdown(text) => Html::from(text),
+            Token::Code(code) => format_html!("<code>{code}</code>"),
             Token::CodeBlock { code, .. } => {
-                format!("<pre><code>{}</code></pre>", escape_html(code))
+                format_html!("<pre><code>{code}</code></pre>")
             }
-            Token::Citation(citation) => citation.render(resolver),
-            Token::Mention(name) => format!("<span class=\"mention\">{}</span>", escape_html(name)),
+            Token::Citation(citation) => Html::trust(citation.render(resolver)),
+            Token::Mention(name) => format_html!("<span class=\"mention\">{name}</span>"),
             Token::Image { id, alt } => render_image(*id, alt, resolver),
-            Token::LineBreak => "<br>\n".to_owned(),
-            Token::Rule => "<hr>".to_owned(),
-            Token::Rendered(markup) => markup.clone(),
-        });
+            Token::LineBreak => format_html!("<br>\n"),
+            Token::Rule => format_html!("<hr>"),
+            Token::Html(markup) => markup.clone(),
+        };
     }
     out
 }
 
-fn render_image(id: EvidenceId, alt: &str, resolver: &dyn Resolver) -> String {
-    let alt = escape_html(if alt.is_empty() { "Screenshot" } else { alt });
-    let citation = resolver.render_image_source(id);
+fn render_image(id: EvidenceId, alt: &str, resolver: &dyn Resolver) -> Html {
+    let alt = if alt.is_empty() { "Screenshot" } else { alt };
+    let citation = Html::trust(resolver.render_image_source(id));
     match resolver.image_url(id) {
-        Some(url) => format!("<img src=\"{}\" alt=\"{alt}\">{citation}", escape_html(&url)),
-        None => format!("{alt} {citation}"),
+        Some(url) => format_html!("<img src=\"{url}\" alt=\"{alt}\">{citation}"),
+        None => format_html!("{alt} {citation}"),
     }
 }
 
@@ -84,16 +85,18 @@ fn tag(element: &Element) -> &'static str {
     }
 }
 
-fn attributes(element: &Element) -> String {
+fn attributes(element: &Element) -> Html {
     match element {
         Element::Link(url) => {
-            format!(" href=\"{}\" rel=\"external noopener noreferrer\"", escape_html(url))
+            format_html!(" href=\"{url}\" rel=\"external noopener noreferrer\"")
         }
-        Element::List(Some(first)) if *first != 1 => format!(" start=\"{first}\""),
+        Element::List(Some(first)) if *first != 1 => format_html!(" start=\"{first}\""),
         // A wide table scrolls, which must work with the keyboard.
-        Element::Table => " tabindex=\"0\"".to_owned(),
-        Element::Cell { alignment: Alignment::Right, .. } => " class=\"align-right\"".to_owned(),
-        Element::Cell { alignment: Alignment::Center, .. } => " class=\"align-center\"".to_owned(),
-        _ => String::new(),
+        Element::Table => format_html!(" tabindex=\"0\""),
+        Element::Cell { alignment: Alignment::Right, .. } => format_html!(" class=\"align-right\""),
+        Element::Cell { alignment: Alignment::Center, .. } => {
+            format_html!(" class=\"align-center\"")
+        }
+        _ => Html::default(),
     }
 }

@@ -60,7 +60,8 @@ fn write_tokens(tokens: &[Token], resolver: &dyn Resolver, cell_break: &str) -> 
                 writer.break_line(1);
             }
             Token::Rule => writer.write_block("***"),
-            Token::Rendered(markdown) => writer.write(markdown),
+            Token::Markdown(markdown) => writer.write(markdown),
+            Token::Html(markup) => writer.write(markup.as_str()),
         }
     }
     writer.out

@@ -25,9 +25,10 @@ pub(crate) enum Token {
     },
     LineBreak,
     Rule,
-    /// Output that a renderer has put in place of other tokens. It is written without escaping, and
-    /// the parser never produces it.
-    Rendered(String),
+    /// What the renderer of Markdown has put in place of other tokens. The parser never produces it.
+    Markdown(String),
+    /// The same, for the renderer of HTML.
+    Html(safe_html::Html),
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -4,9 +4,10 @@ use super::{Category, Item, Kind, Lane, Layout, Mark, Tick, format_occurred};
 use crate::id::AnyId;
 use crate::model::event::{Occurred, Precision};
 use crate::model::state::State;
-use crate::text::{escape_html, one_line};
+use crate::text::one_line;
 use evidence::display::shorten;
 use evidence::time::{Micros, Window, Zone};
+use safe_html::{Html, format_html};
 use std::borrow::Cow;
 use std::fmt::Write;
 
@@ -24,7 +25,6 @@ pub struct Links<'a> {
 pub const LEGEND: &str =
     "Circles: events. Bars: periods. Squares: changes. Triangles: alerts. Diamonds: actions.";
 
-const TEXT_STYLE: &str = "fill=\"var(--text)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
 const MAX_TEXT_CHARS: usize = 120;
 /// In pixels, like all sizes below. Keeps click targets far enough apart.
@@ -56,31 +56,29 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
 
 /// Like [`svg`], with the short titles and entry types of an incident.
 pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
-    let mut out = String::new();
+    let mut out = Html::default();
     let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
     let rows = |rows: usize| ROW_HEIGHT * rows as f64;
     let height_of = |lane: &Lane| rows(lane.rows.max(1)) + LANE_PADDING;
     let height = top + layout.lanes.iter().map(height_of).sum::<f64>();
     let width = LEFT_MARGIN + layout.width + RIGHT_MARGIN;
     // Shared attributes go on the root, because every element and attribute delays the first paint.
-    let _ = write!(
-        out,
+    out += format_html!(
         "<svg class=\"tl\" data-axis=\"{} {} {LEFT_MARGIN} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
          font-size=\"12\" fill=\"var(--surface-muted)\" stroke=\"var(--neutral-fill)\">",
         layout.window.start.millis(),
         layout.window.end.millis(),
         LEFT_MARGIN + layout.width,
-        escape_html(&summary(layout))
+        summary(layout)
     );
-    let (mut rules, mut times, mut layers) = (String::new(), String::new(), Layers::default());
+    let (mut rules, mut times, mut layers) = (String::new(), Html::default(), Layers::default());
     for tick in &layout.ticks {
         let x = LEFT_MARGIN + tick.x;
         let _ = write!(rules, "M{x:.1} {top}V{height:.1}");
-        let _ = write!(
-            times,
+        times += format_html!(
             "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>",
             anchor(layout, tick),
-            escape_html(&tick.label)
+            tick.label
         );
     }
     let painter = Painter { state, items, links };
@@ -89,11 +87,9 @@ pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>
         let name = shorten(&lane.name, MAX_LANE_NAME_CHARS);
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
-        let _ = write!(
-            layers.marks,
-            "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>",
-            y + lane_height / 2.0 + 4.0,
-            escape_html(&name)
+        layers.marks += format_html!(
+            "<text x=\"0\" y=\"{:.1}\" fill=\"var(--text)\" stroke=\"none\">{name}</text>",
+            y + lane_height / 2.0 + 4.0
         );
         for mark in &lane.marks {
             let place = Place {
@@ -106,33 +102,31 @@ pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>
         }
         y += lane_height;
     }
-    let _ = write!(
-        out,
+    out += format_html!(
         "<path d=\"{rules}\" stroke=\"var(--border)\"/><g fill=\"var(--text-secondary)\" stroke=\"none\" text-anchor=\"middle\">{times}</g>"
     );
     if let Some(zone) = links.zone {
         write_local_ticks(&mut out, layout, zone);
     }
     let Layers { marks, counts } = layers;
-    out.push_str(&marks);
+    out += marks;
     // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
     // the counts for screen readers.
     if !counts.is_empty() {
-        let _ = write!(
-            out,
-            "<text {TEXT_STYLE} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>"
+        out += format_html!(
+            "<text fill=\"var(--text)\" stroke=\"none\" text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>"
         );
     }
-    out.push_str("</svg>");
-    out
+    out += format_html!("</svg>");
+    out.into_string()
 }
 
 /// Writes axis labels in `zone`. The date appears when it changes or initially differs from UTC;
 /// the offset appears on the first label and when it changes.
-fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
+fn write_local_ticks(out: &mut Html, layout: &Layout, zone: &Zone) {
     let mut last_day = layout.ticks.first().map(|tick| tick.at.day()).unwrap_or_default();
     let mut last_offset = String::new();
-    out.push_str("<g fill=\"var(--text-muted)\" stroke=\"none\" text-anchor=\"middle\">");
+    *out += format_html!("<g fill=\"var(--text-muted)\" stroke=\"none\" text-anchor=\"middle\">");
     for tick in &layout.ticks {
         let local = zone.to_local(tick.at);
         let (day, offset) = (local.day(), zone.offset(tick.at));
@@ -146,28 +140,31 @@ fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
             label = format!("{label} {offset}");
         }
         (last_day, last_offset) = (day, offset);
-        let _ = write!(
-            out,
+        *out += format_html!(
             "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>",
             LEFT_MARGIN + tick.x,
             anchor(layout, tick)
         );
     }
-    out.push_str("</g>");
+    *out += format_html!("</g>");
 }
 
 /// Right-aligns a label that would overflow the drawing.
-fn anchor(layout: &Layout, tick: &Tick) -> &'static str {
-    if tick.x > layout.width - 30.0 { " text-anchor=\"end\"" } else { "" }
+fn anchor(layout: &Layout, tick: &Tick) -> Html {
+    if tick.x > layout.width - 30.0 {
+        format_html!(" text-anchor=\"end\"")
+    } else {
+        Html::default()
+    }
 }
 
 /// SVG fragments, from back to front.
 #[derive(Default)]
 struct Layers {
     /// Lane names and marks.
-    marks: String,
+    marks: Html,
     /// Item counts of clusters.
-    counts: String,
+    counts: Html,
 }
 
 /// The start and vertical centre of a mark.
@@ -221,13 +218,12 @@ impl Painter<'_> {
         let name = format!("Zoom in on {count} entries, {}", format_window(mark.window));
         let url = self.links.window.map(|prefix| {
             let (start, end) = zoom_window(mark.window);
-            format!("{}from={}&amp;to={}", escape_html(prefix), start.rfc3339(), end.rfc3339())
+            format!("{prefix}from={}&to={}", start.rfc3339(), end.rfc3339())
         });
         let width = 21.0 + 7.0 * f64::from(count.checked_ilog10().unwrap_or(0));
         let (left, top) = (x - width / 2.0, y - 8.0);
         open_link(&mut layers.marks, url.as_deref(), None, mark.window, &name);
-        let _ = write!(
-            layers.marks,
+        layers.marks += format_html!(
             r#"<rect x="{left:.1}" y="{top:.1}" width="{width}" height="16" rx="8"/>"#
         );
         // The first entry names the cluster, if there is room after it.
@@ -239,17 +235,17 @@ impl Painter<'_> {
             write_label(&mut layers.marks, &text, first, 0.0, after);
         }
         close_link(&mut layers.marks, url.is_some());
-        let _ = write!(layers.counts, r#"<tspan x="{x:.1}" y="{:.1}">{count}</tspan>"#, y + 4.0);
+        layers.counts += format_html!(r#"<tspan x="{x:.1}" y="{:.1}">{count}</tspan>"#, y + 4.0);
     }
 
-    fn draw_item(&self, out: &mut String, item: &Item, mark: &Mark, place: Place) {
+    fn draw_item(&self, out: &mut Html, item: &Item, mark: &Mark, place: Place) {
         let category = Category::of(self.state, item.id, item.kind);
         let text = one_line(&item.text, MAX_TEXT_CHARS);
         let time = format_occurrence(self.state, item, mark.window);
         let suffix = if item.fallen { ", retracted" } else { "" };
         let id = if item.id.is_shown() { format!(" {}", item.id) } else { String::new() };
         let name = format!("{time}, {}{id}{suffix}: {text}", category.label().to_lowercase());
-        let url = self.links.thing.map(|prefix| format!("{}{}", escape_html(prefix), item.id));
+        let url = self.links.thing.map(|prefix| format!("{prefix}{}", item.id));
         let (color, background) = category.colors();
         let (shape, fill) = if mark.width > 0.0 {
             (span_shape(item, mark.width, place), background)
@@ -257,56 +253,62 @@ impl Painter<'_> {
             let is_hollow = item.fallen || item.precision == Precision::About;
             (point_shape(item.kind, place), if is_hollow { background } else { color })
         };
-        let dashed = if item.fallen { r#" stroke-dasharray="3 2""# } else { "" };
+        let dashed =
+            if item.fallen { format_html!(r#" stroke-dasharray="3 2""#) } else { Html::default() };
         open_link(out, url.as_deref(), Some(item.id), mark.window, &name);
-        let _ = write!(out, r#"<{shape} fill="{fill}" stroke="{color}"{dashed}/>"#);
+        *out += format_html!(r#"<{shape} fill="{fill}" stroke="{color}"{dashed}/>"#);
         let title = self.find_title(item);
         write_label(out, title.as_deref().unwrap_or(&text), item, mark.width, place);
         close_link(out, url.is_some());
     }
 }
 
-fn span_shape(item: &Item, width: f64, Place { x, y, .. }: Place) -> String {
+fn span_shape(item: &Item, width: f64, Place { x, y, .. }: Place) -> Html {
     let top = y - BAR_HEIGHT / 2.0;
     if item.precision == Precision::Between {
-        format!(r#"path d="M{x:.1} {:.1}v12m0 -6h{width:.1}m0 -6v12""#, y - 6.0)
+        format_html!(r#"path d="M{x:.1} {:.1}v12m0 -6h{width:.1}m0 -6v12""#, y - 6.0)
     } else if item.open {
         // An arrowhead marks an ongoing span.
-        format!(r#"path d="M{x:.1} {top:.1}h{width:.1}l9 9l-9 9H{x:.1}z""#)
+        format_html!(r#"path d="M{x:.1} {top:.1}h{width:.1}l9 9l-9 9H{x:.1}z""#)
     } else {
-        format!(r#"rect x="{x:.1}" y="{top:.1}" width="{width:.1}" height="{BAR_HEIGHT}" rx="4""#)
+        format_html!(
+            r#"rect x="{x:.1}" y="{top:.1}" width="{width:.1}" height="{BAR_HEIGHT}" rx="4""#
+        )
     }
 }
 
-fn point_shape(kind: Kind, Place { x, y, .. }: Place) -> String {
+fn point_shape(kind: Kind, Place { x, y, .. }: Place) -> Html {
     let outline = match kind {
-        Kind::Moment => return format!(r#"circle cx="{x:.1}" cy="{y:.1}" r="5""#),
+        Kind::Moment => return format_html!(r#"circle cx="{x:.1}" cy="{y:.1}" r="5""#),
         Kind::Change => "m-4.5 -4.5h9v9h-9z",
         Kind::Alert => "m0 -6l6 11h-12z",
         Kind::Action => "m0 -6l6 6l-6 6l-6 -6z",
         Kind::Retraction => "m-4 -4l8 8m0 -8l-8 8",
     };
-    format!(r#"path d="M{x:.1} {y:.1}{outline}" stroke-width="1.5""#)
+    format_html!(r#"path d="M{x:.1} {y:.1}{outline}" stroke-width="1.5""#)
 }
 
 /// Writes the label inside a span or beside the mark, wherever most of it fits.
-fn write_label(out: &mut String, text: &str, item: &Item, width: f64, place: Place) {
+fn write_label(out: &mut Html, text: &str, item: &Item, width: f64, place: Place) {
     let (padding, gap) = (6.0, 11.0);
     let bar_width = if item.precision == Precision::Between { 0.0 } else { width };
     let positions = [
-        (fit_label(text, place.space_before - gap), -gap, r#" text-anchor="end""#),
-        (fit_label(text, place.space - width - gap), width + gap, ""),
-        (fit_label(text, bar_width - 2.0 * padding), padding, ""),
+        (fit_label(text, place.space_before - gap), -gap, format_html!(r#" text-anchor="end""#)),
+        (fit_label(text, place.space - width - gap), width + gap, Html::default()),
+        (fit_label(text, bar_width - 2.0 * padding), padding, Html::default()),
     ];
     // The last position wins a tie.
     let (label, offset, anchor) =
         positions.into_iter().max_by_key(|(label, ..)| label.chars().count()).unwrap_or_default();
     if !label.is_empty() {
-        let (x, y, label) = (place.x + offset, place.y + 4.0, escape_html(&label));
-        let struck = if item.fallen { r#" text-decoration="line-through""# } else { "" };
-        let _ = write!(
-            out,
-            r#"<text x="{x:.1}" y="{y:.1}" {TEXT_STYLE}{anchor}{struck}>{label}</text>"#
+        let (x, y) = (place.x + offset, place.y + 4.0);
+        let struck = if item.fallen {
+            format_html!(r#" text-decoration="line-through""#)
+        } else {
+            Html::default()
+        };
+        *out += format_html!(
+            r#"<text x="{x:.1}" y="{y:.1}" fill="var(--text)" stroke="none"{anchor}{struck}>{label}</text>"#
         );
     }
 }
@@ -327,28 +329,21 @@ fn fit_label(text: &str, width: f64) -> String {
 
 /// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
 /// link.
-fn open_link(
-    out: &mut String,
-    url: Option<&str>,
-    item: Option<AnyId>,
-    window: Window,
-    label: &str,
-) {
-    let label = escape_html(label);
+fn open_link(out: &mut Html, url: Option<&str>, item: Option<AnyId>, window: Window, label: &str) {
     match url {
         Some(url) => {
             let at = window.start.millis().midpoint(window.end.millis());
-            let item = item.map(|id| format!(" data-item=\"{id}\"")).unwrap_or_default();
-            let _ = write!(out, "<a href=\"{url}\" data-at=\"{at}\"{item}><title>{label}</title>");
+            let item = item.map(|id| format_html!(" data-item=\"{id}\"")).unwrap_or_default();
+            *out += format_html!("<a href=\"{url}\" data-at=\"{at}\"{item}><title>{label}</title>");
         }
         None => {
-            let _ = write!(out, "<g role=\"img\"><title>{label}</title>");
+            *out += format_html!("<g role=\"img\"><title>{label}</title>");
         }
     }
 }
 
-fn close_link(out: &mut String, is_link: bool) {
-    out.push_str(if is_link { "</a>" } else { "</g>" });
+fn close_link(out: &mut Html, is_link: bool) {
+    *out += if is_link { format_html!("</a>") } else { format_html!("</g>") };
 }
 
 /// Formats the item's time at its recorded precision.

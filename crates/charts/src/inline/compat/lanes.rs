@@ -10,7 +10,7 @@ mod svg;
 #[cfg(test)]
 mod tests;
 
-pub(in crate::inline) use parts::{HATCH_PATTERN, LaneKey, LanePart};
+pub(in crate::inline) use parts::{LaneKey, LanePart, draw_hatch_pattern};
 
 use crate::Marker;
 use crate::inline::axis::TimeAxis;

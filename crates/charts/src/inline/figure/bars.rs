@@ -10,6 +10,7 @@ use crate::model::{BarPlot, Chart, Panel, Row};
 use evidence::display::geometry::ValueRange;
 use evidence::display::{capitalize, format_value};
 use ledger::proof::ProofContent;
+use safe_html::{Html, format_html};
 
 const MAX_KEY_BARS: usize = 12;
 const MAX_BARS: usize = 6;
@@ -86,42 +87,40 @@ impl Bars<'_> {
         {
             let name = shorten(name, MAX_NAME_WIDTH);
             drawing.margin = drawing.margin.max(measure(&name) + PADDING);
-            drawing.shapes.push_str(&format!(
+            drawing.shapes += format_html!(
                 "<text x=\"-{PADDING}\" y=\"{}\" text-anchor=\"end\" fill=\"var(--text)\">{}</text>",
                 find_baseline(row),
                 escape_text(&name)
-            ));
+            );
         }
         let share = 100.0 / panels.len() as f64;
         for (column, panel) in panels.iter().enumerate() {
             let left = share * column as f64;
-            drawing.shapes.push_str(&self.draw_panel(panel, left, share * BAR_SHARE));
+            drawing.shapes += self.draw_panel(panel, left, share * BAR_SHARE);
             for (labels, width) in drawing.labels.iter_mut().zip(LAYOUT_WIDTHS) {
                 let name = escape_text(&shorten(&panel.caption, share / 100.0 * f64::from(width)));
-                labels.push_str(&format!(
-                    "<text x=\"{left:.2}%\" y=\"{}\">{name}</text>",
-                    find_baseline(0)
-                ));
+                *labels +=
+                    format_html!("<text x=\"{left:.2}%\" y=\"{}\">{name}</text>", find_baseline(0));
             }
         }
         drawing
     }
 
     /// `left` and `width` are in percent.
-    fn draw_panel(&self, panel: &Panel, left: f64, width: f64) -> String {
+    fn draw_panel(&self, panel: &Panel, left: f64, width: f64) -> Html {
         let values = self.rows.iter().filter_map(|row| find_value(panel, row.position));
         let range = ValueRange::with_zero(values.chain(panel.reference.iter().map(|(_, at)| *at)));
         let locate = |value: f64| left + range.share(value) * width;
-        let mut shapes = String::new();
+        let mut shapes = Html::default();
         if let Some((label, at)) = &panel.reference {
             let bottom = ROW_HEIGHT * (self.rows.len() + 1) as f64;
-            shapes.push_str(&format!(
+            shapes += format_html!(
                 "<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{ROW_HEIGHT}\" y2=\"{bottom}\" \
                  stroke=\"var(--neutral-fill)\" stroke-dasharray=\"2 3\"/>\
                  <text x=\"{x:.2}%\" y=\"{bottom}\" dy=\"11\" text-anchor=\"middle\">{}</text>",
                 escape_text(label),
                 x = locate(*at),
-            ));
+            );
         }
         let has_cited = self.rows.iter().any(|row| row.is_cited);
         for (row, number) in self.rows.iter().zip(1..) {
@@ -131,7 +130,7 @@ impl Bars<'_> {
                 if row.is_cited || !has_cited { "var(--series-1)" } else { "var(--neutral-fill)" };
             let fill = self.plot.rows.get(row.position).and_then(|row| row.colour).unwrap_or(usual);
             let y = find_baseline(number);
-            shapes.push_str(&format!(
+            shapes += format_html!(
                 "<rect x=\"{start:.2}%\" width=\"{:.2}%\" y=\"{}\" height=\"{BAR_HEIGHT}\" rx=\"2\" \
                  fill=\"{fill}\"/><text x=\"{end:.2}%\" y=\"{y}\" dx=\"4\" fill=\"var(--text)\" \
                  font-weight=\"{}\">{}</text>",
@@ -139,7 +138,7 @@ impl Bars<'_> {
                 y + 2.0 - BAR_HEIGHT,
                 if row.is_cited { 600 } else { 400 },
                 escape_text(&self.format(panel, row))
-            ));
+            );
         }
         shapes
     }

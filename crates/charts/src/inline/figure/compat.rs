@@ -7,10 +7,11 @@ use super::plot::TOP;
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::Status;
 use crate::inline::axis::{TimeAxis, measure};
-use crate::inline::compat::lanes::{HATCH_PATTERN, Lane, LaneChart, LaneKey, LanePart};
+use crate::inline::compat::lanes::{Lane, LaneChart, LaneKey, LanePart, draw_hatch_pattern};
 use crate::inline::shapes::escape_text;
 use evidence::time::Window;
 use ledger::proof::ProofContent;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const KEY_ROW_HEIGHT: f64 = 15.0;
@@ -34,7 +35,7 @@ impl LaneChart<'_> {
         let parts = LaneChart { lanes: lanes.collect(), ..*self }.draw_parts(limit, drawn, axis);
 
         let mut drawing =
-            Drawing { height: TOP, shapes: HATCH_PATTERN.to_owned(), ..Drawing::default() };
+            Drawing { height: TOP, shapes: draw_hatch_pattern(), ..Drawing::default() };
         let names = fit_names(parts.lanes.iter().map(|lane| lane.name.as_str()).collect(), options);
         for (lane, name) in parts.lanes.into_iter().zip(names) {
             drawing.append(&name_lane(lane, &name));
@@ -69,7 +70,7 @@ fn crop_states(lane: &Lane<'_>, drawn: TimeAxis) -> Vec<(Window, Status)> {
 }
 
 fn name_lane(lane: LanePart, name: &str) -> Drawing {
-    let shapes = format!(
+    let shapes = format_html!(
         "{}<text x=\"-{PADDING}\" y=\"14\" text-anchor=\"end\" fill=\"var(--text)\">{}</text>",
         lane.shapes,
         escape_text(name)
@@ -82,19 +83,19 @@ fn draw_keys(title: &str, keys: &[LaneKey]) -> Drawing {
     if keys.is_empty() {
         return Drawing::default();
     }
-    let mut entries = String::new();
+    let mut entries = Html::default();
     let mut x = 0.0;
     for LaneKey { fill, height, label } in keys {
-        entries.push_str(&format!(
+        entries += format_html!(
             "<rect x=\"{x:.0}\" y=\"{}\" width=\"{SAMPLE_WIDTH}\" height=\"{height}\" fill=\"{fill}\" \
              stroke=\"var(--border-strong)\" stroke-width=\"0.5\"/><text x=\"{:.0}\" y=\"11\">{}</text>",
             (KEY_ROW_HEIGHT - height) / 2.0,
             x + SAMPLE_WIDTH + PADDING / 2.0,
             escape_text(label)
-        ));
+        );
         x += SAMPLE_WIDTH + measure(label) + 2.0 * PADDING;
     }
-    let shapes = format!(
+    let shapes = format_html!(
         "<text x=\"-{PADDING}\" y=\"11\" text-anchor=\"end\">{title}</text>\
          <svg width=\"100%\" height=\"{KEY_ROW_HEIGHT}\" viewBox=\"0 0 {x:.0} {KEY_ROW_HEIGHT}\" \
          preserveAspectRatio=\"xMinYMid\">{entries}</svg>"

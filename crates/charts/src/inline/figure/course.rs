@@ -147,7 +147,7 @@ impl Course {
         // Beyond its own range, a chart on a shared axis is empty although there is data.
         let drawn = options.crop(axis).unwrap_or(axis);
         let add_strips = |mut drawing: Drawing| {
-            drawing.shapes.insert_str(0, &axis.draw_episodes(&options.episodes, TOP));
+            drawing.shapes = axis.draw_episodes(&options.episodes, TOP) + drawing.shapes;
             drawing
         };
         if self.metric.is_binary {

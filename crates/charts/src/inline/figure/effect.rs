@@ -7,8 +7,8 @@ use super::labelled_marks::LabelledMarks;
 use super::marks::{TimeMark, list_impact_bands, list_marks};
 use super::plot::{Level, LinePlot, Shade};
 use super::selection::ShownLine;
+use crate::inline::Tone;
 use crate::inline::axis::TimeAxis;
-use crate::inline::{Tone, escape};
 use crate::lines::build_line;
 use evidence::display::{format_duration, format_value};
 use evidence::reading::Series;
@@ -16,6 +16,7 @@ use evidence::reading::reduce::reduce;
 use evidence::time::{Micros, Window};
 use ledger::proof::ChartProof;
 use ledger::text::figure::MarkName;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const HEIGHT: f64 = 110.0;
@@ -97,7 +98,7 @@ impl<'a> EffectFigure<'a> {
         let shared = options.find_shared_axis();
         let class = if shared.is_some() { "figure-effect is-stacked" } else { "figure-effect" };
         let marks = LabelledMarks::new(options, shared.unwrap_or(drawn));
-        let mut html = String::new();
+        let mut html = Html::default();
         let mut file = Drawing::default();
         let mut sentences = vec![match self.caveat {
             "" => format!("{}.", self.verdict),
@@ -108,12 +109,12 @@ impl<'a> EffectFigure<'a> {
             drawing.append(&marks.draw_key());
             drawing.line_up(options);
             let sentence = self.describe(row);
-            html.push_str(&format!(
+            html += format_html!(
                 "<div class=\"{class}\"><p>{}{}</p>{}</div>",
-                if position == 0 { self.write_verdict() } else { String::new() },
+                if position == 0 { self.write_verdict() } else { Html::default() },
                 self.write_medians(row),
                 drawing.to_html(&sentence)
-            ));
+            );
             if !row.name.is_empty() {
                 file.append(&Drawing::of_heading(&row.name));
             }
@@ -121,7 +122,10 @@ impl<'a> EffectFigure<'a> {
             sentences.push(sentence);
         }
         sentences.extend(marks.describe());
-        Some(ChartProof::new(html, file.to_file(), sentences.join(" ")).with_time_axis())
+        Some(
+            ChartProof::new(html.into_string(), file.to_file().into_string(), sentences.join(" "))
+                .with_time_axis(),
+        )
     }
 
     fn list_spans(&self) -> [TimeAxis; 2] {
@@ -190,29 +194,28 @@ impl<'a> EffectFigure<'a> {
         plot.draw()
     }
 
-    fn write_verdict(&self) -> String {
+    fn write_verdict(&self) -> Html {
         let (class, tick) = match self.tone {
             Tone::Success => (" tag-good", "✓ "),
             Tone::Danger => (" tag-bad", ""),
             Tone::Warning => (" tag-doubt", ""),
             Tone::Info | Tone::Neutral => ("", ""),
         };
-        let mut html = format!("<span class=\"tag{class}\">{tick}{}</span> ", escape(self.verdict));
+        let mut html = format_html!("<span class=\"tag{class}\">{tick}{}</span> ", self.verdict);
         if !self.caveat.is_empty() {
-            html.push_str(&format!("<small>({})</small> ", escape(self.caveat)));
+            html += format_html!("<small>({})</small> ", self.caveat);
         }
         html
     }
 
-    fn write_medians(&self, row: &EffectRow<'_>) -> String {
-        let [before, after] = row.format_medians().map(|text| escape(&text).replace(' ', "\u{a0}"));
+    fn write_medians(&self, row: &EffectRow<'_>) -> Html {
+        let [before, after] = row.format_medians().map(|text| text.replace(' ', "\u{a0}"));
         let lengths = match self.list_level_windows().map(format_length) {
             [before, after] if before == after => format!("{before} before and after"),
             [before, after] => format!("{before} before and {after} after"),
         };
-        let name =
-            if row.name.is_empty() { String::new() } else { format!("{}: ", escape(&row.name)) };
-        format!(
+        let name = if row.name.is_empty() { String::new() } else { format!("{}: ", row.name) };
+        format_html!(
             "<strong>{before} → {after}</strong> <small>{name}{}s (dashed) of {lengths}</small>",
             self.name_statistic()
         )

@@ -9,6 +9,7 @@
 use crate::inline::axis::{CHAR_WIDTH, measure};
 use crate::inline::shapes::escape_text;
 use evidence::display::geometry::Position;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const LINE_HEIGHT: f64 = 12.0;
@@ -96,7 +97,7 @@ pub(super) struct Layout<'a> {
     /// The positions of vertical lines, in percent.
     rules: &'a [f64],
     taken: Vec<Area>,
-    pub markup: String,
+    pub markup: Html,
 }
 
 impl<'a> Layout<'a> {
@@ -108,7 +109,7 @@ impl<'a> Layout<'a> {
         rules: &'a [f64],
     ) -> Self {
         let plot = Area { left: 0.0, right: width, top, bottom };
-        Self { plot, outlines, rules, taken: Vec::new(), markup: String::new() }
+        Self { plot, outlines, rules, taken: Vec::new(), markup: Html::default() }
     }
 
     /// Above its dot, or else at a corner or below.
@@ -197,7 +198,7 @@ impl<'a> Layout<'a> {
         if let Some((_, spot, area)) = best {
             self.taken.push(area);
             let is_crossed = self.rate_crossings(area) > 0.0;
-            self.markup.push_str(&draw_label(label, &spot, is_crossed));
+            self.markup += draw_label(label, &spot, is_crossed);
         }
     }
 
@@ -254,16 +255,19 @@ fn measure_lines(text: &str) -> f64 {
 }
 
 /// One that crosses a line gets a halo, so that it stays legible.
-fn draw_label(label: &Label<'_>, spot: &Spot, is_crossed: bool) -> String {
-    const HALO: &str = " stroke=\"var(--surface)\" stroke-width=\"3\" paint-order=\"stroke\"";
-    let halo = if is_crossed { HALO } else { "" };
+fn draw_label(label: &Label<'_>, spot: &Spot, is_crossed: bool) -> Html {
+    let halo = if is_crossed {
+        format_html!(" stroke=\"var(--surface)\" stroke-width=\"3\" paint-order=\"stroke\"")
+    } else {
+        Html::default()
+    };
     let (anchor, dx) = match spot.anchor {
         Anchor::Start => ("start", DISTANCE),
         Anchor::Middle => ("middle", 0.0),
         Anchor::End => ("end", -DISTANCE),
     };
     let draw_line = |(row, line): (usize, &str)| {
-        format!(
+        format_html!(
             "<text x=\"{:.2}%\" y=\"{:.1}\" dx=\"{dx}\" text-anchor=\"{anchor}\" fill=\"{}\" \
              font-weight=\"{}\"{halo}>{}</text>",
             spot.position.x,

@@ -13,6 +13,7 @@ use crate::inline::binary::{Stretch, list_stretches};
 use crate::inline::shapes::{escape_text, stretch_paths, trace_rectangle};
 use crate::model::Line;
 use evidence::display::format_count;
+use safe_html::{Html, format_html};
 
 const MAX_LANES: usize = 6;
 /// Further changes are only counted.
@@ -61,8 +62,8 @@ pub(super) fn add_marks_and_times(drawing: &mut Drawing, axis: TimeAxis, options
     let bottom = drawing.height;
     drawing.shapes.extend(marks.iter().map(|mark| mark.draw_rule(bottom)));
     for (labels, width) in drawing.labels.iter_mut().zip(LAYOUT_WIDTHS) {
-        labels.push_str(&name_marks(marks, width.into()));
-        labels.push_str(&axis.draw_ticks_for(width, bottom - 3.0));
+        *labels += name_marks(marks, width.into());
+        *labels += axis.draw_ticks_for(width, bottom - 3.0);
     }
     drawing.height += TIMES_HEIGHT;
 }
@@ -75,10 +76,10 @@ fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Draw
     };
     let draw_all = |is_set: bool, fill: &str| {
         let own = stretches.iter().filter(|stretch| stretch.is_set == is_set);
-        format!("<path d=\"{}\" fill=\"{fill}\"/>", own.map(draw_stretch).collect::<String>())
+        format_html!("<path d=\"{}\" fill=\"{fill}\"/>", own.map(draw_stretch).collect::<String>())
     };
-    let paths = draw_all(true, "var(--share-2)") + &draw_all(false, "var(--series-1)");
-    let shapes = format!(
+    let paths = draw_all(true, "var(--share-2)") + draw_all(false, "var(--series-1)");
+    let shapes = format_html!(
         "{}<text x=\"-{PADDING}\" y=\"11\" text-anchor=\"end\" fill=\"var(--text)\">{}</text>",
         stretch_paths(&paths, LANE_HEIGHT),
         escape_text(name)
@@ -86,10 +87,10 @@ fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Draw
     let labels = LAYOUT_WIDTHS.map(|width| {
         let label = |from: f64, to: f64, text: &str| {
             if (to - from) / 100.0 * f64::from(width) < measure(text) + PADDING {
-                return String::new();
+                return Html::default();
             }
             let x = from.midpoint(to);
-            format!("<text x=\"{x:.2}%\" y=\"11\" text-anchor=\"middle\" fill=\"var(--text)\">{text}</text>")
+            format_html!("<text x=\"{x:.2}%\" y=\"11\" text-anchor=\"middle\" fill=\"var(--text)\">{text}</text>")
         };
         let states = stretches.iter().map(|one| label(one.from, one.to, if one.is_set { "1" } else { "0" }));
         let gaps = gaps.iter().map(|gap| label(axis.x(gap.start), axis.x(gap.end), "no data"));

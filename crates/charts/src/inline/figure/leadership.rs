@@ -6,7 +6,6 @@ use super::labelled_marks::LabelledMarks;
 use super::marks::{TRIGGER, TimeMark, list_marks};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::{TimeAxis, measure};
-use crate::inline::escape;
 use crate::inline::shapes::escape_text;
 use crate::{
     Annotation, DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LedSpan,
@@ -16,6 +15,7 @@ use evidence::display::{format_count, format_grouped, format_value};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::proof::{ChartProof, ProofContent};
+use safe_html::{Html, format_html};
 use std::cmp::Reverse;
 use std::time::Duration;
 
@@ -80,7 +80,8 @@ impl LeadershipFigure {
     }
 
     pub fn finish(self, drawn: &DrawnLeadership) -> Figure {
-        let mut chart = ChartProof::new(self.to_html(drawn), self.to_file(drawn), self.describe());
+        let (html, file) = (self.to_html(drawn), self.to_file(drawn));
+        let mut chart = ChartProof::new(html.into_string(), file.into_string(), self.describe());
         chart.is_over_time = self.chart.window.is_some();
         let brokers = &self.chart.brokers;
         let hidden = brokers.iter().filter(|broker| broker.is_hidden).count();
@@ -95,33 +96,34 @@ impl LeadershipFigure {
         self.notes.height > 0.0
     }
 
-    fn to_html(&self, drawn: &DrawnLeadership) -> String {
+    fn to_html(&self, drawn: &DrawnLeadership) -> Html {
         let headline = self.headline.as_ref().map(|LeadershipHeadline { lead, rest, .. }| {
-            format!("<p><strong>{}</strong> {}</p>", escape(lead), escape(rest))
+            format_html!("<p><strong>{lead}</strong> {rest}</p>")
         });
         let notes = self.has_notes().then(|| self.notes.to_html(&self.mark_sentences.join(" ")));
+        let signal = self.signal.as_ref().map(|signal| Html::trust(signal.html.clone()));
         let shape = match self.chart.window {
             None => "has-bars-only",
             Some(_) if self.chart.fills_window => "is-aligned",
             Some(_) => "has-lanes",
         };
-        format!(
+        format_html!(
             "<div class=\"figure-leadership {shape}\">{}{}{}{}</div>",
             headline.unwrap_or_default(),
             drawn.html,
             notes.unwrap_or_default(),
-            self.signal.as_ref().map_or("", |signal| &signal.html),
+            signal.unwrap_or_default(),
         )
     }
 
-    fn to_file(&self, drawn: &DrawnLeadership) -> String {
+    fn to_file(&self, drawn: &DrawnLeadership) -> Html {
         let parts = [
             self.headline.as_ref().map(draw_headline),
             Some(drawn.svg.clone()),
             self.has_notes().then(|| self.notes.to_file()),
-            self.signal.as_ref().map(|signal| signal.svg.clone()),
+            self.signal.as_ref().map(|signal| Html::trust(signal.svg.clone())),
         ];
-        stack_files(parts.iter().flatten().map(String::as_str))
+        stack_files(parts.iter().flatten())
     }
 
     fn describe(&self) -> String {
@@ -183,20 +185,20 @@ fn to_marker(mark: &TimeMark<'_>, axis: TimeAxis, evidence: EvidenceId) -> Marke
 }
 
 /// A file has no automatic line breaks.
-fn draw_headline(headline: &LeadershipHeadline) -> String {
-    let mut texts = String::new();
+fn draw_headline(headline: &LeadershipHeadline) -> Html {
+    let mut texts = Html::default();
     let mut y = 0.0;
     for (sentences, weight) in [(&headline.lead, 600), (&headline.rest, 400)] {
         for line in break_lines(sentences) {
             y += LINE_HEIGHT;
-            texts.push_str(&format!(
+            texts += format_html!(
                 "<text x=\"{FILE_PADDING}\" y=\"{y}\" font-weight=\"{weight}\">{}</text>",
                 escape_text(&line)
-            ));
+            );
         }
     }
     let height = y + FILE_PADDING;
-    format!(
+    format_html!(
         "<svg width=\"{HEADLINE_WIDTH}\" height=\"{height}\" \
          viewBox=\"0 0 {HEADLINE_WIDTH} {height}\" overflow=\"visible\" font-size=\"12\" \
          fill=\"var(--text)\">{texts}</svg>"

@@ -4,6 +4,7 @@ use super::drawing::Drawing;
 use super::selection::ShownLine;
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten_series_name, strip_series_names};
 use crate::inline::shapes::escape_text;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const ROW_HEIGHT: f64 = 14.0;
@@ -25,16 +26,16 @@ pub(super) fn draw_legend(lines: &[ShownLine]) -> Drawing {
     let labels = LAYOUT_WIDTHS.map(|width| {
         let room = measure_room(width.into(), columns);
         let entries = lines.iter().zip(strip_series_names(names.clone(), room));
-        let mut markup = String::new();
+        let mut markup = Html::default();
         for (position, (shown, name)) in entries.enumerate() {
             let x = f64::from(width) * (position % columns) as f64 / columns as f64;
             let y = ROW_HEIGHT * ((position / columns) as f64 + 0.5);
-            markup.push_str(&shown.draw_stroke(&format!("M{x:.0} {y}h{SAMPLE_WIDTH}")));
-            markup.push_str(&format!(
+            markup += shown.draw_stroke(&format!("M{x:.0} {y}h{SAMPLE_WIDTH}"));
+            markup += format_html!(
                 "<text x=\"{:.0}\" y=\"{y}\" dy=\"4\" fill=\"var(--text)\">{}</text>",
                 x + SAMPLE_WIDTH + PADDING,
                 escape_text(&shorten_series_name(name, room))
-            ));
+            );
         }
         markup
     });

@@ -11,6 +11,7 @@ use crate::inline::shapes::escape_text;
 use evidence::time::Micros;
 use ledger::rules::ImpactPeriod;
 use ledger::text::figure::MarkName;
+use safe_html::{Html, format_html};
 
 /// In pixels.
 const PADDING: f64 = 5.0;
@@ -51,9 +52,11 @@ impl<'a> TimeMark<'a> {
         }
     }
 
-    pub fn draw_rule(&self, bottom: f64) -> String {
+    pub fn draw_rule(&self, bottom: f64) -> Html {
         let Self { x, ink, .. } = self;
-        format!("<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"{bottom}\" stroke=\"{ink}\"/>")
+        format_html!(
+            "<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"{bottom}\" stroke=\"{ink}\"/>"
+        )
     }
 }
 
@@ -104,7 +107,7 @@ fn find_band(period: ImpactPeriod, axis: TimeAxis) -> Option<TimeAxis> {
 }
 
 /// `marks` are in time order, and `width` is that of the plot in pixels.
-pub(super) fn name_marks(marks: &[TimeMark<'_>], width: f64) -> String {
+pub(super) fn name_marks(marks: &[TimeMark<'_>], width: f64) -> Html {
     let mut groups: Vec<Group<'_>> =
         marks.iter().map(|mark| Group { marks: vec![*mark] }).collect();
     while groups.len() > MAX_LABELS {
@@ -123,7 +126,7 @@ pub(super) fn name_marks(marks: &[TimeMark<'_>], width: f64) -> String {
 }
 
 /// `None` if they do not all fit.
-fn place_names(groups: &[Group<'_>], width: f64) -> Option<String> {
+fn place_names(groups: &[Group<'_>], width: f64) -> Option<Html> {
     // Each bit of a choice puts one name on the left.
     let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
     let fits = |choice: &u32| {
@@ -196,7 +199,7 @@ impl<'a> Group<'a> {
         if is_left { (first - label, last) } else { (first, last + label) }
     }
 
-    fn draw(&self, is_left: bool) -> String {
+    fn draw(&self, is_left: bool) -> Html {
         if is_left {
             self.draw_at(self.first_x(), -PADDING, "end")
         } else {
@@ -205,12 +208,12 @@ impl<'a> Group<'a> {
     }
 
     /// `x` is in percent, and `dx` in pixels.
-    fn draw_at(&self, x: f64, dx: f64, anchor: &str) -> String {
+    fn draw_at(&self, x: f64, dx: f64, anchor: &str) -> Html {
         let draw_name = |mark: &TimeMark<'_>| {
-            format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, escape_text(mark.name))
+            format_html!("<tspan fill=\"{}\">{}</tspan>", mark.ink, escape_text(mark.name))
         };
-        let names = self.list_named().into_iter().map(draw_name).collect::<Vec<_>>().join(", ");
-        format!(
+        let names = Html::join(self.list_named().into_iter().map(draw_name), ", ");
+        format_html!(
             "<text x=\"{x:.2}%\" y=\"{BASELINE}\" dx=\"{dx}\" text-anchor=\"{anchor}\" \
              font-weight=\"600\">{names}</text>"
         )

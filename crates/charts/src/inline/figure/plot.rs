@@ -10,6 +10,7 @@ use crate::inline::plot_area::PlotArea;
 use crate::inline::shapes::{stretch_paths, trace_bars};
 use crate::model::LineKind;
 use evidence::display::geometry::{Position, ValueRange, trace_line};
+use safe_html::{Html, format_html};
 use std::collections::BTreeSet;
 
 /// The room above the plot for the names of marks, and below it for times, in pixels.
@@ -92,9 +93,9 @@ impl LinePlot<'_> {
             self.lines.iter().map(|shown| area.locate_runs(&shown.line, BUCKETS)).collect();
         let levels: Vec<_> = self.levels.iter().map(|level| level.locate(&area)).collect();
 
-        let mut shapes: String =
+        let mut shapes: Html =
             self.shades.iter().map(|shade| self.draw_shade(shade, &area)).collect();
-        shapes.push_str(&area.draw_grid());
+        shapes += area.draw_grid();
         shapes.extend(self.marks.iter().map(|mark| mark.draw_rule(area.bottom)));
         // The first line is solid, so it is drawn beneath the dashed lines. Bars are drawn in
         // reverse order, or the others would hide those of the first series.
@@ -102,14 +103,14 @@ impl LinePlot<'_> {
         if self.lines.iter().all(|shown| shown.line.kind == LineKind::Bars) {
             lines.reverse();
         }
-        let mut paths: String =
+        let mut paths: Html =
             lines.into_iter().map(|(shown, runs)| draw_line(shown, runs, area.y(0.0))).collect();
         paths.extend(self.levels.iter().zip(&levels).map(|(level, ends)| draw_level(level, ends)));
-        shapes.push_str(&stretch_paths(&paths, self.height));
+        shapes += stretch_paths(&paths, self.height);
         for shown in self.lines {
             shapes.extend(shown.dots.iter().map(|dot| {
                 let Position { x, y } = area.locate(*dot);
-                format!(
+                format_html!(
                     "<circle cx=\"{x:.2}%\" cy=\"{y:.1}\" r=\"3.5\" fill=\"{}\"/>",
                     shown.line.colour
                 )
@@ -147,9 +148,9 @@ impl LinePlot<'_> {
         fit(ValueRange::with_zero(values()))
     }
 
-    fn draw_shade(&self, shade: &Shade, area: &PlotArea<'_>) -> String {
+    fn draw_shade(&self, shade: &Shade, area: &PlotArea<'_>) -> Html {
         let left = self.axis.x(shade.span.start);
-        format!(
+        format_html!(
             "<rect x=\"{left:.2}%\" width=\"{:.2}%\" y=\"{TOP}\" height=\"{}\" fill=\"{}\"/>",
             self.axis.x(shade.span.end) - left,
             area.bottom - TOP,
@@ -158,7 +159,7 @@ impl LinePlot<'_> {
     }
 
     /// In the order of their importance. `outlines` are those of the lines, then of the levels.
-    fn draw_labels(&self, width: u16, area: &PlotArea<'_>, outlines: &[Outline]) -> String {
+    fn draw_labels(&self, width: u16, area: &PlotArea<'_>, outlines: &[Outline]) -> Html {
         let times = self.axis.draw_ticks_for(width, area.bottom - 3.0);
         let width = f64::from(width);
         let rules: Vec<f64> = self.marks.iter().map(|mark| mark.x).collect();
@@ -185,12 +186,12 @@ impl LinePlot<'_> {
                 layout.place_along(&label, outline);
             }
         }
-        times + &name_marks(&self.marks, width) + &layout.markup
+        times + name_marks(&self.marks, width) + layout.markup
     }
 }
 
 impl ShownLine {
-    pub fn draw_stroke(&self, path: &str) -> String {
+    pub fn draw_stroke(&self, path: &str) -> Html {
         draw_stroke(path, &self.line.colour, if self.is_subject { 2.0 } else { 1.25 }, self.dashes)
     }
 }
@@ -204,16 +205,16 @@ fn to_outline(runs: Vec<Vec<Position>>) -> Outline {
 }
 
 /// `zero` is the height from which bars rise.
-fn draw_line(shown: &ShownLine, runs: &[Vec<Position>], zero: f64) -> String {
+fn draw_line(shown: &ShownLine, runs: &[Vec<Position>], zero: f64) -> Html {
     let colour = &shown.line.colour;
     if shown.line.kind == LineKind::Bars {
         let path = trace_bars(runs, zero, MAX_BAR_WIDTH);
-        return format!("<path d=\"{path}\" fill=\"{colour}\"/>");
+        return format_html!("<path d=\"{path}\" fill=\"{colour}\"/>");
     }
     shown.draw_stroke(&trace_line(runs))
 }
 
-fn draw_level(level: &Level, [from, to]: &[Position; 2]) -> String {
+fn draw_level(level: &Level, [from, to]: &[Position; 2]) -> Html {
     let path = format!("M{:.2} {:.1}H{:.2}", from.x, from.y, to.x);
     if level.is_threshold {
         draw_stroke(&path, "var(--neutral-fill)", 1.0, "2 4")

@@ -187,7 +187,7 @@ fn a_name_is_shortened_before_it_leaves_its_line() {
     options.times.impact_began = Some(at(58));
     options.times.alert = Some(at(116));
     let axis = TimeAxis { start: at(0).millis(), end: at(310).millis() };
-    let names = marks::name_marks(&marks::list_marks(&options, axis), 480.0);
+    let names = marks::name_marks(&marks::list_marks(&options, axis), 480.0).into_string();
     assert_eq!(list_texts(&names), ["Trigger", "Impact", "Alert"]);
 }
 
@@ -199,7 +199,7 @@ fn the_names_of_marks_stay_inside_a_narrow_plot() {
     options.times.alert = Some(at(84));
     options.times.fix = Some(at(95));
     let axis = TimeAxis { start: at(0).millis(), end: at(100).millis() };
-    let names = marks::name_marks(&marks::list_marks(&options, axis), 200.0);
+    let names = marks::name_marks(&marks::list_marks(&options, axis), 200.0).into_string();
     assert_eq!(list_texts(&names).concat(), "Trigger, Impact began, Alert, Fix");
     assert!(names.starts_with("<text x=\"50.00%\"") && names.contains("middle"), "{names}");
 }

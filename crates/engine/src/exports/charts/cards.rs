@@ -22,9 +22,10 @@ use ledger::rules::{
     Verdict, absence_of, current_verdict, find_newest_run, other_results, supporting_results,
     symptom_results,
 };
-use ledger::text::{escape_html, headline};
+use ledger::text::headline;
 use ledger::view::chip::chip;
 use ledger::view::describe_result;
+use safe_html::format_html;
 use std::time::Duration;
 
 const DEFAULT_CARDS: usize = 2;
@@ -218,11 +219,8 @@ impl CardBuilder<'_> {
         match (&record.what, record.summary()) {
             _ if is_blob_redacted(self.state, record) => {}
             (EvidenceKind::Material { material: Material::Picture { shows }, .. }, _) => {
-                card.html = format!(
-                    "<img src=\"/i/{}/{id}/raw\" alt=\"{}\">",
-                    self.slug,
-                    escape_html(shows)
-                );
+                card.html = format_html!("<img src=\"/i/{}/{id}/raw\" alt=\"{shows}\">", self.slug)
+                    .into_string();
             }
             (_, Some(_)) => {
                 card.figure = describe_result(self.state, record).headline.rounded().phrase()

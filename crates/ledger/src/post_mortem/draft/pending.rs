@@ -86,9 +86,9 @@ impl<'a> PendingDraft<'a> {
             match sections.iter_mut().find(|section| Some(&section.key) == part.key.as_ref()) {
                 Some(section) => {
                     section.preceding_html.push_str(&std::mem::take(&mut closing_html));
-                    section.html.push_str(&part.html);
+                    section.html.push_str(part.html.as_str());
                 }
-                None => closing_html.push_str(&part.html),
+                None => closing_html.push_str(part.html.as_str()),
             }
         }
         let unused = list_unused(state, &sections, report, proofs);
@@ -98,7 +98,7 @@ impl<'a> PendingDraft<'a> {
         let mut questions = template.list_questions();
         questions.retain(|asked| sections.iter().all(|section| section.name != asked.heading));
         ReportDraft {
-            preview: preview.finish(&viewer, proofs, article.header),
+            preview: preview.finish(&viewer, proofs, article.header.into_string()),
             title: find_report_title(state).or(incident_title).unwrap_or_default().to_owned(),
             owner: state.attribute(None, Attribute::PostMortemOwner).unwrap_or_default().to_owned(),
             closing_html,

@@ -16,8 +16,9 @@ use crate::post_mortem::report::{
 };
 use crate::post_mortem::{Appendix, Block};
 use crate::proof::{Frame, ProofContent};
+use crate::text::Resolver;
 use crate::text::tokens::{Element, Token, tokenize};
-use crate::text::{Resolver, escape_html};
+use safe_html::{Html, format_html};
 
 /// A part with fewer rows would leave most of a page of its own empty.
 const MIN_ROWS_FOR_NEW_PAGE: usize = 8;
@@ -31,7 +32,7 @@ const MAX_ACCOUNT_CHARS: usize = 1600;
 impl Report {
     /// The content of the preview, which belongs in an element with the classes `sheet report`.
     pub fn render_article(&self, media: ReportMedia<'_>, incident_url: &str) -> String {
-        ReportWriter::new(self, media, Some(incident_url)).render()
+        ReportWriter::new(self, media, Some(incident_url)).render().into_string()
     }
 
     /// A self-contained, printable file with the CSS in `style` embedded.
@@ -39,7 +40,7 @@ impl Report {
         let mut writer = ReportWriter::new(self, media, None);
         let article = writer.render();
         let footer = writer.render_footer(export);
-        let body = format!("<main class=\"sheet report\">\n{article}</main>\n{footer}");
+        let body = format_html!("<main class=\"sheet report\">\n{article}</main>\n{footer}");
         render_file(self.name_kind(), &self.title, style, &body)
     }
 
@@ -49,9 +50,9 @@ impl Report {
     }
 }
 
-fn render_correction(text: &str) -> String {
+fn render_correction(text: &str) -> Html {
     let label = render_label(CORRECTION, TagTone::Bad);
-    format!("\n<p class=\"report-correction\">{label} {}</p>", escape_html(text))
+    format_html!("\n<p class=\"report-correction\">{label} {text}</p>")
 }
 
 struct ReportWriter<'a> {
@@ -64,14 +65,14 @@ struct ReportWriter<'a> {
 }
 
 pub(in crate::post_mortem) struct RenderedArticle {
-    pub header: String,
+    pub header: Html,
     pub parts: Vec<RenderedPart>,
 }
 
 pub(in crate::post_mortem) struct RenderedPart {
     /// `None` for an appendix that is not in the outline.
     pub key: Option<SectionKey>,
-    pub html: String,
+    pub html: Html,
 }
 
 impl<'a> ReportWriter<'a> {
@@ -83,9 +84,9 @@ impl<'a> ReportWriter<'a> {
         Self { report, writer, proofs: ProofSupply::new(media.proofs), editing: None, key: None }
     }
 
-    fn render(&mut self) -> String {
+    fn render(&mut self) -> Html {
         let RenderedArticle { header, parts } = self.render_parts();
-        parts.iter().fold(header, |html, part| html + &part.html)
+        parts.into_iter().fold(header, |html, part| html + part.html)
     }
 
     fn render_parts(&mut self) -> RenderedArticle {
@@ -112,15 +113,15 @@ impl<'a> ReportWriter<'a> {
         RenderedArticle { header: self.render_header(), parts }
     }
 
-    fn render_contents(&mut self, section: &'a ReportSection) -> String {
+    fn render_contents(&mut self, section: &'a ReportSection) -> Html {
         self.key = section.key.as_ref();
         self.writer.retracted = self.report.list_flagged(section);
         section.content.iter().map(|content| self.render_content(section, content)).collect()
     }
 
-    fn render_continued_proofs(&mut self) -> String {
+    fn render_continued_proofs(&mut self) -> Html {
         let parts = self.proofs.take_continued().into_iter();
-        let content: String = parts.map(|part| self.render_proof(Some(part))).collect();
+        let content: Html = parts.map(|part| self.render_proof(Some(part))).collect();
         if content.is_empty() {
             return content;
         }
@@ -130,22 +131,25 @@ impl<'a> ReportWriter<'a> {
     }
 
     /// A proof, followed by its controls in the editor.
-    fn render_figure(&self, shown: Option<ShownProof<'_>>, placed: Option<&PlacedProof>) -> String {
+    fn render_figure(&self, shown: Option<ShownProof<'_>>, placed: Option<&PlacedProof>) -> Html {
         let placed = placed.filter(|_| shown.is_some());
         let controls =
             self.editing.and_then(|editing| editing.render_for_figure(self.key?, placed?));
-        self.render_proof(shown) + &controls.unwrap_or_default()
+        self.render_proof(shown) + controls.unwrap_or_default()
     }
 
-    fn render_header(&self) -> String {
+    fn render_header(&self) -> Html {
         let Report { title, date, facts, correction, .. } = self.report;
         let kind = match self.report.name_kind() {
-            "" => String::new(),
-            kind => format!("<b>{kind}</b> · "),
+            "" => Html::default(),
+            kind => format_html!("<b>{kind}</b> · "),
         };
-        let date =
-            if date.is_empty() { String::new() } else { format!("{} · ", escape_html(date)) };
-        let class = if is_wordy(self.report) { " class=\"is-wordy\"" } else { "" };
+        let date = if date.is_empty() { Html::default() } else { format_html!("{date} · ") };
+        let class = if is_wordy(self.report) {
+            format_html!(" class=\"is-wordy\"")
+        } else {
+            Html::default()
+        };
         let mut tags = Vec::new();
         let mut others = Vec::new();
         for (name, value) in facts {
@@ -156,28 +160,28 @@ impl<'a> ReportWriter<'a> {
             }
         }
         let correction = correction.as_deref().map(render_correction).unwrap_or_default();
-        format!(
+        format_html!(
             "<header{class}><p class=\"kicker\">{kind}{date}Times are UTC</p>\n{}\
              <p class=\"sheet-facts\">{}{}</p>{correction}</header>\n",
             self.writer.wrap_heading(0, "sheet-title", &render_title(title)),
-            tags.join("\n"),
+            Html::join(tags, "\n"),
             render_meta(&others.join(" · "))
         )
     }
 
-    fn render_footer(&self, export: ReportExport<'_>) -> String {
+    fn render_footer(&self, export: ReportExport<'_>) -> Html {
         let mut lines = Vec::new();
         if !export.head.is_empty() {
             lines.push(self.writer.render_inline(&CLOSING.into()));
-            lines.push(format!("Hash of the record: <code>{}</code>", escape_html(export.head)));
+            lines.push(format_html!("Hash of the record: <code>{}</code>", export.head));
         }
         if !self.report.open_points.is_empty() && !export.exporter.is_empty() {
-            lines.push(format!("Exported by {}.", escape_html(export.exporter)));
+            lines.push(format_html!("Exported by {}.", export.exporter));
         }
-        format!("<footer>{}</footer>\n", lines.join("<br>\n"))
+        format_html!("<footer>{}</footer>\n", Html::join(lines, format_html!("<br>\n")))
     }
 
-    fn render_section(&self, section: &ReportSection, starts_part: bool, content: &str) -> String {
+    fn render_section(&self, section: &ReportSection, starts_part: bool, content: &Html) -> Html {
         let part = match section.placement {
             Placement::PageOne => "page-one",
             Placement::Account => "account",
@@ -187,19 +191,19 @@ impl<'a> ReportWriter<'a> {
         let class =
             if starts_part && is_long() { "sheet-heading new-page" } else { "sheet-heading" };
         let heading = match section.heading.as_str() {
-            "" => String::new(),
+            "" => Html::default(),
             text => self.writer.render_heading(1, class, text),
         };
-        let anchor = escape_html(&section.anchor);
-        format!("<section id=\"{anchor}\" class=\"{part}\">\n{heading}{content}</section>\n")
+        let anchor = &section.anchor;
+        format_html!("<section id=\"{anchor}\" class=\"{part}\">\n{heading}{content}</section>\n")
     }
 
-    fn render_content(&mut self, section: &ReportSection, content: &'a Content) -> String {
+    fn render_content(&mut self, section: &ReportSection, content: &'a Content) -> Html {
         match content {
             Content::Block(block) => self.writer.render_block(&section.heading, block),
             Content::Summary(rows) => {
-                let rows: String = rows.iter().map(|row| self.render_summary_row(row)).collect();
-                format!("<dl class=\"summary-rows\">\n{rows}</dl>\n")
+                let rows: Html = rows.iter().map(|row| self.render_summary_row(row)).collect();
+                format_html!("<dl class=\"summary-rows\">\n{rows}</dl>\n")
             }
             Content::KeyFigures(figures) => self
                 .writer
@@ -209,30 +213,30 @@ impl<'a> ReportWriter<'a> {
                 self.render_figure(shown, Some(placed))
             }
             Content::Steps(steps) => {
-                let steps: String = steps.iter().map(|step| self.render_step(step)).collect();
-                format!("<ol class=\"report-steps\">\n{steps}</ol>\n")
+                let steps: Html = steps.iter().map(|step| self.render_step(step)).collect();
+                format_html!("<ol class=\"report-steps\">\n{steps}</ol>\n")
             }
             Content::Verdicts { columns, rows } => {
-                let rows: String = rows.iter().map(|row| self.render_verdict(row)).collect();
+                let rows: Html = rows.iter().map(|row| self.render_verdict(row)).collect();
                 render_table("verdicts", &columns.each_ref().map(String::as_str), &rows)
             }
             Content::Retracted(claim) => self.render_retracted(claim),
             Content::Timeline(rows) => {
-                let rows: String = rows.iter().map(|row| self.render_timeline_row(row)).collect();
-                format!(
+                let rows: Html = rows.iter().map(|row| self.render_timeline_row(row)).collect();
+                format_html!(
                     "<table class=\"report-table report-timeline\"><tbody>\n{rows}</tbody></table>\n"
                 )
             }
             Content::References => {
                 let rows = (1..).zip(&self.report.references);
-                let rows: String =
+                let rows: Html =
                     rows.map(|(number, row)| self.render_reference(number, row)).collect();
                 render_table("references", &["No.", "Title, source and query", "ID"], &rows)
             }
         }
     }
 
-    fn render_summary_row(&self, row: &SummaryRow) -> String {
+    fn render_summary_row(&self, row: &SummaryRow) -> Html {
         let has_steps = |section: &&ReportSection| {
             section.content.iter().any(|content| matches!(content, Content::Steps(_)))
         };
@@ -240,57 +244,53 @@ impl<'a> ReportWriter<'a> {
             SectionKey::ROOT_CAUSE => self.report.sections.iter().find(has_steps),
             _ => None,
         };
-        let statements: String = row
+        let statements: Html = row
             .statements
             .iter()
             .map(|statement| self.render_statement(statement, steps))
             .collect();
-        let [anchor, label] = [&row.anchor, &row.label].map(|text| escape_html(text));
-        format!("<div id=\"{anchor}\"><dt>{label}</dt>{statements}</div>\n")
+        let SummaryRow { anchor, label, .. } = row;
+        format_html!("<div id=\"{anchor}\"><dt>{label}</dt>{statements}</div>\n")
     }
 
     /// The remark links to `explanation`.
-    fn render_statement(
-        &self,
-        statement: &Statement,
-        explanation: Option<&ReportSection>,
-    ) -> String {
+    fn render_statement(&self, statement: &Statement, explanation: Option<&ReportSection>) -> Html {
         let mut tokens = tokenize(&statement.text.0);
         append_markup(&mut tokens, statement.tag.iter().map(render_verdict_tag));
         let text = self.writer.render_tokens(tokens, None);
-        let remark = match (escape_html(&statement.remark), explanation) {
+        let remark = match (Html::from(&statement.remark), explanation) {
             (remark, _) if remark.is_empty() => remark,
-            (remark, None) => format!("<p class=\"meta\">{remark}</p>"),
+            (remark, None) => format_html!("<p class=\"meta\">{remark}</p>"),
             (remark, Some(section)) => {
-                let anchor = escape_html(&section.anchor);
-                format!("<p class=\"meta\"><a href=\"#{anchor}\">{remark}</a></p>")
+                let anchor = &section.anchor;
+                format_html!("<p class=\"meta\"><a href=\"#{anchor}\">{remark}</a></p>")
             }
         };
-        format!("<dd class=\"markdown\">{text}{remark}</dd>")
+        format_html!("<dd class=\"markdown\">{text}{remark}</dd>")
     }
 
-    fn render_step(&mut self, step: &'a ReportStep) -> String {
+    fn render_step(&mut self, step: &'a ReportStep) -> Html {
         let shown = self.proofs.take(step.proof.as_ref());
         let mut tokens = tokenize(&step.text.0);
         append_markup(&mut tokens, step.tags.iter().map(render_tag));
         let evidence = shown.as_ref().map(|shown| shown.proof.evidence);
         let mut text = self.writer.render_tokens(tokens, evidence);
         if let Some(reasoning) = &step.reasoning {
-            text.push_str(&self.writer.render_tokens(tokenize(&reasoning.0), None));
+            text += self.writer.render_tokens(tokenize(&reasoning.0), None);
         }
         let proof = self.render_figure(shown, step.proof.as_ref());
-        let retracted: String =
+        let retracted: Html =
             step.retracted.iter().map(|claim| self.render_retracted(claim)).collect();
-        format!(
+        format_html!(
             "<li><p class=\"step-role\">{}{}</p>\n\
              <div><div class=\"markdown\">{text}</div>\n{proof}{retracted}</div></li>\n",
-            escape_html(&step.role),
+            step.role,
             render_meta(&step.time)
         )
     }
 
-    fn render_proof(&self, shown: Option<ShownProof<'_>>) -> String {
-        let Some(shown) = shown else { return String::new() };
+    fn render_proof(&self, shown: Option<ShownProof<'_>>) -> Html {
+        let Some(shown) = shown else { return Html::default() };
         let evidence = shown.proof.evidence;
         let image_url = match shown.proof.content {
             ProofContent::Picture => self.writer.image_url(evidence),
@@ -299,7 +299,7 @@ impl<'a> ReportWriter<'a> {
         let tags = shown.cautions.iter().map(|caution| render_tag(&caution.tag) + " ");
         let mut html = shown.proof.render_in(&Frame {
             class: if shown.is_key_chart() { "key-chart" } else { "proof" },
-            tags: &tags.collect::<String>(),
+            tags: &tags.collect::<Html>(),
             detail: &shown.describe(),
             citation: &self.writer.render_references(&[evidence]),
             incident_url: self.writer.incident_url,
@@ -309,22 +309,22 @@ impl<'a> ReportWriter<'a> {
         html
     }
 
-    fn render_retracted(&self, claim: &RetractedClaim) -> String {
+    fn render_retracted(&self, claim: &RetractedClaim) -> Html {
         let text = self.writer.render_inline(&claim.text);
         let reason = match self.writer.render_inline(&claim.reason) {
             reason if reason.is_empty() => reason,
-            reason => format!("<br>\n<b>Why:</b> {reason}"),
+            reason => format_html!("<br>\n<b>Why:</b> {reason}"),
         };
-        format!(
+        format_html!(
             "<p class=\"retracted-claim markdown\">{} <s>{text}</s>{}{reason}</p>\n",
             render_label("Retracted", TagTone::Bad),
             render_meta(&claim.origin)
         )
     }
 
-    fn render_verdict(&self, row: &VerdictRow) -> String {
-        let tag: String = row.tag.iter().map(|tag| render_verdict_tag(tag) + " ").collect();
-        format!(
+    fn render_verdict(&self, row: &VerdictRow) -> Html {
+        let tag: Html = row.tag.iter().map(|tag| render_verdict_tag(tag) + " ").collect();
+        format_html!(
             "<tr><th scope=\"row\" class=\"markdown\">{}</th>\
              <td class=\"markdown\">{tag}{}</td></tr>\n",
             self.writer.render_inline(&row.subject),
@@ -332,41 +332,37 @@ impl<'a> ReportWriter<'a> {
         )
     }
 
-    fn render_timeline_row(&mut self, row: &'a TimelineRow) -> String {
+    fn render_timeline_row(&mut self, row: &'a TimelineRow) -> Html {
         let shown = self.proofs.take(row.proof.as_ref());
-        let tags: String = row.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
+        let tags: Html = row.tags.iter().map(|tag| format_html!(" {}", render_tag(tag))).collect();
         let controls =
             self.editing.and_then(|editing| editing.render_for_row(row)).unwrap_or_default();
-        format!(
+        format_html!(
             "<tr{}><th scope=\"row\"><p>{}</p></th>\
              <td><p class=\"markdown\">{}{tags}{controls}</p>{}</td></tr>\n",
-            if row.is_minor { " class=\"is-minor\"" } else { "" },
-            escape_html(&row.time),
+            if row.is_minor { format_html!(" class=\"is-minor\"") } else { Html::default() },
+            row.time,
             self.writer.render_inline(&row.text),
             self.render_figure(shown, row.proof.as_ref())
         )
     }
 
-    fn render_reference(&self, number: usize, reference: &Reference) -> String {
+    fn render_reference(&self, number: usize, reference: &Reference) -> Html {
         let id = reference.evidence;
         let is_repeated = reference.is_query_in_title || reference.query == reference.title;
-        let tags: String =
-            reference.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
+        let tags: Html =
+            reference.tags.iter().map(|tag| format_html!(" {}", render_tag(tag))).collect();
         let item = match self.writer.incident_url {
-            Some(_) => format!("<a {}>{id}</a>", self.writer.link_to(id.into())),
-            None => id.to_string(),
+            Some(_) => format_html!("<a {}>{id}</a>", self.writer.link_to(id.into())),
+            None => format_html!("{id}"),
         };
         let result = match reference.result.as_str() {
-            "" => String::new(),
-            result => format!(
-                "<div>Result: {}{}</div>",
-                escape_html(result),
-                render_meta(&reference.hash)
-            ),
+            "" => Html::default(),
+            result => format_html!("<div>Result: {result}{}</div>", render_meta(&reference.hash)),
         };
-        format!(
+        format_html!(
             "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}{result}</td><td>{item}</td></tr>\n",
-            escape_html(&reference.title),
+            reference.title,
             render_meta(&reference.origin),
             render_code(if is_repeated { "" } else { &reference.query })
         )
@@ -374,15 +370,15 @@ impl<'a> ReportWriter<'a> {
 }
 
 /// Keeps a name such as `rating-service` from breaking at its hyphen.
-fn render_title(title: &str) -> String {
+fn render_title(title: &str) -> Html {
     let render_word = |word: &str| {
         if word.contains('-') && word.chars().count() <= MAX_NOWRAP_CHARS {
-            format!("<span>{}</span>", escape_html(word))
+            format_html!("<span>{word}</span>")
         } else {
-            escape_html(word)
+            Html::from(word)
         }
     };
-    title.split(' ').map(render_word).collect::<Vec<_>>().join(" ")
+    Html::join(title.split(' ').map(render_word), " ")
 }
 
 /// Whether the report is printed in slightly smaller type.
@@ -411,53 +407,51 @@ fn count_rows(report: &Report, placement: Placement) -> usize {
 }
 
 /// Puts `pieces` at the end of the last paragraph, or after a text that ends with another block.
-fn append_markup(tokens: &mut Vec<Token>, pieces: impl Iterator<Item = String>) {
+fn append_markup(tokens: &mut Vec<Token>, pieces: impl Iterator<Item = Html>) {
     let ends_paragraph = tokens.last() == Some(&Token::End(Element::Paragraph));
-    let markup = pieces.map(|piece| format!(" {piece}")).collect();
-    tokens.insert(tokens.len() - usize::from(ends_paragraph), Token::Rendered(markup));
+    let markup = pieces.map(|piece| format_html!(" {piece}")).collect();
+    tokens.insert(tokens.len() - usize::from(ends_paragraph), Token::Html(markup));
 }
 
-fn render_table(class: &str, columns: &[&str], rows: &str) -> String {
-    let head: String = columns
-        .iter()
-        .map(|name| format!("<th scope=\"col\">{}</th>", escape_html(name)))
-        .collect();
-    format!(
+fn render_table(class: &str, columns: &[&str], rows: &Html) -> Html {
+    let head: Html =
+        columns.iter().map(|name| format_html!("<th scope=\"col\">{name}</th>")).collect();
+    format_html!(
         "<table class=\"report-table {class}\"><thead><tr>{head}</tr></thead>\n\
          <tbody>\n{rows}</tbody></table>\n"
     )
 }
 
-fn render_tag(tag: &Tag) -> String {
+fn render_tag(tag: &Tag) -> Html {
     render_label(&tag.text, tag.tone)
 }
 
 /// A good verdict has a tick, so that it stands out on paper without colour.
-fn render_verdict_tag(tag: &Tag) -> String {
+fn render_verdict_tag(tag: &Tag) -> Html {
     match tag.tone {
         TagTone::Good => render_label(&format!("✓ {}", tag.text), tag.tone),
         _ => render_tag(tag),
     }
 }
 
-fn render_label(text: &str, tone: TagTone) -> String {
+fn render_label(text: &str, tone: TagTone) -> Html {
     let class = match tone {
         TagTone::Neutral => "tag",
         TagTone::Good => "tag tag-good",
         TagTone::Doubtful => "tag tag-doubt",
         TagTone::Bad => "tag tag-bad",
     };
-    format!("<span class=\"{class}\">{}</span>", escape_html(text))
+    format_html!("<span class=\"{class}\">{text}</span>")
 }
 
 /// Grey text after a space; nothing if `text` is empty.
-fn render_meta(text: &str) -> String {
+fn render_meta(text: &str) -> Html {
     if text.is_empty() {
-        return String::new();
+        return Html::default();
     }
-    format!(" <span class=\"meta\">{}</span>", escape_html(text))
+    format_html!(" <span class=\"meta\">{text}</span>")
 }
 
-fn render_code(text: &str) -> String {
-    if text.is_empty() { String::new() } else { format!("<code>{}</code>", escape_html(text)) }
+fn render_code(text: &str) -> Html {
+    if text.is_empty() { Html::default() } else { format_html!("<code>{text}</code>") }
 }

@@ -275,7 +275,7 @@ fn append_tags(tokens: &mut Vec<Token>, tags: &[Tag]) {
     } else {
         tokens.push(Token::Start(Element::Paragraph));
     }
-    tokens.extend([Token::Rendered(render_tags(tags)), paragraph_end]);
+    tokens.extend([Token::Markdown(render_tags(tags)), paragraph_end]);
 }
 
 fn join_words(parts: &[&str], separator: &str) -> String {

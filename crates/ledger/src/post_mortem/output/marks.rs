@@ -7,9 +7,9 @@
 use crate::id::{AnyId, EvidenceId};
 use crate::post_mortem::Doubt;
 use crate::post_mortem::report::Reference;
-use crate::text::escape_html;
 use crate::text::tokens::{Element, Token};
 use evidence::display::capitalize;
+use safe_html::{Html, format_html};
 use std::collections::VecDeque;
 
 /// The references of a report, which are numbered from 1.
@@ -18,6 +18,25 @@ pub(in crate::post_mortem) struct Numbering<'a>(pub &'a [Reference]);
 
 /// A shorter run of consecutive numbers is as easy to read in full.
 const MIN_RANGE_LENGTH: usize = 4;
+
+/// What a renderer writes: Markdown in a `String`, or `Html`.
+pub(in crate::post_mortem) trait Output:
+    Default + PartialEq + for<'a> From<&'a str> + FromIterator<Self>
+{
+    fn into_token(self) -> Token;
+}
+
+impl Output for String {
+    fn into_token(self) -> Token {
+        Token::Markdown(self)
+    }
+}
+
+impl Output for Html {
+    fn into_token(self) -> Token {
+        Token::Html(self)
+    }
+}
 
 enum Piece {
     Token(Token),
@@ -38,12 +57,12 @@ impl<'a> Numbering<'a> {
 
     /// Joins the numbers that `render` writes, as in `2, 6–12`. A range never hides evidence that is
     /// `flagged`.
-    pub fn join(
+    pub fn join<Out: Output>(
         self,
         ids: &[EvidenceId],
         flagged: &[AnyId],
-        render: impl Fn(usize, &Reference) -> String,
-    ) -> String {
+        render: impl Fn(usize, &Reference) -> Out,
+    ) -> Out {
         let mut numbered: Vec<_> = ids.iter().filter_map(|id| self.find(*id)).collect();
         numbered.sort_by_key(|(number, _)| *number);
         numbered.dedup_by_key(|(number, _)| *number);
@@ -51,27 +70,29 @@ impl<'a> Numbering<'a> {
         let runs = numbered.chunk_by(|(number, reference), (next_number, next)| {
             number + 1 == *next_number && !is_flagged(reference) && !is_flagged(next)
         });
+        let render = |(number, reference): &(usize, &Reference)| render(*number, reference);
         let mut parts = Vec::new();
         for run in runs {
-            let rendered: Vec<String> =
-                run.iter().map(|(number, reference)| render(*number, reference)).collect();
-            parts.push(match rendered.as_slice() {
-                [first, .., last] if run.len() >= MIN_RANGE_LENGTH => format!("{first}–{last}"),
-                all => all.join(", "),
-            });
+            match run {
+                [first, .., last] if run.len() >= MIN_RANGE_LENGTH => {
+                    parts.extend([", ".into(), render(first), "–".into(), render(last)]);
+                }
+                all => parts.extend(all.iter().flat_map(|one| [", ".into(), render(one)])),
+            }
         }
-        parts.join(", ")
+        // No comma precedes the first number.
+        parts.into_iter().skip(1).collect()
     }
 
     /// Replaces citations with the output of `cite`. An aside loses its parentheses, and is joined
     /// to the word before it with `space`. The last aside is omitted if it cites only `shown`, which
     /// the proof beneath the text cites.
-    pub fn replace_citations(
+    pub fn replace_citations<Out: Output>(
         self,
         tokens: Vec<Token>,
         shown: Option<EvidenceId>,
         space: &str,
-        cite: impl Fn(&[EvidenceId]) -> String,
+        cite: impl Fn(&[EvidenceId]) -> Out,
     ) -> Vec<Token> {
         let mut pieces = self.group_citations(tokens);
         let last_aside = pieces.iter_mut().rev().find_map(|piece| match piece {
@@ -96,12 +117,12 @@ impl<'a> Numbering<'a> {
             if let Some(Token::Text(before)) = out.last_mut()
                 && group.is_aside
             {
-                if before.ends_with(' ') && !numbers.is_empty() {
-                    numbers.insert_str(0, space);
+                if before.ends_with(' ') && numbers != Out::default() {
+                    numbers = [space.into(), numbers].into_iter().collect();
                 }
                 before.truncate(before.trim_end().len());
             }
-            out.push(Token::Rendered(numbers));
+            out.push(numbers.into_token());
         }
         out
     }
@@ -177,17 +198,17 @@ pub(in crate::post_mortem) fn mark_doubts(tokens: Vec<Token>) -> Vec<Token> {
         {
             marked.truncate(marked.len() - 3);
             underline_last_number(&mut marked);
-            marked.push(Token::Rendered(tag));
+            marked.push(Token::Html(tag));
         }
     }
     marked
 }
 
-fn render_doubt(remark: &str) -> Option<String> {
+fn render_doubt(remark: &str) -> Option<Html> {
     let label = remark.strip_prefix('(')?.strip_suffix(')')?;
     let doubt =
         [Doubt::Absent, Doubt::Reported].into_iter().find(|doubt| doubt.label() == label)?;
-    Some(format!("<span class=\"tag tag-doubt\">{}</span>", capitalize(doubt.label())))
+    Some(format_html!("<span class=\"tag tag-doubt\">{}</span>", capitalize(doubt.label())))
 }
 
 /// A remark follows its number directly, or the number's unit.
@@ -199,7 +220,7 @@ fn underline_last_number(tokens: &mut Vec<Token>) {
         words.get(*start..).is_some_and(|rest| rest.bytes().any(|byte| byte.is_ascii_digit()))
     };
     if let Some(start) = word_starts.take(2).find(has_digit) {
-        let number = escape_html(text.split_off(start).trim_end());
-        tokens.push(Token::Rendered(format!("<u>{number}</u> ")));
+        let number = text.split_off(start);
+        tokens.push(Token::Html(format_html!("<u>{}</u> ", number.trim_end())));
     }
 }

@@ -4,11 +4,16 @@ use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
 use super::svg::{HATCH, LANE_HEIGHT};
 use super::{LaneChart, Row, list_keys};
 use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis};
+use safe_html::{Html, format_html};
 
 /// Defines the background that shows where a broker has no sample.
-pub(in crate::inline) const HATCH_PATTERN: &str = "<pattern id=\"lane-hatch\" width=\"5\" \
-    height=\"5\" patternUnits=\"userSpaceOnUse\"><path d=\"M0 5L5 0\" \
-    stroke=\"var(--neutral-fill)\" stroke-width=\"0.7\"/></pattern>";
+pub(in crate::inline) fn draw_hatch_pattern() -> Html {
+    format_html!(
+        "<pattern id=\"lane-hatch\" width=\"5\" \
+         height=\"5\" patternUnits=\"userSpaceOnUse\"><path d=\"M0 5L5 0\" \
+         stroke=\"var(--neutral-fill)\" stroke-width=\"0.7\"/></pattern>"
+    )
+}
 /// Keeps a stall strip nearer to its own lane than to the next, in pixels.
 const LANE_GAP: f64 = 4.0;
 /// The height of a shade's sample in the legend, in pixels.
@@ -23,9 +28,9 @@ pub(in crate::inline) struct LaneParts {
 pub(in crate::inline) struct LanePart {
     pub name: String,
     pub height: f64,
-    pub shapes: String,
+    pub shapes: Html,
     /// For each of [`LAYOUT_WIDTHS`].
-    pub counts: [String; LAYOUT_WIDTHS.len()],
+    pub counts: [Html; LAYOUT_WIDTHS.len()],
 }
 
 /// An entry of the legend.
@@ -50,14 +55,14 @@ impl LaneChart<'_> {
         let left = axis.x(drawn.start);
         let width = axis.x(drawn.end) - left;
         let hatch = |height: f64| {
-            format!(
+            format_html!(
                 "<rect x=\"{left:.2}%\" width=\"{width:.2}%\" height=\"{height}\" fill=\"{HATCH}\"/>"
             )
         };
         let draw = |row: &Row<'_>| LanePart {
             name: row.lane.name.to_owned(),
             height: LANE_HEIGHT + STRIP_HEIGHT + LANE_GAP,
-            shapes: hatch(LANE_HEIGHT) + &row.draw_shapes(axis, LANE_HEIGHT),
+            shapes: hatch(LANE_HEIGHT) + row.draw_shapes(axis, LANE_HEIGHT),
             counts: LAYOUT_WIDTHS.map(|width| row.draw_counts(width.into(), LANE_HEIGHT)),
         };
         let mut lanes = Vec::from_iter(rows.iter().map(draw));
@@ -66,7 +71,7 @@ impl LaneChart<'_> {
             lanes.push(LanePart {
                 name: format!("{} others", rest.len()),
                 height: height.max(LANE_HEIGHT) + STRIP_HEIGHT,
-                shapes: hatch(height) + &shapes,
+                shapes: hatch(height) + shapes,
                 counts: Default::default(),
             });
         }

@@ -5,6 +5,7 @@ use crate::inline::Tone;
 use crate::inline::axis::{TimeAxis, measure};
 use crate::inline::shapes::trace_rectangle;
 use evidence::display::format_grouped;
+use safe_html::{Html, format_html};
 use std::collections::BTreeMap;
 
 /// The height of the stall strip with the space above it.
@@ -29,13 +30,13 @@ pub(super) fn style_state(tone: Tone) -> (&'static str, f64) {
 
 impl Row<'_> {
     /// Draws the stretches with the stall strip below them.
-    pub(super) fn draw_shapes(&self, axis: TimeAxis, height: f64) -> String {
+    pub(super) fn draw_shapes(&self, axis: TimeAxis, height: f64) -> Html {
         let mut fills: BTreeMap<Share, String> = BTreeMap::new();
         for Stretch { from, to, share, .. } in &self.stretches {
             fills.entry(*share).or_default().push_str(&trace_rectangle(*from, *to, 0.0, height));
         }
         let draw_fill = |(share, path): (Share, String)| {
-            format!(
+            format_html!(
                 "<path fill=\"{}\" stroke=\"{}\" vector-effect=\"non-scaling-stroke\" d=\"{path}\"/>",
                 share.fill(),
                 share.outline()
@@ -48,13 +49,13 @@ impl Row<'_> {
             let shape = trace_rectangle(from, to, height + 1.0, height + 1.0 + thickness);
             strips.entry(colour).or_default().push_str(&shape);
         }
-        let paths: String = fills.into_iter().map(draw_fill).chain(draw_paths(strips)).collect();
+        let paths: Html = fills.into_iter().map(draw_fill).chain(draw_paths(strips)).collect();
         stretch_to_fit(&paths, height + STRIP_HEIGHT, height + STRIP_HEIGHT)
     }
 
     /// Labels the stretches of a plot that is at least `width` pixels wide, the widest first. Between
     /// failed scrapes, a label may reach over the gaps beside its stretch, but never over another count.
-    pub(super) fn draw_counts(&self, width: f64, height: f64) -> String {
+    pub(super) fn draw_counts(&self, width: f64, height: f64) -> Html {
         let mut candidates: Vec<(&Stretch, f64, f64)> = Vec::new();
         for run in self.stretches.chunk_by(|one, next| one.count == next.count) {
             let (Some(first), Some(last)) = (run.first(), run.last()) else { continue };
@@ -62,7 +63,7 @@ impl Row<'_> {
         }
         let length = |stretch: &Stretch| stretch.to - stretch.from;
         candidates.sort_by(|one, other| length(other.0).total_cmp(&length(one.0)));
-        let (mut placed, mut labels) = (Vec::<(f64, f64, u64)>::new(), String::new());
+        let (mut placed, mut labels) = (Vec::<(f64, f64, u64)>::new(), Html::default());
         for (stretch, run_start, run_end) in candidates {
             let text = format_grouped(stretch.count);
             let half = (measure(&text) / 2.0 + PADDING) / width * 100.0;
@@ -80,12 +81,12 @@ impl Row<'_> {
                 Share::Double => ("on-solid", stretch.share.fill()),
                 share => ("text", share.fill()),
             };
-            labels.push_str(&format!(
+            labels += format_html!(
                 "<text x=\"{x:.2}%\" y=\"{}\" fill=\"var(--{ink})\" stroke=\"{halo}\">{text}</text>",
                 height / 2.0 + 4.0
-            ));
+            );
         }
-        format!(
+        format_html!(
             "<g font-size=\"12\" text-anchor=\"middle\" stroke-width=\"4\" stroke-linejoin=\"round\" \
              paint-order=\"stroke\">{labels}</g>"
         )
@@ -93,7 +94,7 @@ impl Row<'_> {
 }
 
 /// Draws many lanes a few pixels high, without counts. Also returns their total height.
-pub(super) fn draw_thin_lanes(rows: &[Row<'_>]) -> (String, f64) {
+pub(super) fn draw_thin_lanes(rows: &[Row<'_>]) -> (Html, f64) {
     let count = rows.len() as f64;
     let height = THIN_LANES_HEIGHT.min(5.0 * count);
     // Lanes of less than three pixels have no room for a space between them.
@@ -109,17 +110,19 @@ pub(super) fn draw_thin_lanes(rows: &[Row<'_>]) -> (String, f64) {
             fills.entry(first.share.fill()).or_default().push_str(&shape);
         }
     }
-    (stretch_to_fit(&draw_paths(fills).collect::<String>(), count, height), height)
+    (stretch_to_fit(&draw_paths(fills).collect::<Html>(), count, height), height)
 }
 
-fn draw_paths(by_colour: BTreeMap<&str, String>) -> impl Iterator<Item = String> {
-    by_colour.into_iter().map(|(colour, path)| format!("<path fill=\"{colour}\" d=\"{path}\"/>"))
+fn draw_paths(by_colour: BTreeMap<&str, String>) -> impl Iterator<Item = Html> {
+    by_colour
+        .into_iter()
+        .map(|(colour, path)| format_html!("<path fill=\"{colour}\" d=\"{path}\"/>"))
 }
 
 /// Maps horizontal positions from 0 to 100 onto the available width, and vertical ones from 0 to
 /// `bottom` onto `height`.
-fn stretch_to_fit(shapes: &str, bottom: f64, height: f64) -> String {
-    format!(
+fn stretch_to_fit(shapes: &Html, bottom: f64, height: f64) -> Html {
+    format_html!(
         "<svg width=\"100%\" height=\"{height}\" viewBox=\"0 0 100 {bottom}\" \
          preserveAspectRatio=\"none\">{shapes}</svg>"
     )

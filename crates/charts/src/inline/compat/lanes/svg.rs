@@ -1,9 +1,9 @@
 //! Lanes for a file or a document.
 
 use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
-use super::{HATCH_PATTERN, LaneChart, Row, list_keys};
+use super::{LaneChart, Row, draw_hatch_pattern, list_keys};
 use crate::inline::axis::{LABEL_LINE_HEIGHT, MarkerLabel, count_label_lines, measure, shorten};
-use crate::inline::escape;
+use safe_html::{Html, format_html};
 
 const WIDTH: u16 = 900;
 /// The text stays legible when this is scaled to a column of a printed page.
@@ -20,26 +20,26 @@ impl LaneChart<'_> {
     /// Draws about `limit` lanes with their counts, and the rest as thin lines. Colours and the font
     /// are CSS variables.
     pub fn to_svg(&self, limit: usize) -> String {
-        self.draw_sheet(limit, WIDTH)
+        self.draw_sheet(limit, WIDTH).into_string()
     }
 
     /// Like [`Self::to_svg`], for a proof.
     pub fn to_narrow_svg(&self, limit: usize) -> String {
-        self.draw_sheet(limit, NARROW_WIDTH)
+        self.draw_sheet(limit, NARROW_WIDTH).into_string()
     }
 
-    fn draw_sheet(&self, limit: usize, width: u16) -> String {
+    fn draw_sheet(&self, limit: usize, width: u16) -> Html {
         let (axis, (rows, rest)) = (self.axis(), self.split_rows(limit));
         let others = format!("{} others", rest.len());
         let names = rows.iter().map(|row| measure(row.lane.name));
         let left = names.fold(measure(&others), f64::max).min(MAX_NAME_WIDTH) + 2.0 * MARGIN;
-        let mut sheet = Sheet { width: width.into(), left, y: MARGIN, shapes: String::new() };
+        let mut sheet = Sheet { width: width.into(), left, y: MARGIN, shapes: Html::default() };
         self.draw_markers(&mut sheet);
         for row in &rows {
             let counts = row.draw_counts(sheet.plot_width(), LANE_HEIGHT);
             sheet.add_lane(
                 row.lane.name,
-                &(row.draw_shapes(axis, LANE_HEIGHT) + &counts),
+                &(row.draw_shapes(axis, LANE_HEIGHT) + counts),
                 LANE_HEIGHT,
             );
         }
@@ -48,15 +48,18 @@ impl LaneChart<'_> {
             sheet.add_lane(&others, &shapes, height);
         }
         let ticks = axis.draw_ticks_for(width - MAX_GUTTER_WIDTH, -5.0);
-        sheet
-            .add_plot(&format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{ticks}</g>"), 24.0);
+        sheet.add_plot(
+            &format_html!("<g font-size=\"11\" fill=\"var(--text-muted)\">{ticks}</g>"),
+            24.0,
+        );
         sheet.add_legend(rows.iter().chain(&rest));
         sheet.add_lines(self.list_markers().iter().map(|marker| marker.describe(axis)).collect());
         sheet.add_lines(vec![format!("Partitions led, {}", self.window.text())]);
-        format!(
+        format_html!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
              viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\" font-size=\"12\" \
-             fill=\"var(--text)\">{HATCH_PATTERN}{}</svg>",
+             fill=\"var(--text)\">{}{}</svg>",
+            draw_hatch_pattern(),
             sheet.shapes,
             height = sheet.y + MARGIN,
         )
@@ -72,17 +75,17 @@ impl LaneChart<'_> {
             let overflows = lines.iter().any(|line| x + measure(line) > right);
             let (x, anchor) = if overflows { (right, "end") } else { (x, "start") };
             let draw_line = |(line, row): (&String, u8)| {
-                let (y, line) = (baseline - LABEL_LINE_HEIGHT * f64::from(row), escape(line));
-                format!("<text x=\"{x:.1}\" y=\"{y}\" text-anchor=\"{anchor}\">{line}</text>")
+                let y = baseline - LABEL_LINE_HEIGHT * f64::from(row);
+                format_html!("<text x=\"{x:.1}\" y=\"{y}\" text-anchor=\"{anchor}\">{line}</text>")
             };
-            lines.iter().rev().zip(0..).map(draw_line).collect::<Vec<_>>().concat()
+            lines.iter().rev().zip(0..).map(draw_line).collect::<Html>()
         };
         let labels = axis.lay_out(&markers, sheet.plot_width()).into_iter().map(draw_label);
         let ticks = markers.iter().map(|marker| {
             let (x, top, bottom) = (axis.x(marker.at), baseline + 4.0, baseline + 12.0);
-            format!("<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{bottom}\" stroke=\"var(--text-muted)\"/>")
+            format_html!("<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{bottom}\" stroke=\"var(--text-muted)\"/>")
         });
-        sheet.add_plot(&labels.chain(ticks).collect::<String>(), baseline + 13.0);
+        sheet.add_plot(&labels.chain(ticks).collect::<Html>(), baseline + 13.0);
     }
 }
 
@@ -92,7 +95,7 @@ struct Sheet {
     /// Where the plots start.
     left: f64,
     y: f64,
-    shapes: String,
+    shapes: Html,
 }
 
 impl Sheet {
@@ -100,26 +103,27 @@ impl Sheet {
         self.width - self.left - MARGIN
     }
 
-    fn add_plot(&mut self, shapes: &str, height: f64) {
-        self.shapes.push_str(&format!(
+    fn add_plot(&mut self, shapes: &Html, height: f64) {
+        self.shapes += format_html!(
             "<svg x=\"{:.1}\" y=\"{}\" width=\"{:.1}\" height=\"{height}\" overflow=\"visible\">{shapes}</svg>",
             self.left,
             self.y,
             self.plot_width()
-        ));
+        );
         self.y += height;
     }
 
-    fn add_lane(&mut self, name: &str, shapes: &str, height: f64) {
+    fn add_lane(&mut self, name: &str, shapes: &Html, height: f64) {
         self.add_text(MARGIN, &shorten(name, MAX_NAME_WIDTH), "text");
-        let background = format!("<rect width=\"100%\" height=\"{height}\" fill=\"{HATCH}\"/>");
+        let background =
+            format_html!("<rect width=\"100%\" height=\"{height}\" fill=\"{HATCH}\"/>");
         self.add_plot(&(background + shapes), height.max(LANE_HEIGHT) + STRIP_HEIGHT + 3.0);
     }
 
     fn add_text(&mut self, x: f64, text: &str, ink: &str) {
-        let (y, text) = (self.y + 14.0, escape(text));
-        self.shapes
-            .push_str(&format!("<text x=\"{x:.1}\" y=\"{y}\" fill=\"var(--{ink})\">{text}</text>"));
+        let y = self.y + 14.0;
+        self.shapes +=
+            format_html!("<text x=\"{x:.1}\" y=\"{y}\" fill=\"var(--{ink})\">{text}</text>");
     }
 
     /// Fills each line with as many texts as fit.
@@ -155,11 +159,11 @@ impl Sheet {
         self.add_text(MARGIN, title, "text-muted");
         let mut x = 140.0;
         for ((fill, height), label) in keys {
-            self.shapes.push_str(&format!(
+            self.shapes += format_html!(
                 "<rect x=\"{x:.1}\" y=\"{}\" width=\"16\" height=\"{height}\" fill=\"{fill}\" \
                  stroke=\"var(--border-strong)\" stroke-width=\"0.5\"/>",
                 self.y + 10.0 - height / 2.0
-            ));
+            );
             self.add_text(x + 21.0, label, "text-secondary");
             x += measure(label) + 36.0;
         }

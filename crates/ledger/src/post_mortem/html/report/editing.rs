@@ -9,6 +9,7 @@ use crate::post_mortem::placed_figures::describe_as_figure;
 use crate::post_mortem::report::{PlacedProof, Report, ReportSection, TimelineRow};
 use crate::text::figure::find_figures;
 use crate::text::one_line;
+use safe_html::Html;
 
 /// This many characters tell the controls of two rows apart for a screen reader.
 const MAX_ROW_LABEL_CHARS: usize = 60;
@@ -37,16 +38,12 @@ impl Report {
         media: ReportMedia<'_>,
         incident_url: &str,
     ) -> String {
-        ReportWriter::new(self, media, Some(incident_url)).render_contents(suggested)
+        ReportWriter::new(self, media, Some(incident_url)).render_contents(suggested).into_string()
     }
 }
 
 impl Editing<'_> {
-    pub(super) fn render_for_figure(
-        self,
-        key: &SectionKey,
-        placed: &PlacedProof,
-    ) -> Option<String> {
+    pub(super) fn render_for_figure(self, key: &SectionKey, placed: &PlacedProof) -> Option<Html> {
         let slot = placed.slot.as_ref()?;
         let figure = match slot {
             FigureSlot::Generated(_) => describe_as_figure(self.state, &placed.request)?,
@@ -56,11 +53,11 @@ impl Editing<'_> {
                 find_figures(&text).into_iter().nth(*position)?.figure
             }
         };
-        Some(self.controls.render_for_figure(key, slot, &figure))
+        Some(Html::trust(self.controls.render_for_figure(key, slot, &figure)))
     }
 
-    pub(super) fn render_for_row(self, row: &TimelineRow) -> Option<String> {
+    pub(super) fn render_for_row(self, row: &TimelineRow) -> Option<Html> {
         let label = one_line(&row.text.0, MAX_ROW_LABEL_CHARS);
-        Some(self.controls.render_for_row(row.key.as_ref()?, &label))
+        Some(Html::trust(self.controls.render_for_row(row.key.as_ref()?, &label)))
     }
 }
