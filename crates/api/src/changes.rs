@@ -21,7 +21,7 @@ pub use groups::Group;
 pub use interpretation::{
     CustomEntry, GuessedMetric, Interpretation, InterpretationSummary, NamedService,
 };
-pub use order::{Answer, OrderOfEvents, ResolvedIncident};
+pub use order::{Answer, ChangedSetting, OrderOfEvents, ResolvedIncident};
 pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };

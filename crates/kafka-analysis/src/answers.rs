@@ -15,7 +15,7 @@ pub(super) use file_readers::input::text::join_names;
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};
 use analysis_base::framework::registry::{Context, EvidenceStore};
-use api::changes::{PatternLead, Sentence, ServicesView, Target};
+use api::changes::{MetricShift, PatternLead, Sentence, ServicesView, Target};
 use async_trait::async_trait;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -59,6 +59,10 @@ pub(crate) struct Line {
     pub fault: Fault,
     /// The brokers, topics, group or playbook, as the title names them.
     pub subject: String,
+    /// The further members, topics and partitions that it is about.
+    pub objects: Vec<String>,
+    /// The health signals that its sentences quote.
+    pub signals: Vec<MetricShift>,
     pub title: String,
     pub sentences: Vec<Sentence>,
     /// The first sample that shows it.
@@ -156,6 +160,8 @@ async fn find_slow_requests(look: Look<'_>) -> Option<Line> {
             Mechanism::SlowStage(_) => Fault::SlowStage,
         },
         subject: answer.broker,
+        objects: Vec::new(),
+        signals: Vec::new(),
         title: answer.title,
         sentences: vec![cite(answer.figures, evidence, &answer.path)],
         began: answer.began,

@@ -20,7 +20,7 @@ mod startup;
 mod tokens;
 mod words;
 
-pub use kafka::changes::{LoggedNotice, list_noticed_changes};
+pub use kafka::changes::{LoggedNotice, NoticedChange, list_noticed_changes};
 pub use kafka::read_notice;
 pub use line::{Assignment, mask_message, read_assignments};
 pub use origin::Origin;

@@ -46,6 +46,17 @@ impl ResolvedIncident {
     }
 }
 
+/// What a change of settings was about, which the released [`Event`] cannot say.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct ChangedSetting {
+    /// The name of the topic, broker, group or client. Empty if there is no single one.
+    pub object: String,
+    /// Such as `retention.ms`. Empty unless exactly one setting changed.
+    pub name: String,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -72,6 +83,12 @@ pub struct Answer {
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
     pub change: Option<Event>,
+    /// Set for a changed setting, except in leads that 0.7.0 or an earlier release recorded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub setting: Option<ChangedSetting>,
+    /// The instances, callers, topics and the like that it is about, beside its service.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub objects: Vec<String>,
     /// The start that a change is listed before. Leads that earlier releases recorded have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub precedes: Option<Start>,

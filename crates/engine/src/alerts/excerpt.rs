@@ -16,6 +16,8 @@ use serde_json::json;
 
 /// Names come from telemetry, and may have any length.
 pub(super) const MAX_TEXT_CHARS: usize = 400;
+/// A health signal can be about hundreds of partitions, and a line names only the first few.
+const MAX_OBJECTS: usize = 8;
 /// Leaves a quarter of the event for the headline and the other fields.
 const MAX_BYTES: usize = MAX_BODY_BYTES / 4 * 3;
 /// Charts are large, and every browser loads the event. Two spare rows have charts, to replace
@@ -106,6 +108,8 @@ fn excerpt_order(order: &OrderOfEvents, budget: &mut Budget) -> OrderOfEvents {
 fn excerpt_answer(answer: &Answer) -> Answer {
     let mut excerpt = Answer::default();
     excerpt.service = cut(&answer.service);
+    excerpt.objects = answer.objects.iter().take(MAX_OBJECTS).map(|name| cut(name)).collect();
+    excerpt.setting.clone_from(&answer.setting);
     excerpt.at = answer.at;
     excerpt.figures = cut(&answer.figures);
     excerpt.precedes = answer.precedes;

@@ -62,7 +62,9 @@ pub(super) fn add_lines(lines: &mut Vec<Line>, leads: &[HealthLead], look: Look<
     lines.retain(|line| !heads.iter().any(|head| accounts_for(&head.departure, line, look)));
     let mut own = Vec::from_iter(heads.iter().map(|head| describe(head, look)));
     if let Some(first) = own.first_mut() {
-        first.sentences.extend(name_others(&leads, &heads));
+        let others = list_others(&leads, &heads);
+        first.sentences.extend(name_others(&others));
+        first.signals.extend(others.iter().map(|lead| lead.departure.shift.clone()));
     }
     lines.splice(..0, own);
 }
@@ -138,6 +140,8 @@ fn describe(lead: &HealthLead, look: Look<'_>) -> Line {
     Line {
         fault: Fault::Health(departure.concern),
         subject: named.unwrap_or_else(|| departure.service.clone()),
+        objects: [departure.members.as_slice(), &departure.objects].concat(),
+        signals: vec![departure.shift.clone()],
         title: departure.statement.clone(),
         sentences,
         began: departure.shift.began,
@@ -145,8 +149,8 @@ fn describe(lead: &HealthLead, look: Look<'_>) -> Line {
     }
 }
 
-/// Names one signal of each concern that has no line.
-fn name_others(leads: &[&HealthLead], heads: &[&HealthLead]) -> Option<Sentence> {
+/// One signal of each concern that has no line.
+fn list_others<'a>(leads: &[&'a HealthLead], heads: &[&HealthLead]) -> Vec<&'a HealthLead> {
     let mut others = leads.to_vec();
     others.retain(|HealthLead { departure, .. }| {
         let has_line = heads.iter().any(|head| head.departure.concern == departure.concern);
@@ -154,6 +158,10 @@ fn name_others(leads: &[&HealthLead], heads: &[&HealthLead]) -> Option<Sentence>
     });
     others.sort_by_key(|lead| lead.departure.concern);
     others.dedup_by_key(|lead| lead.departure.concern);
+    others
+}
+
+fn name_others(others: &[&HealthLead]) -> Option<Sentence> {
     let HealthLead { evidence, row, .. } = others.first()?;
     let titles = Vec::from_iter(others.iter().map(|lead| lead.departure.shift.title.as_str()));
     let text = format!("Also abnormal: {}", titles.join("; "));

@@ -7,10 +7,11 @@
 use super::health::{is_impact, is_primary};
 use super::{Fault, Line};
 use api::changes::{
-    Answer, EventKind, OrderOfEvents, PatternLead, Sentence, ServiceState, ServicesView, Signal,
-    SignalKind,
+    Answer, EventKind, MetricShift, OrderOfEvents, PatternLead, Sentence, ServiceState,
+    ServicesView, Signal, SignalKind,
 };
 use api::explore::{Change, Severity};
+use evidence::query::promql;
 use evidence::telemetry::normalize_service;
 use evidence::time::{Micros, Window};
 use file_readers::input::text::contains_any;
@@ -135,6 +136,7 @@ fn to_answer(line: &Line) -> Answer {
     let mut answer = Answer::default();
     answer.key = write_key(line);
     answer.service.clone_from(&line.subject);
+    answer.objects.clone_from(&line.objects);
     answer.title.clone_from(&line.title);
     answer.at = line.began;
     answer.is_sampled = true;
@@ -153,9 +155,12 @@ fn remove_repeats(order: &mut OrderOfEvents, lines: &[Line]) {
 fn replaces(line: &Line, answer: &Answer) -> bool {
     let fault = line.fault;
     if let Some(change) = &answer.change {
+        // The detail of such a change lists its instances.
+        let mut names = change.detail.split(", ").chain([change.subject.as_str()]);
         return fault == Fault::LostBroker
             && matches!(change.kind, EventKind::TargetDown | EventKind::TargetVanished)
-            && (change.subject.contains("kafka") || change.title.contains(&line.subject));
+            && (change.subject.contains("kafka")
+                || names.any(|name| name.contains(&line.subject)));
     }
     if answer.chart.as_ref().is_some_and(|signal| illustrates(signal, line)) {
         return true;
@@ -186,12 +191,21 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
 fn follows_from(answer: &Answer, line: &Line) -> bool {
     let Some(signal) = &answer.chart else { return false };
     let name = signal.shift.name.to_ascii_lowercase();
-    let is_repeat = line.sentences.iter().any(|fact| fact.text.contains(&signal.shift.title));
+    let is_repeat = line.signals.iter().any(|quoted| covers(quoted, &signal.shift));
     let is_effect = signal.is_guess
         || matches!(signal.kind, SignalKind::Errors | SignalKind::Down | SignalKind::Stopped)
         || contains_any(&name, &REPLICATION_WORDS);
     let is_of_client = contains_any(&name, &["kafka_producer", "kafka_consumer"]);
     name.contains("kafka") && !is_of_client && (is_repeat || line.fault.is_of_broker() && is_effect)
+}
+
+/// Whether a health signal reads the series of the scan's signal. Several can share one metric.
+fn covers(health: &MetricShift, scanned: &MetricShift) -> bool {
+    let is_selected = |(label, value): &(String, String)| {
+        let selected = promql::exactly(&health.query, label);
+        selected.is_empty() || selected.contains(value)
+    };
+    health.name == scanned.name && scanned.labels.iter().all(is_selected)
 }
 
 /// Lag gets no chart, because the scan samples it at other times and so has other figures.
@@ -260,6 +274,8 @@ mod tests {
         let line = Line {
             fault: Fault::Health(concern),
             subject: "kafka-2".to_owned(),
+            objects: Vec::new(),
+            signals: Vec::new(),
             title: String::new(),
             sentences: Vec::new(),
             began: Some(MIRROR_MOVED.plus_secs(delay_secs)),
@@ -268,6 +284,19 @@ mod tests {
         let scanned = Window { start: MIRROR_MOVED, end: MIRROR_MOVED.plus_secs(600) };
         add_lines(&mut view, &[line], &[], scanned);
         view.order
+    }
+
+    #[test]
+    fn a_health_signal_covers_only_its_own_series_of_a_shared_metric() {
+        let name = "kafka_server_replicamanager_value".to_owned();
+        let query = format!("sum({name}{{name=\"OfflineReplicaCount\"}})");
+        let health = MetricShift { name: name.clone(), query, ..MetricShift::default() };
+        let scan = |bean: &str| {
+            let labels = vec![("job".into(), "kafka".into()), ("name".into(), bean.into())];
+            MetricShift { name: name.clone(), labels, ..MetricShift::default() }
+        };
+        assert!(covers(&health, &scan("OfflineReplicaCount")));
+        assert!(!covers(&health, &scan("PartitionCount")));
     }
 
     fn list_services(answers: &[Answer]) -> Vec<&str> {

@@ -34,6 +34,8 @@ fn describe(playbook: PlaybookMatch) -> Option<Line> {
         fault: Fault::Playbook,
         title: format!("Suggested playbook: {}", playbook.title),
         subject: playbook.title,
+        objects: Vec::new(),
+        signals: Vec::new(),
         sentences: vec![cite(fact, playbook.evidence?, &playbook.page)],
         began: None,
         page: playbook.page,

@@ -60,6 +60,8 @@ pub(super) async fn find_line(look: Look<'_>) -> Option<Line> {
         fault: Fault::RefusedWrites,
         title: format!("{partitions}{owner} fell below min ISR"),
         subject,
+        objects: Vec::new(),
+        signals: Vec::new(),
         sentences: vec![cite(fact, evidence, &page)],
         began: Some(began),
         page,

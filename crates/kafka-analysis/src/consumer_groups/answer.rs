@@ -64,10 +64,13 @@ pub(crate) async fn find_line(look: Look<'_>) -> Option<Line> {
     let [usual, peak] = [usual, peak].map(|lag| format_value(lag.round(), ""));
     let total = format!("The group's total lag rose to {peak} messages, from {usual}");
     sentences.push(cite(total, history, &page));
+    let objects = flow.as_ref().map(|flow| flow.list_objects()).unwrap_or_default();
     let title = flow.and_then(|flow| flow.write_title());
     Some(Line {
         fault: if look.alert.is_about_lag { Fault::LaggingGroup } else { Fault::StoppedGroup },
         subject: group.to_owned(),
+        objects,
+        signals: Vec::new(),
         title: title.unwrap_or_else(|| format!("Consumer group {group} has more lag than usual")),
         sentences,
         began: stop.map(|stop| stop.began).or(began),

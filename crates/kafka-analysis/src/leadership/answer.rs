@@ -171,6 +171,8 @@ impl SampledLeadership<'_> {
             fault,
             title: format!("{subject} {event}"),
             subject,
+            objects: Vec::new(),
+            signals: Vec::new(),
             sentences: vec![cite(fact, self.evidence, &page)],
             began: None,
             page,

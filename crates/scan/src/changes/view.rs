@@ -116,6 +116,8 @@ pub(super) async fn build(
                 answer.target = quoted.and_then(|change| {
                     find_diff(context, change).or_else(|| Target::of_change(&view, change))
                 });
+                answer.setting =
+                    answer.change.as_ref().and_then(|change| messages.find_setting(change));
                 commits.iter().for_each(|commit| commit.annotate(answer));
             }
             services

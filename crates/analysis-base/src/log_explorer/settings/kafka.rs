@@ -33,8 +33,31 @@ pub enum Subject {
     Topic(String),
     /// The replica assignment of this many partitions.
     Assignment(usize),
-    /// Such as `Quota for user kim`.
-    Other(String),
+    Other {
+        /// Such as `Quota for user kim`.
+        words: String,
+        /// Such as `kim`. It may be empty.
+        name: String,
+    },
+}
+
+impl Subject {
+    fn of_all_brokers() -> Self {
+        Self::Other { words: ALL_BROKERS.to_owned(), name: String::new() }
+    }
+
+    /// `entity` ends with the name of a user or client, as `user kim` does.
+    fn of_quota(entity: &str) -> Self {
+        let name = entity.rsplit(' ').next().unwrap_or_default().to_owned();
+        Self::Other { words: format!("Quota for {entity}"), name }
+    }
+
+    fn name(&self) -> &str {
+        match self {
+            Self::Broker(name) | Self::Topic(name) | Self::Other { name, .. } => name,
+            Self::Assignment(_) => "",
+        }
+    }
 }
 
 impl fmt::Display for Subject {
@@ -45,7 +68,7 @@ impl fmt::Display for Subject {
             Self::Assignment(count) => {
                 write!(formatter, "The replica assignment of {}", format_count(*count, "partition"))
             }
-            Self::Other(words) => formatter.write_str(words),
+            Self::Other { words, .. } => formatter.write_str(words),
         }
     }
 }
@@ -100,10 +123,10 @@ fn format_exact_duration(millis: i64) -> Option<String> {
 
 fn name_resource(kind: &str, name: &str) -> Option<Subject> {
     Some(match kind.to_lowercase().trim_end_matches('s') {
-        "broker" if matches!(name, "" | "<default>") => Subject::Other(ALL_BROKERS.to_owned()),
+        "broker" if matches!(name, "" | "<default>") => Subject::of_all_brokers(),
         "broker" | "node" => Subject::Broker(name.to_owned()),
         "topic" => Subject::Topic(name.to_owned()),
-        "group" => Subject::Other(format!("Group {name}")),
+        "group" => Subject::Other { words: format!("Group {name}"), name: name.to_owned() },
         _ => return None,
     })
 }
@@ -132,7 +155,7 @@ fn read_quota_record(line: &str) -> Option<Notice> {
         None => part.replacen('=', " ", 1),
     };
     let parts = Vec::from_iter(entity.split(", ").map(name_part));
-    Some(Notice { subject: Subject::Other(format!("Quota for {}", parts.join(" and "))), fact })
+    Some(Notice { subject: Subject::of_quota(&parts.join(" and ")), fact })
 }
 
 fn read_applied_quota(line: &str) -> Option<Notice> {
@@ -146,7 +169,7 @@ fn read_applied_quota(line: &str) -> Option<Notice> {
         _ => return None,
     };
     let fact = Fact::AppliedQuota { name: name.to_owned(), value: normalize_number(value)? };
-    Some(Notice { subject: Subject::Other(format!("Quota for {}", entity.trim())), fact })
+    Some(Notice { subject: Subject::of_quota(entity.trim()), fact })
 }
 
 /// Java writes a quota as `8192.0` or `1.0E7`.
@@ -157,7 +180,7 @@ fn normalize_number(text: &str) -> Option<String> {
 fn read_overrides(line: &str) -> Option<Notice> {
     let (resource, list) = after(line, "Updating ")?.split_once(" configuration :")?;
     let subject = if resource == "cluster" {
-        Subject::Other(ALL_BROKERS.to_owned())
+        Subject::of_all_brokers()
     } else {
         let (kind, name) = resource.strip_suffix(" with new")?.split_once(' ')?;
         name_resource(kind, name)?
@@ -198,7 +221,8 @@ fn read_acl_record(line: &str) -> Option<Notice> {
     let find = |key| after(acl, key).map(|rest| before(rest, ", ").trim_end_matches([')', ']']));
     let kind = find("resourceType=")?.to_lowercase();
     let wildcard = if find("patternType=")? == "PREFIXED" { "*" } else { "" };
-    let subject = Subject::Other(format!("An ACL of {kind} {}{wildcard}", find("resourceName=")?));
+    let name = find("resourceName=")?.to_owned();
+    let subject = Subject::Other { words: format!("An ACL of {kind} {name}{wildcard}"), name };
     let rule =
         [find("permissionType=")?, find("operation=")?, "for", find("principal=")?].join(" ");
     Some(Notice { subject, fact: Fact::Act(format!("was {verb}: {rule}")) })

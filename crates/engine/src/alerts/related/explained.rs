@@ -14,7 +14,7 @@ use crate::alerts::leads::Leads;
 use crate::incidents::listing::Summary;
 use crate::{Engine, failed};
 use api::backend::Session;
-use api::changes::{Answer, Event, EventKind, OrderOfEvents, ResolvedIncident};
+use api::changes::{Answer, ChangedSetting, Event, EventKind, OrderOfEvents, ResolvedIncident};
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
@@ -45,6 +45,19 @@ struct Earlier {
     triggers: Vec<Trigger>,
     /// The names in its labels, its actions and its list of leads.
     names: BTreeSet<String>,
+}
+
+/// A listed change, with what is known about its object.
+#[derive(Clone, Copy)]
+struct Change<'a> {
+    event: &'a Event,
+    setting: Option<&'a ChangedSetting>,
+}
+
+impl<'a> Change<'a> {
+    fn of(answer: &'a Answer) -> Option<Self> {
+        Some(Self { event: answer.change.as_ref()?, setting: answer.setting.as_ref() })
+    }
 }
 
 impl Engine {
@@ -92,12 +105,11 @@ impl Engine {
             }
         }
         incidents.retain(|earlier| Some(earlier.lasted.end) <= find_start(state));
-        let changes =
-            Vec::from_iter(order.changed.iter().filter_map(|answer| answer.change.clone()));
+        let listed = order.changed.clone();
+        let changes: Vec<Change<'_>> = listed.iter().filter_map(Change::of).collect();
         for answer in &mut order.changed {
-            answer.resolved_incident = incidents
-                .iter()
-                .find_map(|earlier| earlier.explain(answer.change.as_ref()?, &changes));
+            answer.resolved_incident =
+                incidents.iter().find_map(|earlier| earlier.explain(Change::of(answer)?, &changes));
         }
         let has_label = order.changed.iter().any(|answer| answer.resolved_incident.is_some());
         fold_untouched(order, state);
@@ -146,9 +158,10 @@ impl Earlier {
         })
     }
 
-    fn explain(&self, change: &Event, changes: &[Event]) -> Option<ResolvedIncident> {
-        let replaces = |other: &Event| {
-            self.includes(other) && (other.is_rollback([change]) || sets_again(other, change))
+    fn explain(&self, change: Change<'_>, changes: &[Change<'_>]) -> Option<ResolvedIncident> {
+        let replaces = |other: &Change<'_>| {
+            self.includes(*other)
+                && (other.event.is_rollback([change.event]) || sets_again(*other, change))
         };
         let relation = if self.triggers.iter().any(|trigger| is_trigger(change, trigger)) {
             "Trigger of"
@@ -163,8 +176,9 @@ impl Earlier {
         Some(ResolvedIncident::new(self.slug.clone(), label))
     }
 
-    fn includes(&self, change: &Event) -> bool {
-        (self.lasted.start..=self.lasted.end).contains(&change.at) && touches(change, &self.names)
+    fn includes(&self, change: Change<'_>) -> bool {
+        (self.lasted.start..=self.lasted.end).contains(&change.event.at)
+            && touches(change, &self.names)
     }
 }
 
@@ -172,22 +186,16 @@ fn find_start(state: &State) -> Option<Micros> {
     timeline::onset(state).or_else(|| state.find_first_firing())
 }
 
-fn sets_again(later: &Event, earlier: &Event) -> bool {
-    later.subject == earlier.subject
-        && later.at > earlier.at
-        && name_setting(earlier).is_some_and(|name| name_setting(later) == Some(name))
+fn sets_again(later: Change<'_>, earlier: Change<'_>) -> bool {
+    later.event.subject == earlier.event.subject
+        && later.event.at > earlier.event.at
+        && later.setting == earlier.setting
+        && earlier.setting.is_some_and(|setting| !setting.name.is_empty())
 }
 
-/// Such as `Topic mail: retention.ms`. `None` unless the change is of one setting of one object.
-fn name_setting(change: &Event) -> Option<&str> {
-    let (_, clause) =
-        change.title.split_once(": ").filter(|_| change.kind == EventKind::Setting)?;
-    let (_, values) = clause.split_once(' ').filter(|_| !clause.contains(", "))?;
-    change.title.strip_suffix(values).map(str::trim_end)
-}
-
-fn is_trigger(change: &Event, trigger: &Trigger) -> bool {
-    (change.at.secs() - trigger.at.secs()).abs() <= TRIGGER_SECS + change.uncertainty_secs
+fn is_trigger(change: Change<'_>, trigger: &Trigger) -> bool {
+    (change.event.at.secs() - trigger.at.secs()).abs()
+        <= TRIGGER_SECS + change.event.uncertainty_secs
         && touches(change, &split_names(&trigger.label).collect())
 }
 
@@ -197,10 +205,15 @@ fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
         return;
     }
     let affected = list_affected(order, state);
+    // Leads that an earlier release recorded do not say which topic a setting was about.
+    let is_untouched = |change: Change<'_>| {
+        let has_object = change.event.kind != EventKind::Setting || change.setting.is_some();
+        has_object && !touches(change, &affected)
+    };
     let is_settled = |answer: &mut Answer| {
         answer.resolved_incident.is_some()
             && !answer.precedes_origin()
-            && answer.change.as_ref().is_some_and(|change| !touches(change, &affected))
+            && Change::of(answer).is_some_and(is_untouched)
     };
     order.folded = order.changed.extract_if(.., is_settled).collect();
 }
@@ -208,7 +221,7 @@ fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
 /// The names of what moved or fails, and the values of the incident's labels.
 fn list_affected(order: &OrderOfEvents, state: &State) -> BTreeSet<String> {
     let answers = order.list_answers().filter(|answer| answer.change.is_none());
-    let texts = answers.flat_map(|answer| [&answer.service, &answer.title]);
+    let texts = answers.flat_map(|answer| answer.objects.iter().chain([&answer.service]));
     let mut names = BTreeSet::from_iter(texts.flat_map(|text| split_names(text)));
     names.extend(state.incident.iter().flat_map(|incident| incident.labels.values().cloned()));
     let alert_labels = state.alert().and_then(|alert| alert.labels).unwrap_or_default();
@@ -216,22 +229,63 @@ fn list_affected(order: &OrderOfEvents, state: &State) -> BTreeSet<String> {
     names
 }
 
-/// Whether one of the names is the change's service or topic, or a numbered member of that, such as
+/// Whether one of the names is the change's service or object, or a numbered member of that, such as
 /// the pod or partition `mail-2`.
-fn touches(change: &Event, names: &BTreeSet<String>) -> bool {
-    // A title names a topic after that word, and any other object before its colon.
-    let mut words = change.title.split([' ', ':']);
-    let topic = words.find(|word| word.eq_ignore_ascii_case("topic")).and_then(|_| words.next());
-    let object = topic.or_else(|| change.title.split_once(": ")?.0.rsplit(' ').next());
+fn touches(change: Change<'_>, names: &BTreeSet<String>) -> bool {
     let is_named = |own: &str| {
         let mut endings = names.iter().filter_map(|name| name.strip_prefix(own));
         own.contains(char::is_alphabetic)
             && endings.any(|ending| !ending.contains(char::is_alphabetic))
     };
-    is_named(&change.subject) || object.is_some_and(is_named)
+    is_named(&change.event.subject)
+        || change.setting.is_some_and(|setting| is_named(&setting.object))
 }
 
 fn split_names(text: &str) -> impl Iterator<Item = String> {
     text.split_whitespace()
         .map(|word| word.trim_matches(|letter: char| !letter.is_alphanumeric()).to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Its title names another topic, which must not matter.
+    fn build_setting(object: &str, name: &str, secs: i64) -> Answer {
+        let mut setting = ChangedSetting::default();
+        (setting.object, setting.name) = (object.to_owned(), name.to_owned());
+        let mut answer = Answer::default();
+        answer.setting = Some(setting);
+        answer.change = Some(Event {
+            kind: EventKind::Setting,
+            at: Micros::from_secs(secs),
+            subject: "kafka".to_owned(),
+            title: "Topic other: segment.ms set to 5".to_owned(),
+            ..Event::default()
+        });
+        answer
+    }
+
+    #[test]
+    fn a_setting_touches_its_topic_whatever_its_title_says() {
+        let answer = build_setting("mail", "retention.ms", 0);
+        let touches_name =
+            |name: &str| touches(Change::of(&answer).unwrap(), &[name.into()].into());
+        assert_eq!(
+            ["mail", "mail-2", "mailer", "other"].map(touches_name),
+            [true, true, false, false]
+        );
+    }
+
+    #[test]
+    fn only_the_same_setting_of_the_same_object_is_set_again() {
+        let replaces = |later: Answer, earlier: Answer| {
+            sets_again(Change::of(&later).unwrap(), Change::of(&earlier).unwrap())
+        };
+        let earlier = || build_setting("mail", "retention.ms", 0);
+        assert!(replaces(build_setting("mail", "retention.ms", 60), earlier()));
+        assert!(!replaces(build_setting("mail", "segment.ms", 60), earlier()));
+        assert!(!replaces(build_setting("logs", "retention.ms", 60), earlier()));
+        assert!(!replaces(build_setting("mail", "", 60), build_setting("mail", "", 0)));
+    }
 }

@@ -137,6 +137,14 @@ impl Flow {
     }
 
     /// For a statement that may hold for further partitions.
+    /// Its single partition, or else the topic of all its partitions.
+    pub fn list_objects(&self) -> Vec<String> {
+        match self.partitions.as_slice() {
+            [only] => vec![only.clone()],
+            _ => self.topic.iter().cloned().collect(),
+        }
+    }
+
     fn name_partitions(&self) -> String {
         let bound = if self.is_partial { "at least " } else { "" };
         format!("{bound}{}", self.name_read_partitions())

@@ -14,13 +14,13 @@ use crate::changes::interpret::clusters::find_logging_member;
 use crate::changes::interpret::directory::address::find_instance;
 use analysis_base::framework::registry::Context;
 use analysis_base::log_explorer::kubernetes::ClusterLines;
-use analysis_base::log_explorer::settings::{load_setting_lines, mask_message};
+use analysis_base::log_explorer::settings::{NoticedChange, load_setting_lines, mask_message};
 use analysis_base::log_explorer::{
     Members, describe_members, describe_missing, find_comparison, load_gap_counts, read,
 };
 use api::changes::{
-    ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanKind, ScanStatus,
-    UNHEALTHY_BASELINE, Windows,
+    ChangedSetting, ChangesView, Event, EventKind, FieldLead, Instance, PatternLead, Scan,
+    ScanKind, ScanStatus, UNHEALTHY_BASELINE, Windows,
 };
 use api::error::ApiError;
 use api::explore::{
@@ -53,15 +53,26 @@ const SAME_COUNT_ONE_IN: u64 = 10;
 /// The patterns, and two comparisons of fields.
 const STEPS: usize = 3;
 
-/// The patterns of all scans, with the counts that their sentences give.
+/// The patterns of all scans, with the counts that their sentences give, and the logged notices.
 #[derive(Default)]
 pub(in crate::changes) struct Messages {
     pub listed: Vec<PatternLead>,
     /// Further new patterns. One of them is listed only if it is the earliest of the failure.
     unlisted: Vec<Counted>,
+    noticed: Vec<NoticedChange>,
 }
 
 impl Messages {
+    /// `None` for other kinds of change. It is empty for a setting that no notice describes.
+    pub fn find_setting(&self, change: &Event) -> Option<ChangedSetting> {
+        let is_its_line = |noticed: &&NoticedChange| {
+            let Event { kind, evidence, row, .. } = noticed.event;
+            (kind, evidence, row) == (change.kind, change.evidence, change.row)
+        };
+        let noticed = self.noticed.iter().find(is_its_line).map(|noticed| noticed.setting.clone());
+        (change.kind == EventKind::Setting).then(|| noticed.unwrap_or_default())
+    }
+
     pub fn list_unlisted(&self) -> Vec<PatternLead> {
         self.unlisted.iter().map(|counted| counted.add_up(&[])).collect()
     }
@@ -115,7 +126,8 @@ pub(in crate::changes) async fn add_leads(
     if !is_running {
         skipped.extend(setting_lines.describe_gap(scan.windows.incident.start));
     }
-    let mut events = settings::find_events(&setting_lines, instances, &mut skipped);
+    let mut events =
+        settings::find_events(&setting_lines, instances, &mut skipped, &mut messages.noticed);
     skipped.extend(keep_admitted(&mut events, scope, "changed setting"));
     if let Content::Patterns(patterns) = content {
         scan.coverage = describe_coverage(&patterns, within);

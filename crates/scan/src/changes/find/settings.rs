@@ -10,8 +10,8 @@
 
 use super::line_origin::{find_origin, name_hosts};
 use analysis_base::log_explorer::settings::{
-    Assignment, LoggedNotice, Origin, SettingLines, find_startup_secs, list_noticed_changes,
-    read_assignments, read_notice,
+    Assignment, LoggedNotice, NoticedChange, Origin, SettingLines, find_startup_secs,
+    list_noticed_changes, read_assignments, read_notice,
 };
 use api::changes::{Event, EventKind, Instance};
 use api::explore::Severity;
@@ -71,11 +71,13 @@ struct Occasion<'a> {
     hosts: BTreeMap<&'a str, Micros>,
 }
 
-/// The changes in the lines that a scan found, newest first. Adds to `skipped` what it left out.
+/// The changes in the lines that a scan found, newest first. Adds to `skipped` what it left out,
+/// and to `noticed` the changes that notices describe.
 pub(super) fn find_events(
     found: &SettingLines,
     instances: &[Instance],
     skipped: &mut Vec<String>,
+    noticed: &mut Vec<NoticedChange>,
 ) -> Vec<Event> {
     let Statements { assignments, notices, replayed } = read_lines(found, instances);
     if replayed > 0 {
@@ -83,7 +85,9 @@ pub(super) fn find_events(
         skipped.push(format!("Left out {count} that a starting instance printed."));
     }
     let mut events = list_events(&assignments, instances, skipped);
-    events.extend(list_noticed_changes(&notices, |hosts| name_hosts(hosts.into_iter(), instances)));
+    let changes = list_noticed_changes(&notices, |hosts| name_hosts(hosts.into_iter(), instances));
+    events.extend(changes.iter().map(|change| change.event.clone()));
+    noticed.extend(changes);
     events.sort_by_key(|event| std::cmp::Reverse(event.at));
     if events.len() > MAX_EVENTS {
         let count = format_count(events.len() - MAX_EVENTS, "earlier changed setting");

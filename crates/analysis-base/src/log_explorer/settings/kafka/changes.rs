@@ -11,7 +11,7 @@
 use super::commands::join_commands;
 use super::{Fact, Notice, Subject, format_value};
 use crate::log_explorer::settings::Origin;
-use api::changes::Event;
+use api::changes::{ChangedSetting, Event};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Even a busy broker applies a record within this time of its controller.
@@ -26,6 +26,12 @@ pub struct LoggedNotice {
     pub origin: Origin,
     /// Whether its host was starting.
     pub is_replayed: bool,
+}
+
+#[derive(Clone)]
+pub struct NoticedChange {
+    pub event: Event,
+    pub setting: ChangedSetting,
 }
 
 #[derive(Clone, Copy)]
@@ -184,7 +190,7 @@ impl Difference<'_> {
 pub fn list_noticed_changes(
     lines: &[LoggedNotice],
     name_hosts: impl Fn(BTreeSet<&str>) -> String,
-) -> Vec<Event> {
+) -> Vec<NoticedChange> {
     let mut histories: BTreeMap<(&str, &str, &Subject), History<'_>> = BTreeMap::new();
     let mut changes: Vec<Change<'_>> = Vec::new();
     for line in lines {
@@ -201,5 +207,11 @@ pub fn list_noticed_changes(
         }
     }
     changes.iter_mut().for_each(Change::reveal_values);
-    join_commands(changes).iter().map(|command| command.to_event(&name_hosts)).collect()
+    let commands = join_commands(changes).into_iter();
+    commands
+        .map(|command| NoticedChange {
+            event: command.to_event(&name_hosts),
+            setting: command.to_setting(),
+        })
+        .collect()
 }

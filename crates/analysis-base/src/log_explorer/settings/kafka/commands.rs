@@ -7,7 +7,7 @@
 use super::changes::{Change, Difference, SPREAD_SECS};
 use super::{Fact, Notice, Subject, format_value};
 use crate::log_explorer::settings::Origin;
-use api::changes::{Event, EventKind};
+use api::changes::{ChangedSetting, Event, EventKind};
 use evidence::display::shorten;
 use file_readers::input::text::join_names;
 use std::collections::BTreeSet;
@@ -188,6 +188,17 @@ impl<'a> Command<'a> {
             Some(Step::Unthrottle) => format!("The replication throttle{of_topics} was removed"),
             _ => format!("Replication{of_topics} was throttled{rate}"),
         }
+    }
+
+    pub fn to_setting(&self) -> ChangedSetting {
+        let mut setting = ChangedSetting::default();
+        if self.others.iter().all(|other| self.first.equals_on_broker(other)) {
+            self.first.subject().name().clone_into(&mut setting.object);
+            if self.first.differences.len() == 1 {
+                setting.name = self.first.differences.keys().copied().collect();
+            }
+        }
+        setting
     }
 
     pub fn to_event(&self, name_hosts: impl Fn(BTreeSet<&str>) -> String) -> Event {

@@ -1,5 +1,6 @@
 //! The lines follow those that Kafka 4.1 logged during a run of `kafka-reassign-partitions`.
 
+use super::changes::NoticedChange;
 use super::changes::{LoggedNotice, list_noticed_changes};
 use super::read_notice;
 use crate::log_explorer::settings::Origin;
@@ -62,7 +63,8 @@ impl Log {
     }
 
     fn list_events(&self) -> Vec<Event> {
-        list_noticed_changes(&self.lines, |hosts| hosts.len().to_string())
+        let changes = list_noticed_changes(&self.lines, |hosts| hosts.len().to_string());
+        changes.into_iter().map(|change| change.event).collect()
     }
 
     fn list_titles(&self) -> Vec<String> {
@@ -129,4 +131,17 @@ fn a_secret_stays_hidden_although_a_broker_logs_it() {
     log.record(0, "BROKER", "1", "plugin.password to [hidden]");
     log.list_overrides(0, "1", "plugin.password -> swordfish");
     assert_eq!(log.list_titles(), ["Broker 1: plugin.password changed"]);
+}
+
+#[test]
+fn a_change_gives_its_object_and_its_only_setting() {
+    let mut log = Log::default();
+    log.record(0, "TOPIC", "mail", "retention.ms to 1000");
+    log.throttle_brokers(300, Some(10_240));
+    let changes = list_noticed_changes(&log.lines, |_| String::new());
+    let names: Vec<[&str; 2]> = changes
+        .iter()
+        .map(|NoticedChange { setting, .. }| [setting.object.as_str(), &setting.name])
+        .collect();
+    assert_eq!(names, [["mail", "retention.ms"], ["2", ""]]);
 }

@@ -17,6 +17,9 @@ pub(super) fn quote_signal(signal: &Signal, service: &str) -> Answer {
     let mut answer = Answer::default();
     answer.key.clone_from(&signal.shift.key);
     service.clone_into(&mut answer.service);
+    let peers = [&signal.service].into_iter().chain(&signal.instance).chain(&signal.callee);
+    answer.objects =
+        peers.chain(&signal.qualifiers).filter(|name| *name != service).cloned().collect();
     answer.at = signal.shift.began;
     answer.is_sampled = true;
     answer.sentences.push(describe_signal(signal, service));
