@@ -7,6 +7,9 @@ use leptos::web_sys::{Element, Notification, NotificationPermission};
 use wasm_bindgen::{JsValue, closure::Closure};
 use wasm_bindgen_futures::JsFuture;
 
+#[doc(hidden)]
+pub use TabLock as Turn;
+
 mod bundle {
     use leptos::web_sys::Element;
     use wasm_bindgen::prelude::*;
@@ -22,7 +25,7 @@ mod bundle {
         #[wasm_bindgen(js_name = copyRich)]
         pub fn copy_rich(id: &str) -> js_sys::Promise;
         #[wasm_bindgen(js_name = waitForTurn)]
-        pub fn wait_for_turn(name: &str, begin: JsValue) -> JsValue;
+        pub fn request_lock(name: &str, begin: JsValue) -> JsValue;
     }
 }
 
@@ -113,16 +116,16 @@ pub fn notify(title: &str) {
 }
 
 /// A lock shared by this browser's tabs. Dropping it releases or stops waiting for the lock.
-pub struct Turn(JsValue);
+pub struct TabLock(JsValue);
 
-impl Turn {
+impl TabLock {
     /// Calls `begin` once this tab holds the lock `name`.
     pub fn wait(name: &str, begin: impl FnOnce() + 'static) -> Self {
-        Self(bundle::wait_for_turn(name, Closure::once_into_js(begin)))
+        Self(bundle::request_lock(name, Closure::once_into_js(begin)))
     }
 }
 
-impl Drop for Turn {
+impl Drop for TabLock {
     fn drop(&mut self) {
         bundle::release(&self.0);
     }

@@ -3,7 +3,7 @@
 
 import { test } from "node:test";
 import { agentPrograms } from "./agent-programs.mjs";
-import { alertCourses } from "./alert-courses.mjs";
+import { alertCourses } from "./alert-graphs.mjs";
 import { alertRules } from "./alert-rules.mjs";
 import { jaegers } from "./jaegers.mjs";
 import { mcpServers } from "./mcp-servers.mjs";

@@ -17,7 +17,7 @@ fn only_markup_that_was_escaped_elsewhere_is_trusted() {
         ("app/src/markup/scope.rs", 1),
         // These two show drawings of `charts::inline`.
         ("app/src/markup/tally.rs", 1),
-        ("app/src/markup/wall/course.rs", 1),
+        ("app/src/markup/wall/graphs.rs", 1),
         // A `ChartProof` is stored, and so holds strings.
         ("crates/charts/src/inline/figure/leadership.rs", 2),
         // These two take the SVG that ECharts has drawn.

@@ -178,7 +178,7 @@ for (const [name, { end, resume }] of Object.entries(RENEWALS)) {
   });
 }
 
-test("the baseline of a measurement begins no earlier than the loan", async (context) => {
+test("the baseline of a measurement begins no earlier than the delegation", async (context) => {
   const start = Math.floor(Date.now() / 1000) - 60 - 3_600;
   const { site, slug } = await openRestrictedIncident(context);
   const outsider = restClient(site.address, createToken(site.data, "Script", { user: "Ben" }), `/incidents/${slug}`);

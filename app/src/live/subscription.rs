@@ -50,7 +50,7 @@ thread_local! {
     // Browser objects are not `Send`. The server never sets these.
     static STREAM: RefCell<Option<Stream>> = const { RefCell::new(None) };
     // Held while this tab is hidden and may show notifications.
-    static TURN: RefCell<Option<glue::Turn>> = const { RefCell::new(None) };
+    static NOTIFICATION_LOCK: RefCell<Option<glue::TabLock>> = const { RefCell::new(None) };
 }
 
 /// An open stream; dropping it closes it.
@@ -161,7 +161,7 @@ impl Subscription {
 
     pub(super) fn close(self) {
         self.slug.set_value(None);
-        drop(TURN.take());
+        drop(NOTIFICATION_LOCK.take());
         stop();
     }
 
@@ -344,7 +344,7 @@ impl Subscription {
             if is_hidden() {
                 set_timeout(move || self.suspend(live), MAX_HIDDEN_TIME);
             } else {
-                drop(TURN.take());
+                drop(NOTIFICATION_LOCK.take());
                 self.resume(live);
             }
         });
@@ -352,7 +352,7 @@ impl Subscription {
 
     /// Releases a hidden tab's connection. If notifications are on, one tab stays connected.
     fn suspend(self, live: Live) {
-        if !is_hidden() || TURN.with_borrow(Option::is_some) {
+        if !is_hidden() || NOTIFICATION_LOCK.with_borrow(Option::is_some) {
             return;
         }
         self.is_suspended.set_value(true);
@@ -360,9 +360,10 @@ impl Subscription {
         let notifies =
             glue::may_notify() == Some(true) && live.past.at.with_untracked(Option::is_none);
         if let Some(slug) = self.slug.get_value().filter(|_| notifies) {
-            TURN.set(Some(glue::Turn::wait(&format!("inquest notifies of {slug}"), move || {
-                self.resume(live)
-            })));
+            NOTIFICATION_LOCK.set(Some(glue::TabLock::wait(
+                &format!("inquest notifies of {slug}"),
+                move || self.resume(live),
+            )));
         }
     }
 

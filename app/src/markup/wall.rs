@@ -2,8 +2,8 @@
 
 mod alerts;
 mod axis;
-mod course;
 mod curve;
+mod graphs;
 mod leadership;
 mod leads;
 mod metric;
@@ -42,14 +42,14 @@ pub(crate) struct Screen<'a> {
 impl Screen<'_> {
     pub async fn draw(&self, backend: &dyn Services) -> Html {
         let lanes = ShownLanes::new(self.state, self.find_present());
-        let mut course = course::draw_course(backend, self, &lanes).await;
+        let mut graphs = graphs::draw_graphs(backend, self, &lanes).await;
         let wall = build_wall(self.state, self.names);
         let cautions = Cautions::new(self.state, self.names);
-        course.extend(summary::draw_last_action(self, &lanes, &cautions));
+        graphs.extend(summary::draw_last_action(self, &lanes, &cautions));
         html! {
             div class="wall-column wall-facts" {
                 (summary::draw_status(&wall, self.now))
-                div class="card wall-course" { (course) }
+                div class="card wall-graphs" { (graphs) }
             }
             div class="wall-column wall-rail" {
                 (rail::draw_rail(self, &lanes, &cautions, &wall.conflicts))

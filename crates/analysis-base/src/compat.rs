@@ -1,8 +1,10 @@
-//! Functions of earlier releases, which the crate `analysis` exports.
+//! Functions and methods of earlier releases, which the crate `analysis` exports.
 
 use crate::log_explorer::differences::{compare_groups, compare_slowest, split};
 use crate::log_explorer::{Sample, passes};
+use crate::metrics::episodes::LookbackRule;
 use api::explore::{FieldsView, LogLine, Selection, Severity};
+use evidence::query::Query;
 use evidence::reading::Line;
 use evidence::telemetry::Roles;
 use file_readers::logs::record;
@@ -29,4 +31,11 @@ pub fn compare_selection(sample: &Sample, selection: &Selection) -> Result<Field
 /// array becomes a value of its field.
 pub fn to_log_line(evidence: EvidenceId, line: Line) -> LogLine {
     record::read_line(evidence, line, &Roles::default())
+}
+
+impl LookbackRule {
+    #[doc(hidden)]
+    pub fn write_census(&self) -> Query {
+        self.write_series_count()
+    }
 }

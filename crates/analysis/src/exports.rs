@@ -158,8 +158,10 @@ pub mod metrics {
     }
 
     pub mod recovery {
+        #[doc(hidden)]
+        pub use analysis_base::metrics::recovery::MetricHistory as Course;
         pub use analysis_base::metrics::recovery::{
-            Condition, Course, Plan, Reference, Results, fill_absent_errors,
+            Condition, MetricHistory, Plan, Reference, Results, fill_absent_errors,
         };
     }
 

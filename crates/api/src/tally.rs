@@ -93,7 +93,7 @@ pub struct Row {
     pub has_gaps_between: bool,
     /// The index of the longest episode in which it was never beyond its level.
     pub counter_example: Option<usize>,
-    /// The stretches without a gap, reduced for drawing. Only the first rows have them.
+    /// The intervals without a gap, reduced for drawing. Only the first rows have them.
     pub curve: Vec<Vec<(Micros, f64)>>,
 }
 

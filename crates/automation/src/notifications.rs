@@ -5,10 +5,10 @@
 //! incident waits for them.
 
 mod correction;
-mod course;
 mod flapping;
 mod message;
 mod poster;
+mod recovery;
 mod webhook;
 
 use api::error::ApiError;

@@ -50,7 +50,7 @@ pub(crate) fn is_set(value: f64) -> bool {
 
 /// In the order of the lanes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Course {
+enum Behaviour {
     Flipped,
     /// It has one value, but not for the whole time.
     CameOrWent,
@@ -58,7 +58,7 @@ enum Course {
     AlwaysOne,
 }
 
-impl Course {
+impl Behaviour {
     /// `gaps` is the least number of gaps that any series has, as when the source itself was down.
     fn of(line: &Line, extent: Window, gaps: usize) -> Self {
         let has_one = line.samples().any(|(_, value)| is_set(value));
@@ -99,13 +99,13 @@ pub(crate) struct Lanes {
 pub(crate) fn arrange_lanes(lines: &[Line], limit: usize) -> Lanes {
     let Some(extent) = find_extent(lines) else { return Lanes::default() };
     let gaps = lines.iter().map(count_gaps).min().unwrap_or_default();
-    let mut ranked: Vec<(Course, &Line)> =
-        lines.iter().map(|line| (Course::of(line, extent, gaps), line)).collect();
-    ranked.sort_by_key(|(course, _)| *course);
-    let changed = ranked.iter().filter(|(course, _)| course.has_changed()).count();
+    let mut ranked: Vec<(Behaviour, &Line)> =
+        lines.iter().map(|line| (Behaviour::of(line, extent, gaps), line)).collect();
+    ranked.sort_by_key(|(behaviour, _)| *behaviour);
+    let changed = ranked.iter().filter(|(behaviour, _)| behaviour.has_changed()).count();
     let mut unchanged: Vec<Line> = Vec::new();
-    for (course, value) in [(Course::AlwaysZero, 0), (Course::AlwaysOne, 1)] {
-        let members = ranked.iter().filter(|(own, _)| *own == course).map(|(_, line)| *line);
+    for (behaviour, value) in [(Behaviour::AlwaysZero, 0), (Behaviour::AlwaysOne, 1)] {
+        let members = ranked.iter().filter(|(own, _)| *own == behaviour).map(|(_, line)| *line);
         let members: Vec<&Line> = members.collect();
         // A few series that differ from many are the news, so they keep their names if there is room
         // beside the changed ones and the other group.

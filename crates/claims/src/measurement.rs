@@ -40,7 +40,7 @@ pub struct Measurement {
     /// Whether it is the only number of a sentence with one time, as in `It rose to 8.6 ms after
     /// the deploy at 22:04`.
     pub is_near_clock: bool,
-    /// The closest stretch of time that the sentence names, in seconds since midnight.
+    /// The closest interval of time that the sentence names, in seconds since midnight.
     pub period: Option<Range<i64>>,
     /// Whether no other number or time comes between it and that period.
     pub is_period_own: bool,

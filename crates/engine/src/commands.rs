@@ -2,10 +2,10 @@
 
 mod absence;
 mod cited_time;
+mod delegations;
 pub(crate) mod deletion;
 mod drills;
 pub(crate) mod entries;
 pub(crate) mod execute;
-mod loans;
 mod replacements;
 pub(crate) mod upload;

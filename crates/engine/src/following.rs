@@ -7,13 +7,13 @@
 //! | `ongoing` | Whether an incident goes on |
 //! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
 //! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
-//! | `course`, `present` | Reading a metric, and describing its current value |
+//! | `history`, `present` | Reading a metric, and describing its current value |
 //! | `kept_steps` | What a reading need not fetch again |
 //! | `kafka` | Reading leadership and consumer groups |
-//! | `subject`, `pace` | When a viewer's request renews a reading |
+//! | `subject`, `rate_limit` | When a viewer's request renews a reading |
 //! | `measure`, `effects` | The verdict on an action, and the requests for one |
 //! | `chart` | Storing the alert's chart once the incident has moved on |
-//! | `lending` | Whose access all this uses |
+//! | `delegation` | Whose access all this uses |
 //!
 //! What is left to do follows from the ledger alone, so a restart or another server carries on. Every
 //! server checks the incidents that it has loaded, and the first to take an incident's lease does its
@@ -21,25 +21,25 @@
 
 mod chart;
 mod checks;
-mod course;
+mod delegation;
 mod effects;
 mod episodes;
+mod history;
 mod host;
 pub(crate) mod kafka;
 mod kept_steps;
-mod lending;
 mod measure;
 mod ongoing;
-mod pace;
 mod present;
+mod rate_limit;
 mod rules;
 mod schedule;
 mod subject;
 
-pub(crate) use course::QUERY_TIMEOUT;
+pub(crate) use history::QUERY_TIMEOUT;
 pub(crate) use kept_steps::KeptSteps;
 pub(crate) use ongoing::{is_ongoing, may_fail_until};
-pub(crate) use pace::ReadingPaces;
+pub(crate) use rate_limit::ReadingRateLimits;
 pub(crate) use rules::{ask_at, describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
 
@@ -66,7 +66,7 @@ pub(crate) struct AlertFollower {
     blobs: Arc<dyn BlobStore>,
     coordination: Coordination,
     schedule: Arc<Schedule>,
-    paces: Arc<ReadingPaces>,
+    rate_limits: Arc<ReadingRateLimits>,
     kept_steps: Arc<KeptSteps>,
 }
 

@@ -47,7 +47,7 @@ static FILES: Queues = Queues::new();
 static COMPUTATIONS: FairQueue = FairQueue::new(4);
 static REDACTIONS: FairQueue = FairQueue::new(2);
 
-/// A turn in a queue, or the share for large work.
+/// A permit in a queue, or the share for large work.
 type Permit = Box<dyn Send>;
 
 /// A stored blob, with the limits within which it is read.
@@ -86,15 +86,15 @@ impl Queues {
     }
 }
 
-/// Large work needs no turn, because its share covers all its steps.
-async fn wait_for_turn(queue: &'static FairQueue, ledger: &LedgerId) -> Result<Permit, ApiError> {
+/// Large work needs no permit, because its share covers all its steps.
+async fn acquire_permit(queue: &'static FairQueue, ledger: &LedgerId) -> Result<Permit, ApiError> {
     if let Some(share) = LargeShare::find() {
         return Ok(Box::new(share));
     }
     Ok(Box::new(queue.wait(ledger).await?))
 }
 
-/// Waits for a turn, loads a query result and runs `parse`, on a blocking thread if needed.
+/// Waits for a permit, loads a query result and runs `parse`, on a blocking thread if needed.
 pub(super) async fn parse_blob<T: Send + 'static>(
     blobs: &dyn BlobStore,
     ledger: &LedgerId,
@@ -104,7 +104,7 @@ pub(super) async fn parse_blob<T: Send + 'static>(
     let permit: Permit = if raw.size_bytes > MAX_ORDINARY_BODY_BYTES {
         Box::new(LargeShare::reserve_within(ledger, limits).await?)
     } else {
-        wait_for_turn(RESULTS.choose(raw), ledger).await?
+        acquire_permit(RESULTS.choose(raw), ledger).await?
     };
     check_reads()?;
     let bytes = blobs.read(ledger, &raw.body).await.map_err(read_failed)?;
@@ -123,7 +123,7 @@ pub(super) async fn compute<T: Send + 'static>(
     ledger: &LedgerId,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, ApiError> {
-    let permit = wait_for_turn(&COMPUTATIONS, ledger).await?;
+    let permit = acquire_permit(&COMPUTATIONS, ledger).await?;
     let computing = spawn_blocking(move || {
         let _permit = permit;
         work()
@@ -156,7 +156,7 @@ pub(super) async fn skim_blob<T: Send + 'static>(
     raw: &BlobRef,
     scan: impl FnOnce(&mut dyn Read) -> io::Result<T> + Send + 'static,
 ) -> Result<T, ApiError> {
-    let permit = wait_for_turn(FILES.choose(raw), ledger).await?;
+    let permit = acquire_permit(FILES.choose(raw), ledger).await?;
     let blob = OpenBlob::open(blobs, ledger, &raw.body).await?;
     blob.scan(permit, move |source, _| scan(source)).await
 }
@@ -205,7 +205,7 @@ async fn open_unless_large(
     if raw.size_bytes > MAX_ORDINARY_BODY_BYTES {
         return Ok(None);
     }
-    let permit = wait_for_turn(FILES.choose(raw), ledger).await?;
+    let permit = acquire_permit(FILES.choose(raw), ledger).await?;
     let blob = OpenBlob::open(blobs, ledger, &raw.body).await?;
     Ok(if blob.is_gzip { None } else { Some((permit, blob)) })
 }

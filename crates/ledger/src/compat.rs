@@ -146,6 +146,11 @@ impl crate::model::state::RefuterTest {
 
 impl crate::model::state::State {
     #[doc(hidden)]
+    pub fn find_lending_period(&self) -> Option<evidence::time::Window> {
+        self.find_delegation_period()
+    }
+
+    #[doc(hidden)]
     pub fn first_pass(&self) -> Option<crate::rules::alert::FirstLookStatus> {
         self.first_look_status()
     }

@@ -59,7 +59,7 @@ pub use fetch::departure::{Concern, Departure};
 pub(crate) use fetch::labels::parse_labels;
 pub use find::key::to_key;
 pub use find::logs::find_service;
-pub(crate) use scope::{Marker, Reporter, Surveyor};
+pub(crate) use scope::{Marker, Reporter, ScopeFinder};
 pub use view::health::HealthLead;
 pub use word::log_sentence::describe as describe_pattern;
 pub use word::wording::format_figure;

@@ -8,7 +8,7 @@
 //! `job!~"logs|logs-exporter"` keeps `mail-exporter` too. If nothing says which cluster is meant, all
 //! of them stay, and the analyses ask for a filter.
 
-use crate::changes::{Marker, Reporter, Surveyor};
+use crate::changes::{Marker, Reporter, ScopeFinder};
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::telemetry::{LabelRole, can_name_place, is_place_label};
 use ledger::rules::scope::{Extent, KafkaCluster, Scope};
@@ -43,19 +43,19 @@ const MARKERS: [Marker<Kind>; 3] = [
 ];
 
 /// `None` if the environment shows no Kafka under a known naming scheme.
-pub(crate) fn find_cluster(surveyor: &mut Surveyor<'_>) -> Option<KafkaCluster> {
+pub(crate) fn find_cluster(finder: &mut ScopeFinder<'_>) -> Option<KafkaCluster> {
     // A team's label filter may name its cluster, or select only the clients.
     let mut cluster = KafkaCluster::default();
-    cluster.label_filter.clone_from(&surveyor.scope.label_filter);
-    let mut processes = surveyor.list_reporters(&MARKERS, &cluster.label_filter);
+    cluster.label_filter.clone_from(&finder.scope.label_filter);
+    let mut processes = finder.list_reporters(&MARKERS, &cluster.label_filter);
     let has_brokers = processes.iter().any(|process| process.kind == Kind::Broker);
     if !has_brokers && !cluster.label_filter.is_empty() {
         cluster.label_filter.clear();
-        processes = surveyor.list_reporters(&MARKERS, "");
+        processes = finder.list_reporters(&MARKERS, "");
     }
-    let scope = &surveyor.scope;
+    let scope = &finder.scope;
     let other_stages = &scope.contents.as_ref()?.other_stages;
-    let choice = Choice { scope, alert: &surveyor.search.labels, processes, cluster };
+    let choice = Choice { scope, alert: &finder.search.labels, processes, cluster };
     (!choice.processes.is_empty()).then(|| choice.narrow(other_stages))
 }
 

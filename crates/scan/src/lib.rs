@@ -20,10 +20,10 @@ pub mod traces;
 
 /// Notes in a scope where particular systems run, which `changes` does not know by name. The released
 /// `ScopeSearch::measure` includes this step, so it cannot be passed in from a later crate.
-fn add_specialist_contents(surveyor: &mut changes::Surveyor<'_>) {
-    let cluster = kafka_cluster::find_cluster(surveyor);
+fn add_specialist_contents(finder: &mut changes::ScopeFinder<'_>) {
+    let cluster = kafka_cluster::find_cluster(finder);
     if let Some(cluster) = &cluster {
-        surveyor.add_system(&cluster.parts);
+        finder.add_system(&cluster.parts);
     }
-    surveyor.scope.contents.get_or_insert_default().kafka = cluster;
+    finder.scope.contents.get_or_insert_default().kafka = cluster;
 }

@@ -54,12 +54,12 @@ const CONCURRENT_REQUESTS: usize = 2;
 #[derive(Clone)]
 struct Server {
     snapshots: Snapshots<dyn LogStore>,
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 /// The routes of one server.
 pub fn route(snapshots: Snapshots<dyn LogStore>) -> Router {
-    let server = Server { snapshots, turns: Arc::new(Semaphore::new(CONCURRENT_REQUESTS)) };
+    let server = Server { snapshots, permits: Arc::new(Semaphore::new(CONCURRENT_REQUESTS)) };
     Router::new().route("/", any(handle)).route("/{*path}", any(handle)).with_state(server)
 }
 
@@ -72,10 +72,10 @@ async fn handle(
 ) -> Response {
     let is_pretty = parameters.shift_remove("pretty").is_some_and(|value| value != "false");
     let path = path.map(|Path(path)| path).unwrap_or_default();
-    let turn = server.turns.acquire_owned().await;
+    let permit = server.permits.acquire_owned().await;
     let task = tokio::task::spawn_blocking(move || {
-        // The turn lasts as long as the work, even if the client has left.
-        let _turn = turn;
+        // The permit lasts as long as the work, even if the client has left.
+        let _permit = permit;
         let answer =
             body.map_err(|why| Error::illegal_argument(why.body_text())).and_then(|body| {
                 endpoints::answer(&Request {

@@ -36,7 +36,7 @@ use self::params::Params;
 use self::storage::Storage;
 use crate::store::{MetricStore, Snapshots};
 
-/// Includes the wait for a turn. The parameter `timeout` can shorten it.
+/// Includes the wait for a permit. The parameter `timeout` can shorten it.
 const DEADLINE: Duration = Duration::from_secs(30);
 /// Bounds the memory of all requests together, yet lets quick ones pass a slow one.
 const MAX_RUNNING: usize = 4;
@@ -47,7 +47,7 @@ type Endpoint = fn(&Params, Storage<'_>, &Budget) -> Result<String>;
 #[derive(Clone)]
 struct Server {
     snapshots: Snapshots<dyn MetricStore>,
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 /// The routes of one server.
@@ -67,7 +67,7 @@ pub fn route(snapshots: Snapshots<dyn MetricStore>) -> Router {
         .route("/-/healthy", get("The simulated Prometheus is healthy.\n"))
         .route("/-/ready", get("The simulated Prometheus is ready.\n"))
         .fallback(refuse_path)
-        .with_state(Server { snapshots, turns: Arc::new(Semaphore::new(MAX_RUNNING)) })
+        .with_state(Server { snapshots, permits: Arc::new(Semaphore::new(MAX_RUNNING)) })
 }
 
 fn serve(methods: MethodFilter, endpoint: Endpoint) -> MethodRouter<Server> {
@@ -102,9 +102,9 @@ impl Server {
         let deadline = params.read_timeout()?.map_or(DEADLINE, |timeout| timeout.min(DEADLINE));
         let (budget, _stop_on_drop) = Budget::new();
         let work = async {
-            let turn = self.turns.acquire_owned().await.map_err(|_| Error::Internal)?;
+            let permit = self.permits.acquire_owned().await.map_err(|_| Error::Internal)?;
             let thread = tokio::task::spawn_blocking(move || {
-                let _turn = turn;
+                let _permit = permit;
                 let snapshot = (self.snapshots)();
                 endpoint(&params, Storage::new(&snapshot), &budget)
             });

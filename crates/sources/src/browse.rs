@@ -1,6 +1,8 @@
 //! Searches the names that a source has in a time range, for people and agents who do not know them.
 
-use crate::completion::{CompletionItem, CompletionRequest, MAX_ITEMS, Scope, complete_within};
+use crate::completion::{
+    CompletionItem, CompletionRequest, MAX_ITEMS, NameFilter, complete_within,
+};
 use crate::{Source, Sources};
 use evidence::reading::Reason;
 use evidence::telemetry::FAMILY_SUFFIXES;
@@ -24,10 +26,10 @@ impl Sources {
         let (clock, index) = (&self.0.clock, target.config.index.clone());
         let words: Vec<String> = search.split_whitespace().map(str::to_lowercase).collect();
         let range = window.map(|window| limit_range(target, window));
-        let scope = Scope { index, range, words: Vec::new() };
+        let scope = NameFilter { index, range, words: Vec::new() };
         let mut items = complete_within(target, clock, kind.clone(), scope.clone()).await?;
         if items.len() >= MAX_ITEMS && !words.is_empty() {
-            let scope = Scope { words: words.clone(), ..scope };
+            let scope = NameFilter { words: words.clone(), ..scope };
             items = complete_within(target, clock, kind.clone(), scope).await?;
         }
         if kind == CompletionRequest::MetricNames {

@@ -50,14 +50,14 @@ pub struct CompletionItem {
 
 /// What limits a list of names.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub(super) struct Scope {
+pub(super) struct NameFilter {
     pub index: String,
     pub range: Option<(Micros, Micros)>,
     /// The words that a name must contain, in lower case.
     pub words: Vec<String>,
 }
 
-pub(super) type CacheKey = (CompletionRequest, Scope);
+pub(super) type CacheKey = (CompletionRequest, NameFilter);
 
 pub(super) struct CacheEntry {
     at: Micros,
@@ -72,18 +72,26 @@ pub(super) async fn complete(
     kind: CompletionRequest,
     index: &str,
 ) -> Result<Vec<CompletionItem>, Reason> {
-    complete_within(target, clock, kind, Scope { index: index.to_owned(), ..Scope::default() })
-        .await
+    complete_within(
+        target,
+        clock,
+        kind,
+        NameFilter { index: index.to_owned(), ..NameFilter::default() },
+    )
+    .await
 }
 
 /// The fields of an index as they were last fetched, however long ago. Empty if they never were.
 pub(super) fn recall_fields(target: &Source, index: &str) -> Vec<CompletionItem> {
     let items = target.with_completions(|cache| {
-        let lists = cache.iter().filter(|((kind, scope), _)| {
-            *kind == CompletionRequest::Fields && scope.index == index && scope.words.is_empty()
+        let lists = cache.iter().filter(|((kind, name_filter), _)| {
+            *kind == CompletionRequest::Fields
+                && name_filter.index == index
+                && name_filter.words.is_empty()
         });
         // The list for a window is the one from which searches were built.
-        let latest = lists.max_by_key(|((_, scope), entry)| (scope.range.is_some(), entry.at));
+        let latest =
+            lists.max_by_key(|((_, name_filter), entry)| (name_filter.range.is_some(), entry.at));
         latest.map(|(_, entry)| entry.items.clone())
     });
     items.unwrap_or_default()
@@ -100,14 +108,15 @@ pub(super) async fn complete_within(
     target: &Source,
     clock: &Clock,
     kind: CompletionRequest,
-    scope: Scope,
+    name_filter: NameFilter,
 ) -> Result<Vec<CompletionItem>, Reason> {
     if let Some(replay) = target.replay() {
-        return Ok(replay.list_names(&kind, &scope.index).await);
+        return Ok(replay.list_names(&kind, &name_filter.index).await);
     }
-    let window = scope.range.map(|(start, end)| Window { start, end });
-    let fetch = target.client.fetch_completions_within(target, &kind, &scope.index, window)?;
-    let key = (kind.clone(), scope.clone());
+    let window = name_filter.range.map(|(start, end)| Window { start, end });
+    let fetch =
+        target.client.fetch_completions_within(target, &kind, &name_filter.index, window)?;
+    let key = (kind.clone(), name_filter.clone());
     let stressed = !target.allows_background_requests().await;
     let cached_items = target
         .with_completions(|cache| cache.get(&key).map(|cached| (cached.at, cached.items.clone())));
@@ -162,7 +171,7 @@ pub(super) async fn complete_within(
         (CompletionRequest::Metadata, Data::Table(table)) => Declarations::read(table),
         _ => Declarations::default(),
     };
-    let items = to_items(&kind, reading.data, &scope.words);
+    let items = to_items(&kind, reading.data, &name_filter.words);
     target.with_completions(|cache| {
         if cache.len() >= MAX_CACHED {
             cache.clear();

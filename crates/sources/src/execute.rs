@@ -87,7 +87,7 @@ pub(super) async fn execute(
     };
     let queued = Instant::now();
     let run = async {
-        let _ticket = match target.wait_for_turn(entry).await {
+        let _ticket = match target.acquire_permit(entry).await {
             Ok(ticket) => ticket,
             Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
             Err(EnqueueError::Full) => return QueryOutcome::Refused(reject_full(target).reason),

@@ -487,8 +487,8 @@ impl Sources {
         let target = self.target(source).map_err(|refused| refused.reason)?;
         let range =
             (target.config.time_field == time_field).then(|| completion::round_outwards(window));
-        let scope = completion::Scope { index: index.to_owned(), range, words: Vec::new() };
-        completion::complete_within(target, &self.0.clock, CompletionRequest::Fields, scope).await
+        let filter = completion::NameFilter { index: index.to_owned(), range, words: Vec::new() };
+        completion::complete_within(target, &self.0.clock, CompletionRequest::Fields, filter).await
     }
 
     /// The fields that were last listed for the index, if any. Sends no request.

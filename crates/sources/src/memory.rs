@@ -22,7 +22,7 @@ static HEAVY_POOL: Semaphore = Semaphore::const_new(HEAVY_POOL_MIB as usize);
 /// Large work waits here for other large work, so that it blocks no smaller request in the pool.
 static LARGE_WORK: Semaphore = Semaphore::const_new(1);
 
-/// A turn, and a share of the memory.
+/// A permit, and a share of the memory.
 pub type Permits = [SemaphorePermit<'static>; 2];
 
 /// Waits until `mib` are free. Work that holds a reservation must not wait for another, except

@@ -230,7 +230,7 @@ pub(super) struct Ticket {
 
 impl Ticket {
     /// Waits for a permit.
-    pub async fn turn(&self) {
+    pub async fn wait(&self) {
         self.queue.wait_until(|state| state.may_run(self.number)).await;
     }
 }

@@ -176,11 +176,11 @@ impl Source {
     }
 
     /// Waits for a permit that is valid in the current mode.
-    pub(crate) async fn wait_for_turn(&self, entry: Entry) -> Result<Ticket, EnqueueError> {
+    pub(crate) async fn acquire_permit(&self, entry: Entry) -> Result<Ticket, EnqueueError> {
         loop {
             let permits = self.permits_in(self.mode());
             let ticket = self.queue.enter(entry.clone())?;
-            ticket.turn().await;
+            ticket.wait().await;
             // Otherwise the permit may have been granted before this server knew the lower limit.
             if self.permits_in(self.refresh_mode().await) >= permits {
                 return Ok(ticket);

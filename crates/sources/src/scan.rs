@@ -146,7 +146,7 @@ impl Sources {
         };
         let send = async {
             target.yield_to_queries().await;
-            let permit = target.wait_for_turn(entry).await.map_err(|_| unavailable())?;
+            let permit = target.acquire_permit(entry).await.map_err(|_| unavailable())?;
             target.check_scan_mode().map_err(|refused| refused.reason)?;
             let spare_permits = target.take_spare_permits(later.len()).await;
             let mut others = Vec::new();

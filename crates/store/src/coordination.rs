@@ -153,7 +153,7 @@ impl Coordination {
         mut change: impl FnMut(&mut T, &[ServerId]) -> R + Send,
     ) -> Result<R, StoreError> {
         limit_time(async move {
-            let _turn = self.wait_for_turn(key).await;
+            let _guard = self.lock_key(key).await;
             loop {
                 let Snapshot { value: old, servers } = self.read_as_member(key).await?;
                 let mut value: T = decode(key, old.as_deref())?;
@@ -178,7 +178,7 @@ impl Coordination {
         Ok(snapshot)
     }
 
-    async fn wait_for_turn(&self, key: &str) -> Option<MutexGuard<'_, ()>> {
+    async fn lock_key(&self, key: &str) -> Option<MutexGuard<'_, ()>> {
         let [hash, ..] = self.0.hasher.hash_one(key).to_le_bytes();
         Some(self.0.update_locks.get(usize::from(hash % UPDATE_LOCKS))?.lock().await)
     }

@@ -39,14 +39,14 @@ pub(crate) struct Drills {
 struct Playing {
     ledger: LedgerId,
     /// What the cluster was last told.
-    course: Option<Drill>,
+    scenario: Option<Drill>,
 }
 
 impl Drills {
     /// Continues the latest drill of the data folder, and follows drills until the result is dropped.
     pub async fn start(engine: Engine, cluster: Arc<Cluster>) -> Result<Arc<Self>, ApiError> {
         let ledger = engine.find_current_drill().await?;
-        let playing = Mutex::new(ledger.map(|ledger| Playing { ledger, course: None }));
+        let playing = Mutex::new(ledger.map(|ledger| Playing { ledger, scenario: None }));
         let drills = Arc::new(Self { engine, cluster, playing });
         drills.follow().await;
         tokio::spawn(keep_following(Arc::downgrade(&drills)));
@@ -71,24 +71,24 @@ impl Drills {
         }
         self.engine.retire_drills().await?;
         let paged_at = alert::find_last_evaluation(self.engine.clock.now().secs());
-        let course = Drill { paged_at, actions: Vec::new() };
-        self.cluster.play(&course);
-        let incident = self.open(&course).await?;
-        *playing = Some(Playing { ledger: incident.ledger, course: Some(course) });
+        let scenario = Drill { paged_at, actions: Vec::new() };
+        self.cluster.play(&scenario);
+        let incident = self.open(&scenario).await?;
+        *playing = Some(Playing { ledger: incident.ledger, scenario: Some(scenario) });
         Ok(incident.slug)
     }
 
-    async fn open(&self, course: &Drill) -> Result<Incident<'_>, ApiError> {
+    async fn open(&self, scenario: &Drill) -> Result<Incident<'_>, ApiError> {
         let engine = &self.engine;
         let coordinator = sign_in(engine, COORDINATOR).await?;
         let actor = &coordinator.me.as_ref().ok_or(ApiError::Missing)?.actor;
-        let record = DrillRecord::new(Micros::from_secs(course.paged_at));
-        let slug = engine.open_drill(actor, plan_incident(course), &record).await?;
+        let record = DrillRecord::new(Micros::from_secs(scenario.paged_at));
+        let slug = engine.open_drill(actor, plan_incident(scenario), &record).await?;
         let incident = Incident { engine, ledger: engine.ledger_at(&slug).await?, slug };
-        alert::notify(&incident, &coordinator, course, None).await?;
-        colleagues::investigate(&incident, course).await?;
+        alert::notify(&incident, &coordinator, scenario, None).await?;
+        colleagues::investigate(&incident, scenario).await?;
         let remedies = remedies::propose(&incident).await?;
-        alert::start_first_look(&incident, &coordinator, course).await?;
+        alert::start_first_look(&incident, &coordinator, scenario).await?;
         engine.record_remedies(&incident.ledger, &remedies).await?;
         Ok(incident)
     }
@@ -107,19 +107,19 @@ impl Drills {
     /// Lets the cluster react to the actions on record, and resolves the alert once it has recovered.
     async fn catch_up(&self, playing: &mut Playing) -> Result<(), ApiError> {
         let state = self.engine.state(&playing.ledger).await?;
-        let course = remedies::read_course(&state).ok_or(ApiError::Missing)?;
-        if playing.course.as_ref() != Some(&course) {
-            self.cluster.play(&course);
-            playing.course = Some(course.clone());
+        let scenario = remedies::read_scenario(&state).ok_or(ApiError::Missing)?;
+        if playing.scenario.as_ref() != Some(&scenario) {
+            self.cluster.play(&scenario);
+            playing.scenario = Some(scenario.clone());
         }
-        let Some(ended_at) = alert::find_untold_end(&state, &course, self.engine.clock.now())
+        let Some(ended_at) = alert::find_untold_end(&state, &scenario, self.engine.clock.now())
         else {
             return Ok(());
         };
         let (engine, ledger) = (&self.engine, playing.ledger.clone());
         let slug = engine.store.find_slug(&ledger).await.map_err(failed)?;
         let incident = Incident { engine, ledger, slug: slug.ok_or(ApiError::Missing)? };
-        alert::notify(&incident, &sign_in(engine, COORDINATOR).await?, &course, Some(ended_at))
+        alert::notify(&incident, &sign_in(engine, COORDINATOR).await?, &scenario, Some(ended_at))
             .await
     }
 }
@@ -144,7 +144,7 @@ fn can_continue(state: &State) -> bool {
     !state.is_over() && state.find_current_drill().is_some_and(|drill| !drill.remedies.is_empty())
 }
 
-fn plan_incident(course: &Drill) -> NewIncident {
+fn plan_incident(scenario: &Drill) -> NewIncident {
     let stream = |name: &str, source: &str, owner: &str| NewStream {
         name: name.to_owned(),
         source: Some(source.to_owned()),
@@ -153,11 +153,11 @@ fn plan_incident(course: &Drill) -> NewIncident {
     NewIncident {
         title: "Drill: writes to Kafka time out".to_owned(),
         severity: 1,
-        onset: Some(Micros::from_secs(course.paged_at)),
+        onset: Some(Micros::from_secs(scenario.paged_at)),
         description: "This is a drill on a simulated Kafka cluster. Months after the lock convoy, \
                       writes take seconds again, and the publisher's batches time out."
             .to_owned(),
-        labels: alert::list_incident_labels(course),
+        labels: alert::list_incident_labels(scenario),
         streams: vec![
             stream("Metrics", DRILL_METRICS, colleagues::KAFKA_ON_CALL),
             stream("Publisher logs", DRILL_APP_LOGS, colleagues::DEVELOPER),

@@ -160,7 +160,7 @@ pub(super) fn render_alert(
         <section class=class aria-label="Alert">
             <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
             <div class="alert-now" inner_html=now></div>
-            <div class="alert-course" inner_html=plot></div>
+            <div class="alert-graph" inner_html=plot></div>
             <div class="alert-others">
                 <div class="alert-history" inner_html=history></div>
                 <div class="alert-tracks" inner_html=others></div>

@@ -13,7 +13,7 @@ use leptos::prelude::*;
 
 /// The queries that are for the question.
 #[derive(Clone, PartialEq, Eq)]
-enum Scope {
+enum Applicability {
     NextQuery,
     /// Those that go on from this run.
     After {
@@ -27,42 +27,48 @@ enum Scope {
 pub(crate) struct Purpose {
     /// The question that the form shows.
     pub offered: Signal<Option<QuestionId>>,
-    scope: RwSignal<Scope>,
+    applicability: RwSignal<Applicability>,
     live: Live,
 }
 
 impl Purpose {
     pub(crate) fn new(offered: Signal<Option<QuestionId>>) -> Self {
         let live = use_context::<Live>().unwrap_or_default();
-        Self { offered, scope: RwSignal::new(Scope::NextQuery), live }
+        Self { offered, applicability: RwSignal::new(Applicability::NextQuery), live }
     }
 
     /// Makes the next query one for the question, whatever it is.
     pub(crate) fn restart(self) {
-        self.scope.set(Scope::NextQuery);
+        self.applicability.set(Applicability::NextQuery);
     }
 
     /// The question, until the user has turned to something else.
     pub(crate) fn current(self) -> Option<QuestionId> {
-        if *self.scope.read() == Scope::Nothing { None } else { self.offered.get() }
+        if *self.applicability.read() == Applicability::Nothing { None } else { self.offered.get() }
     }
 
     /// The question that a query with this text would be run for.
     pub(crate) fn find_question(self, query: &str) -> Option<QuestionId> {
         let question = self.offered.get()?;
-        let is_in_scope = match self.scope.get() {
-            Scope::NextQuery => true,
-            Scope::After { text, evidence } => extends(query, &text) || self.was_in_vain(evidence),
-            Scope::Nothing => false,
+        let is_in_applicability = match self.applicability.get() {
+            Applicability::NextQuery => true,
+            Applicability::After { text, evidence } => {
+                extends(query, &text) || self.was_in_vain(evidence)
+            }
+            Applicability::Nothing => false,
         };
-        is_in_scope.then_some(question)
+        is_in_applicability.then_some(question)
     }
 
     /// Call it once the server has queued a query.
     pub(crate) fn note_run(self, text: String, evidence: EvidenceId) {
         let is_for_question = untrack(|| self.find_question(&text)).is_some();
-        let scope = if is_for_question { Scope::After { text, evidence } } else { Scope::Nothing };
-        self.scope.set(scope);
+        let applicability = if is_for_question {
+            Applicability::After { text, evidence }
+        } else {
+            Applicability::Nothing
+        };
+        self.applicability.set(applicability);
     }
 
     fn was_in_vain(self, evidence: EvidenceId) -> bool {
@@ -84,7 +90,11 @@ impl Purpose {
         let is_checked = move || self.find_question(&text.get()).is_some();
         let choose = move |event| {
             let is_chosen = event_target_checked(&event);
-            self.scope.set(if is_chosen { Scope::NextQuery } else { Scope::Nothing });
+            self.applicability.set(if is_chosen {
+                Applicability::NextQuery
+            } else {
+                Applicability::Nothing
+            });
         };
         let render = move |id: QuestionId| {
             let question = move || Some(chips.read().get(&id.into())?.text.clone());

@@ -1,4 +1,4 @@
-//! Reads the course of a metric through an incident: whether it fails now, when it recovered, and what
+//! Reads the history of a metric through an incident: whether it fails now, when it recovered, and what
 //! an action did to it.
 //!
 //! # Method
@@ -26,7 +26,7 @@ mod trend;
 mod verdict;
 mod worst;
 
-pub use lines::{Course, Results};
+pub use lines::{MetricHistory, Results};
 pub use outages::{Condition, Reference};
 pub use plan::{Plan, fill_absent_errors};
 

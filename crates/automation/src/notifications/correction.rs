@@ -1,6 +1,6 @@
 //! What a reading of the rules has shown, and no notification will tell the chat.
 
-use super::course::find_last_change;
+use super::recovery::find_last_change;
 use evidence::time::Micros;
 use ledger::model::event::{Attribute, Event};
 use ledger::model::state::State;

@@ -1,8 +1,8 @@
 //! Which events the chat hears of, and in which words.
 
 use super::correction::{self, Correction};
-use super::course::{self, LastChange};
 use super::poster::{Poster, Timing, wait_for_store};
+use super::recovery::{self, LastChange};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
 use evidence::secrets::mask;
@@ -42,17 +42,17 @@ impl Poster {
         {
             (news, reason) = (format!("merged into {url}"), "");
         }
-        if course::concerns_alert(&change.event) {
-            let LastChange { change: last, flapping } = course::find_last_change(&state)
+        if recovery::concerns_alert(&change.event) {
+            let LastChange { change: last, flapping } = recovery::find_last_change(&state)
                 .filter(|last| last.change.known.seq == change.seq)?;
             news = match flapping.filter(|_| timing == Timing::AtOnce) {
                 Some(flapping) => flapping.describe(last.at),
-                None if last.is_firing => course::describe_change(&state, &last),
+                None if last.is_firing => recovery::describe_change(&state, &last),
                 None => self.describe_resolution(&change.ledger, &last).await?,
             };
         }
-        if let Some(action) = course::find_verdict(&change.event) {
-            news = course::describe_verdict(&state, action)?;
+        if let Some(action) = recovery::find_verdict(&change.event) {
+            news = recovery::describe_verdict(&state, action)?;
         }
         if let Some(status) = FirstLookStatus::find_end(&change.event) {
             // Post nothing if the chat already knows that the incident closed or that the source
@@ -111,7 +111,7 @@ impl Poster {
             (None, Some(doubt)) => {
                 format!("its alerts were last reported at {} UTC, but {doubt}", last.at.clock())
             }
-            (None, None) => course::describe_change(&state, last),
+            (None, None) => recovery::describe_change(&state, last),
         })
     }
 
@@ -160,7 +160,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         }
         _ if FirstLookStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
         // The text for these events is built later, from the incident's state.
-        _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
+        _ if recovery::concerns_alert(event) || recovery::find_verdict(event).is_some() => {
             (String::new(), "")
         }
         _ => return None,

@@ -2,8 +2,8 @@
 
 use super::POLL_INTERVAL;
 use super::correction::{self, Correction};
-use super::course::{self, LastChange};
 use super::flapping::SUMMARY_SECS;
+use super::recovery::{self, LastChange};
 use super::webhook::Webhook;
 use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine};
@@ -86,8 +86,8 @@ impl Poster {
         for change in changes {
             if correction::concerns_reading(&change.event) {
                 memory.review_due.get_or_insert_with(|| Instant::now() + correction::DELAY);
-            } else if !course::concerns_alert(&change.event) {
-                if self.deliver(&change).await && course::find_verdict(&change.event).is_some() {
+            } else if !recovery::concerns_alert(&change.event) {
+                if self.deliver(&change).await && recovery::find_verdict(&change.event).is_some() {
                     self.note_state_told(ledger, &mut memory).await;
                 }
             } else if let Some(last) = &last
@@ -156,9 +156,9 @@ impl Poster {
 
     /// This reads all alerts of the incident, so it must not be repeated for each alert's event.
     async fn find_firing_change(&self, changes: &[Change]) -> Option<LastChange> {
-        let change = changes.iter().find(|change| course::concerns_alert(&change.event))?;
+        let change = changes.iter().find(|change| recovery::concerns_alert(&change.event))?;
         let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
-        course::find_last_change(&state)
+        recovery::find_last_change(&state)
     }
 
     /// A crash between the two steps makes another server post the change again.

@@ -1,7 +1,7 @@
 //! Sends messages to the chat, and retries them.
 //!
-//! Messages take turns, because a chat refuses a burst. One that is slow or has failed gives up its
-//! turn. Only a 429 makes all of them wait, since that is about the receiver and not the message.
+//! Messages take turns, because a chat refuses a burst. One that is slow or has failed releases the
+//! lock. Only a 429 makes all of them wait, since that is about the receiver and not the message.
 
 use api::error::ApiError;
 use reqwest::header::CONTENT_TYPE;
@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Slack accepts one message a second, so there is no reason to hold back the next for longer.
-const MAX_TURN: Duration = Duration::from_secs(1);
+const MAX_LOCK_TIME: Duration = Duration::from_secs(1);
 const RETRY_DELAYS_SECS: [u64; 3] = [1, 5, 30];
 /// The limit on `Retry-After`, because later messages wait too.
 const MAX_RETRY_DELAY_SECS: u64 = 600;
@@ -25,7 +25,7 @@ const MAX_RETRY_DELAY_SECS: u64 = 600;
 pub(super) struct Webhook {
     client: Client,
     url: Secret,
-    turns: Mutex<()>,
+    sending: Mutex<()>,
 }
 
 pub(super) struct Failure {
@@ -42,7 +42,7 @@ impl Webhook {
             client = client.proxy(proxy);
         }
         let client = client.build().map_err(engine::failed)?;
-        Ok(Self { client, url, turns: Mutex::new(()) })
+        Ok(Self { client, url, sending: Mutex::new(()) })
     }
 
     /// Calls `compose` for each attempt, because text can be redacted between them. Returns `None` if
@@ -52,13 +52,13 @@ impl Webhook {
         F: Future<Output = Option<String>>,
     {
         let mut delays = RETRY_DELAYS_SECS.into_iter();
-        let mut turn = Some(self.turns.lock().await);
+        let mut guard = Some(self.sending.lock().await);
         loop {
             let mut attempt = pin!(async { Some(self.send(&compose().await?).await) });
-            let result = match timeout(MAX_TURN, &mut attempt).await {
+            let result = match timeout(MAX_LOCK_TIME, &mut attempt).await {
                 Ok(result) => result?,
                 Err(_) => {
-                    turn = None;
+                    guard = None;
                     attempt.await?
                 }
             };
@@ -69,11 +69,11 @@ impl Webhook {
             let secs = planned.max(requested).min(MAX_RETRY_DELAY_SECS);
             let due = Instant::now() + Duration::from_secs(secs);
             if !failure.is_rate_limit {
-                turn = None;
+                guard = None;
                 sleep_until(due).await;
             }
-            if turn.is_none() {
-                turn = Some(self.turns.lock().await);
+            if guard.is_none() {
+                guard = Some(self.sending.lock().await);
             }
             // After a 429, the wait is spent here, while no other message can be sent.
             sleep_until(due).await;

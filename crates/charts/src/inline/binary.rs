@@ -14,10 +14,10 @@ const HEIGHT: f64 = 16.0;
 const BAR_TOP: f64 = 2.0;
 const NAME_PADDING: f64 = 12.0;
 /// In percent of the width, so that a single sample is visible.
-const MIN_STRETCH: f64 = 1.5;
+const MIN_INTERVAL: f64 = 1.5;
 
 /// Consecutive samples with the same value. Its ends are in percent of the width.
-pub(super) struct Stretch {
+pub(super) struct Interval {
     pub from: f64,
     pub to: f64,
     pub is_set: bool,
@@ -55,11 +55,11 @@ pub(super) fn draw_lanes(
 }
 
 fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &Html, rules: &Html) -> Html {
-    let stretches = list_stretches(axis, line);
+    let intervals = list_intervals(axis, line);
     let mut strokes = String::new();
     let mut bars = String::new();
     let mut steps = Vec::new();
-    for Stretch { from, to, is_set } in &stretches {
+    for Interval { from, to, is_set } in &intervals {
         let y = if *is_set { BAR_TOP } else { HEIGHT - 1.0 };
         strokes += &format!("M{from:.2} {y}H{to:.2}");
         if *is_set {
@@ -77,13 +77,13 @@ fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &Html, rules: &Htm
         line.colour,
         line.label(),
         steps.join(";"),
-        draw_svg(&shapes, HEIGHT, &describe(&stretches))
+        draw_svg(&shapes, HEIGHT, &describe(&intervals))
     )
 }
 
 /// A value holds until the next sample, but not into a gap.
-pub(super) fn list_stretches(axis: TimeAxis, line: &Line) -> Vec<Stretch> {
-    let mut stretches = Vec::new();
+pub(super) fn list_intervals(axis: TimeAxis, line: &Line) -> Vec<Interval> {
+    let mut intervals = Vec::new();
     for segment in line.segments() {
         let mut runs = segment.chunk_by(|one, next| is_set(one.1) == is_set(next.1)).peekable();
         while let Some(run) = runs.next() {
@@ -92,21 +92,21 @@ pub(super) fn list_stretches(axis: TimeAxis, line: &Line) -> Vec<Stretch> {
                 continue;
             };
             let from = axis.x(*start);
-            let to = axis.x(*end).max(from + MIN_STRETCH);
-            stretches.push(Stretch { from, to, is_set: is_set(*value) });
+            let to = axis.x(*end).max(from + MIN_INTERVAL);
+            intervals.push(Interval { from, to, is_set: is_set(*value) });
         }
     }
-    stretches
+    intervals
 }
 
 /// For screen readers.
-fn describe(stretches: &[Stretch]) -> String {
-    let (Some(first), Some(last)) = (stretches.first(), stretches.last()) else {
+fn describe(intervals: &[Interval]) -> String {
+    let (Some(first), Some(last)) = (intervals.first(), intervals.last()) else {
         return "No samples".to_owned();
     };
-    let pairs = || stretches.iter().zip(stretches.iter().skip(1));
+    let pairs = || intervals.iter().zip(intervals.iter().skip(1));
     let flips = pairs().filter(|(one, next)| one.is_set != next.is_set).count();
     let gaps = pairs().filter(|(one, next)| one.to < next.from).count();
-    let [first, last] = [first, last].map(|stretch| u8::from(stretch.is_set));
+    let [first, last] = [first, last].map(|interval| u8::from(interval.is_set));
     format!("First {first}, last {last}. Changes: {flips}. Gaps: {gaps}.")
 }

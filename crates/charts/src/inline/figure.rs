@@ -6,10 +6,10 @@
 mod bars;
 mod claim;
 mod compat;
-mod course;
 mod description;
 mod drawing;
 mod effect;
+mod graph;
 mod labelled_marks;
 mod labels;
 mod lanes;
@@ -33,11 +33,11 @@ use super::axis::TimeAxis;
 use crate::model::{Chart, Plot};
 use crate::{ChartParams, distinguishing_names};
 use claim::ClaimText;
-use course::draw_courses;
 use evidence::display::{format_count, format_grouped};
 use evidence::query::promql::split_by_metric;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
+use graph::draw_graphs;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use ledger::proof::{Presentation, Proof, ProofContent, ProofView};
@@ -271,7 +271,7 @@ impl Figure {
             let hidden = options.presentation.figure.as_ref().map_or(0, |_| hidden.len());
             rows::tabulate(&metrics.collect::<Vec<_>>(), hidden, &claim, options)?
         } else {
-            draw_courses(metrics.collect(), hidden.len(), &claim, options)?
+            draw_graphs(metrics.collect(), hidden.len(), &claim, options)?
         };
         figure.series = distinguishing_names(series);
         // Infinite values leave a gap, as NaN does. They lie beyond the high or low that the figure
@@ -308,7 +308,7 @@ impl Chart {
                 let metric = MetricLines::of_plot(plot, &self.unit).hide(hidden).adopt_unit(&claim);
                 let omitted = self.omissions.series + plot.lines.len() - metric.lines.len();
                 let series = plot.lines.iter().map(|line| line.name.clone()).collect();
-                Some(Figure { series, ..draw_courses(vec![metric], omitted, &claim, options)? })
+                Some(Figure { series, ..draw_graphs(vec![metric], omitted, &claim, options)? })
             }
             Plot::Bars(plot) => bars::draw_bars(self, plot, &claim, options),
         }

@@ -19,7 +19,7 @@ const NUMBER_WIDTH: f64 = 16.0;
 pub struct LevelLane<'a> {
     pub name: &'a str,
     pub level: f64,
-    /// The stretches without a gap.
+    /// The intervals without a gap.
     pub curve: &'a [Vec<(Micros, f64)>],
 }
 

@@ -39,7 +39,7 @@ impl Level {
 
 /// A period in which neither a broker's count nor its level changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Stretch {
+pub(super) struct Interval {
     pub window: Window,
     pub level: Level,
     pub led: Option<u64>,
@@ -53,9 +53,9 @@ struct Period {
 }
 
 impl LeadershipChart {
-    /// The stretches of each broker, in the order of the brokers. They follow each other without a
+    /// The intervals of each broker, in the order of the brokers. They follow each other without a
     /// gap, from the first count in the chart's window to the last.
-    pub(super) fn list_stretches(&self) -> Vec<Vec<Stretch>> {
+    pub(super) fn list_intervals(&self) -> Vec<Vec<Interval>> {
         let periods = self.list_periods();
         self.brokers.iter().map(|broker| join_periods(broker, &periods)).collect()
     }
@@ -78,17 +78,17 @@ impl LeadershipChart {
     }
 }
 
-fn join_periods(broker: &LeadershipBroker, periods: &[Period]) -> Vec<Stretch> {
-    let mut stretches: Vec<Stretch> = Vec::new();
+fn join_periods(broker: &LeadershipBroker, periods: &[Period]) -> Vec<Interval> {
+    let mut intervals: Vec<Interval> = Vec::new();
     for period in periods {
         let led = broker.find_led(period.window.start);
         let level = if period.has_data { Level::of(led, period.even_share) } else { Level::NoData };
-        match stretches.last_mut() {
+        match intervals.last_mut() {
             Some(last) if last.led == led && last.level == level => {
                 last.window.end = period.window.end;
             }
-            _ => stretches.push(Stretch { window: period.window, level, led }),
+            _ => intervals.push(Interval { window: period.window, level, led }),
         }
     }
-    stretches
+    intervals
 }

@@ -24,7 +24,7 @@ pub struct LeadershipPlan {
     is_aligned: bool,
     description: String,
     /// The widest comes last.
-    sheets: Vec<Sheet>,
+    variants: Vec<Variant>,
     paints: BTreeSet<Paint>,
     table: Html,
 }
@@ -40,7 +40,7 @@ pub struct SizedOption {
 
 /// The chart in one width.
 #[derive(Clone, Debug)]
-struct Sheet {
+struct Variant {
     class: &'static str,
     frame: Frame,
     option: SizedOption,
@@ -50,8 +50,8 @@ struct Sheet {
 
 impl LeadershipChart {
     pub fn lay_out(&self, layout: LeadershipLayout) -> LeadershipPlan {
-        let stretches = self.list_stretches();
-        let scene = Scene::new(self, &stretches, layout);
+        let intervals = self.list_intervals();
+        let scene = Scene::new(self, &intervals, layout);
         let description = self.find_shown_headline().map_or_else(
             || "Partitions led by each broker.".to_owned(),
             |headline| format!("{} {}", headline.lead, headline.rest).trim_end().to_owned(),
@@ -67,14 +67,14 @@ impl LeadershipChart {
             layout,
             is_aligned: scene.is_aligned(),
             description,
-            sheets: sizes.into_iter().map(|size| Sheet::new(&scene, size)).collect(),
+            variants: sizes.into_iter().map(|size| Variant::new(&scene, size)).collect(),
             paints: scene.list_paints(),
-            table: draw_table(self, &stretches),
+            table: draw_table(self, &intervals),
         }
     }
 }
 
-impl Sheet {
+impl Variant {
     fn new(scene: &Scene<'_>, size: Size) -> Self {
         let frame = Frame::new(scene, size);
         #[expect(
@@ -106,17 +106,17 @@ impl Sheet {
 
 impl LeadershipPlan {
     pub fn list_options(&self) -> Vec<SizedOption> {
-        self.sheets.iter().map(|sheet| sheet.option.clone()).collect()
+        self.variants.iter().map(|variant| variant.option.clone()).collect()
     }
 
     /// `drawings` has the SVG element of each option, in their order.
     pub fn assemble(&self, drawings: &[Arc<str>]) -> DrawnLeadership {
         let mut drawn = DrawnLeadership::default();
         let mut pictures = Html::default();
-        for (sheet, drawing) in self.sheets.iter().zip(drawings) {
-            let Frame { width, height, lanes, .. } = sheet.frame;
-            let shapes = Html::trust(unwrap_svg(drawing).to_owned()) + &sheet.labels;
-            pictures += self.wrap_picture(sheet, &shapes);
+        for (variant, drawing) in self.variants.iter().zip(drawings) {
+            let Frame { width, height, lanes, .. } = variant.frame;
+            let shapes = Html::trust(unwrap_svg(drawing).to_owned()) + &variant.labels;
+            pictures += self.wrap_picture(variant, &shapes);
             drawn.lanes_percent =
                 lanes.map(|lanes| 100.0 * lanes.left / width..100.0 * lanes.right / width);
             if self.layout == LeadershipLayout::Figure {
@@ -144,8 +144,8 @@ impl LeadershipPlan {
     }
 
     /// Aligned lanes fill their box at any scale, and their names stand out into the figure's margin.
-    fn wrap_picture(&self, sheet: &Sheet, shapes: &Html) -> Html {
-        let Sheet { class, frame, .. } = sheet;
+    fn wrap_picture(&self, variant: &Variant, shapes: &Html) -> Html {
+        let Variant { class, frame, .. } = variant;
         let Some(lanes) = frame.lanes.filter(|_| self.is_aligned) else {
             let svg = self.wrap_svg(shapes, frame.width, frame.height);
             return format_html!("<div class=\"leadership-drawing {class}\">{svg}</div>");

@@ -1,7 +1,7 @@
 //! Which brokers get a row of their own, and which share one.
 
-use super::levels::{Level, Stretch};
-use super::segments::{Segment, join_blocked, join_stretches, list_most_remarkable, measure_time};
+use super::levels::{Interval, Level};
+use super::segments::{Segment, join_blocked, join_intervals, list_most_remarkable, measure_time};
 use super::{LeadershipBroker, LeadershipChart};
 use crate::inline::Tone;
 use evidence::display::format_grouped;
@@ -68,7 +68,7 @@ pub(super) struct Row {
 
 struct Member<'a> {
     broker: &'a LeadershipBroker,
-    stretches: &'a [Stretch],
+    intervals: &'a [Interval],
     blocked: Vec<Window>,
     level: Level,
     rank: Rank,
@@ -101,17 +101,17 @@ impl<'a> Member<'a> {
     fn new(
         broker: &'a LeadershipBroker,
         level: Level,
-        stretches: &'a [Stretch],
+        intervals: &'a [Interval],
         axis: Option<Window>,
     ) -> Self {
-        let stretches = if axis.is_some() { stretches } else { &[] };
+        let intervals = if axis.is_some() { intervals } else { &[] };
         let blocked = axis.map_or_else(Vec::new, |axis| join_blocked(broker.blocked.clone(), axis));
         let current = if has_fault(broker) { Concern::Strained } else { Concern::of_level(level) };
-        let past = stretches.iter().map(|stretch| Concern::of_level(stretch.level));
+        let past = intervals.iter().map(|interval| Concern::of_level(interval.level));
         let concern =
             if blocked.is_empty() { past.fold(current, Concern::min) } else { Concern::Strained };
-        let concerning = stretches.iter().filter(|one| Concern::of_level(one.level) == concern);
-        let periods = concerning.map(|stretch| stretch.window).chain(blocked.iter().copied());
+        let concerning = intervals.iter().filter(|one| Concern::of_level(one.level) == concern);
+        let periods = concerning.map(|interval| interval.window).chain(blocked.iter().copied());
         let length = periods.map(measure_time).fold(0, i64::saturating_add);
         let rank = Rank {
             concern,
@@ -121,14 +121,14 @@ impl<'a> Member<'a> {
             length: Reverse(length),
             excess: Reverse(broker.led.filter(|_| level == Level::Over)),
         };
-        Self { broker, stretches, blocked, level, rank }
+        Self { broker, intervals, blocked, level, rank }
     }
 
     fn to_row(&self, axis: Option<Window>) -> Row {
         Row {
             name: self.broker.name.clone(),
             concern: self.rank.concern,
-            segments: axis.map_or_else(Vec::new, |axis| join_stretches(self.stretches, axis)),
+            segments: axis.map_or_else(Vec::new, |axis| join_intervals(self.intervals, axis)),
             blocked: self.blocked.clone(),
             level: self.level,
             counts: Counts::of(self.broker.led.into_iter()),
@@ -140,7 +140,7 @@ impl<'a> Member<'a> {
 
 /// At each time, a shared row shows the most remarkable of its brokers.
 fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Option<Window>) -> Row {
-    let lanes: Vec<&[Stretch]> = members.iter().map(|member| member.stretches).collect();
+    let lanes: Vec<&[Interval]> = members.iter().map(|member| member.intervals).collect();
     let blocked = members.iter().flat_map(|member| member.blocked.iter().copied()).collect();
     let counts = Counts::of(members.iter().filter_map(|member| member.broker.led));
     let reporting = members.iter().filter(|member| member.broker.led.is_some());
@@ -159,7 +159,7 @@ fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Optio
         name,
         concern,
         segments: axis
-            .map_or_else(Vec::new, |axis| join_stretches(&list_most_remarkable(&lanes), axis)),
+            .map_or_else(Vec::new, |axis| join_intervals(&list_most_remarkable(&lanes), axis)),
         blocked: axis.map_or_else(Vec::new, |axis| join_blocked(blocked, axis)),
         level: reporting.map(|member| member.level).max().unwrap_or(Level::Absent),
         counts,
@@ -169,16 +169,16 @@ fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Optio
 }
 
 impl LeadershipChart {
-    /// At most `max_rows` rows, which must be enough for one per concern. `stretches` are those of
+    /// At most `max_rows` rows, which must be enough for one per concern. `intervals` are those of
     /// each broker, and `axis` is `None` if the rows have no lanes.
     pub(super) fn list_rows(
         &self,
-        stretches: &[Vec<Stretch>],
+        intervals: &[Vec<Interval>],
         axis: Option<Window>,
         max_rows: usize,
     ) -> Vec<Row> {
         let even_share = self.even_share();
-        let mut members: Vec<Member<'_>> = (self.brokers.iter().zip(stretches))
+        let mut members: Vec<Member<'_>> = (self.brokers.iter().zip(intervals))
             .filter(|(broker, _)| !broker.is_hidden)
             .map(|(broker, own)| Member::new(broker, Level::of(broker.led, even_share), own, axis))
             .collect();

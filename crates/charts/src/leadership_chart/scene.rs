@@ -1,6 +1,6 @@
 //! What a chart shows in a layout, whatever its width.
 
-use super::levels::{Level, Stretch};
+use super::levels::{Interval, Level};
 use super::paint::Paint;
 use super::rows::Row;
 use super::{LeadershipChart, LeadershipLayout};
@@ -38,16 +38,16 @@ impl LeadershipLayout {
 }
 
 impl<'a> Scene<'a> {
-    /// `stretches` are those of each broker.
+    /// `intervals` are those of each broker.
     pub fn new(
         chart: &'a LeadershipChart,
-        stretches: &[Vec<Stretch>],
+        intervals: &[Vec<Interval>],
         layout: LeadershipLayout,
     ) -> Self {
         let even_share = chart.even_share();
         let mut levels = chart.brokers.iter().map(|broker| Level::of(broker.led, even_share));
         let is_skewed = levels.any(|level| matches!(level, Level::Over | Level::Under));
-        let extent = stretches.first().and_then(|lane| {
+        let extent = intervals.first().and_then(|lane| {
             Some(Window { start: lane.first()?.window.start, end: lane.last()?.window.end })
         });
         let axis = match layout {
@@ -60,7 +60,7 @@ impl<'a> Scene<'a> {
             axis.filter(|_| layout != LeadershipLayout::Wall).map_or_else(Vec::new, |axis| {
                 TimeAxis::of_window(axis).select(chart.markers.iter().map(TimeMarker::from))
             });
-        let mut rows = chart.list_rows(stretches, axis, layout.limit_rows(axis.is_some()));
+        let mut rows = chart.list_rows(intervals, axis, layout.limit_rows(axis.is_some()));
         if chart.fills_window && axis.is_some() {
             rows.iter_mut().for_each(|row| row.states.clear());
         }

@@ -1,6 +1,6 @@
 //! Reduces a lane to the parts that can be told apart on its axis.
 
-use super::levels::{Level, Stretch};
+use super::levels::{Interval, Level};
 use super::rows::Counts;
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -11,27 +11,27 @@ const SLIVER_PARTS: i64 = 200;
 /// A shorter part of the axis has no room for a count.
 const LABEL_PARTS: i64 = 16;
 
-/// Neighbouring stretches of one level.
+/// Neighbouring intervals of one level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Segment {
     pub window: Window,
     pub level: Level,
     pub counts: Option<Counts>,
-    longest: Stretch,
+    longest: Interval,
 }
 
 impl Segment {
-    fn new(stretch: Stretch) -> Self {
-        let counts = Counts::of(stretch.led.into_iter());
-        Self { window: stretch.window, level: stretch.level, counts, longest: stretch }
+    fn new(interval: Interval) -> Self {
+        let counts = Counts::of(interval.led.into_iter());
+        Self { window: interval.window, level: interval.level, counts, longest: interval }
     }
 
-    fn extend(&mut self, stretch: Stretch) {
+    fn extend(&mut self, interval: Interval) {
         let known = self.counts.into_iter().flat_map(|counts| [counts.least, counts.most]);
-        self.counts = Counts::of(known.chain(stretch.led));
-        self.window.end = stretch.window.end;
-        if measure_time(stretch.window) > measure_time(self.longest.window) {
-            self.longest = stretch;
+        self.counts = Counts::of(known.chain(interval.led));
+        self.window.end = interval.window.end;
+        if measure_time(interval.window) > measure_time(self.longest.window) {
+            self.longest = interval;
         }
     }
 
@@ -48,24 +48,24 @@ pub(super) fn measure_time(window: Window) -> i64 {
 }
 
 /// However short it is, an exception is never dropped in favour of a less remarkable level.
-pub(super) fn join_stretches(stretches: &[Stretch], axis: Window) -> Vec<Segment> {
+pub(super) fn join_intervals(intervals: &[Interval], axis: Window) -> Vec<Segment> {
     let is_shorter = |window: Window, parts: i64| measure_time(window) < measure_time(axis) / parts;
     let mut segments: Vec<Segment> = Vec::new();
-    for &stretch in stretches {
+    for &interval in intervals {
         let is_bridged = matches!(segments.as_slice(), [.., before, between]
-            if before.level == stretch.level
-                && between.level < stretch.level
+            if before.level == interval.level
+                && between.level < interval.level
                 && is_shorter(between.window, SLIVER_PARTS));
         if is_bridged {
             segments.pop();
         }
         let is_continued = |last: &&mut Segment| {
-            let is_narrow = [last.window, stretch.window].map(|one| is_shorter(one, LABEL_PARTS));
-            last.level == stretch.level && (is_bridged || is_narrow.contains(&true))
+            let is_narrow = [last.window, interval.window].map(|one| is_shorter(one, LABEL_PARTS));
+            last.level == interval.level && (is_bridged || is_narrow.contains(&true))
         };
         match segments.last_mut().filter(is_continued) {
-            Some(last) => last.extend(stretch),
-            None => segments.push(Segment::new(stretch)),
+            Some(last) => last.extend(interval),
+            None => segments.push(Segment::new(interval)),
         }
     }
     segments
@@ -89,28 +89,28 @@ pub(super) fn join_blocked(mut periods: Vec<Window>, axis: Window) -> Vec<Window
     joined
 }
 
-/// The same stretches without their counts, so that only a change of level ends one.
-pub(super) fn list_levels(stretches: &[Stretch]) -> Vec<Stretch> {
-    let join = |same: &[Stretch]| {
+/// The same intervals without their counts, so that only a change of level ends one.
+pub(super) fn list_levels(intervals: &[Interval]) -> Vec<Interval> {
+    let join = |same: &[Interval]| {
         let (first, last) = (same.first()?, same.last()?);
         let window = Window { start: first.window.start, end: last.window.end };
-        Some(Stretch { window, level: first.level, led: None })
+        Some(Interval { window, level: first.level, led: None })
     };
-    stretches.chunk_by(|one, next| one.level == next.level).filter_map(join).collect()
+    intervals.chunk_by(|one, next| one.level == next.level).filter_map(join).collect()
 }
 
 /// One lane that has, at each time, the most remarkable level of all these lanes.
-pub(super) fn list_most_remarkable(lanes: &[&[Stretch]]) -> Vec<Stretch> {
-    let lanes: Vec<Vec<Stretch>> = lanes.iter().map(|lane| list_levels(lane)).collect();
+pub(super) fn list_most_remarkable(lanes: &[&[Interval]]) -> Vec<Interval> {
+    let lanes: Vec<Vec<Interval>> = lanes.iter().map(|lane| list_levels(lane)).collect();
     let times: BTreeSet<Micros> =
         lanes.iter().flatten().flat_map(|one| [one.window.start, one.window.end]).collect();
     let combine = |(&start, &end): (&Micros, &Micros)| {
         let levels = lanes.iter().filter_map(|lane| {
             Some(lane.get(lane.partition_point(|one| one.window.end <= start))?.level)
         });
-        Some(Stretch { window: Window { start, end }, level: levels.max()?, led: None })
+        Some(Interval { window: Window { start, end }, level: levels.max()?, led: None })
     };
-    let combined: Vec<Stretch> =
+    let combined: Vec<Interval> =
         times.iter().zip(times.iter().skip(1)).filter_map(combine).collect();
     list_levels(&combined)
 }

@@ -1,6 +1,6 @@
 //! The values of every broker, including those that the drawing folds.
 
-use super::levels::{Level, Stretch};
+use super::levels::{Interval, Level};
 use super::paint::Paint;
 use super::rows::list_states;
 use super::scene::format_time;
@@ -16,18 +16,18 @@ const MAX_PERIODS: usize = 3;
 impl LeadershipChart {
     /// The table alone, for a caller that cannot have the chart drawn.
     pub fn draw_table(&self) -> Html {
-        draw_table(self, &self.list_stretches())
+        draw_table(self, &self.list_intervals())
     }
 }
 
-/// `stretches` are those of each broker.
-pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) -> Html {
-    let draw_row = |(broker, stretches): (&LeadershipBroker, &Vec<Stretch>)| {
+/// `intervals` are those of each broker.
+pub(super) fn draw_table(chart: &LeadershipChart, intervals: &[Vec<Interval>]) -> Html {
+    let draw_row = |(broker, intervals): (&LeadershipBroker, &Vec<Interval>)| {
         let name = &broker.name;
         let led = broker.led.map_or_else(|| Paint::Absent.explain(), format_grouped);
         let mut remarks: Vec<String> = list_states(broker).map(|one| format!("{one}.")).collect();
         if let Some(window) = chart.window {
-            remarks.extend(describe_history(broker, stretches, window));
+            remarks.extend(describe_history(broker, intervals, window));
         }
         format_html!(
             "<tr><th scope=\"row\">{name}</th><td class=\"number\" data-broker=\"{name}\">{led}</td>\
@@ -35,7 +35,7 @@ pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) ->
             remarks.join(" ")
         )
     };
-    let rows: Html = chart.brokers.iter().zip(stretches).map(draw_row).collect();
+    let rows: Html = chart.brokers.iter().zip(intervals).map(draw_row).collect();
     format_html!(
         "<table class=\"table\"><thead><tr><th scope=\"col\">Broker</th>\
          <th class=\"number\" scope=\"col\">Partitions led at {}</th><th scope=\"col\">Remarks</th>\
@@ -47,13 +47,13 @@ pub(super) fn draw_table(chart: &LeadershipChart, stretches: &[Vec<Stretch>]) ->
 /// One sentence for each kind of exception.
 fn describe_history(
     broker: &LeadershipBroker,
-    stretches: &[Stretch],
+    intervals: &[Interval],
     window: Window,
 ) -> Vec<String> {
-    let levels = list_levels(stretches);
+    let levels = list_levels(intervals);
     let describe_level = |level: Level| {
-        let periods = levels.iter().filter(|stretch| stretch.level == level);
-        describe_periods(Paint::of_level(level), periods.map(|stretch| stretch.window), window)
+        let periods = levels.iter().filter(|interval| interval.level == level);
+        describe_periods(Paint::of_level(level), periods.map(|interval| interval.window), window)
     };
     let blocked = broker.blocked.iter().copied().filter(|period| period.overlaps(window));
     let sentences = [Level::Over, Level::Absent, Level::Under].map(describe_level);

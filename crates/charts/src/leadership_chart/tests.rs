@@ -49,7 +49,7 @@ fn incident(brokers: usize, at: usize) -> LeadershipChart {
 }
 
 fn view(chart: &LeadershipChart, layout: LeadershipLayout) -> Scene<'_> {
-    Scene::new(chart, &chart.list_stretches(), layout)
+    Scene::new(chart, &chart.list_intervals(), layout)
 }
 
 fn list_names(chart: &LeadershipChart, layout: LeadershipLayout) -> Vec<String> {
@@ -80,7 +80,7 @@ fn partitions_that_cannot_be_spread_better_are_even() {
 fn the_survivors_of_a_crash_stay_even_and_show_their_rise() {
     let survivor = vec![Some(14), Some(21)];
     let chart = chart(&[survivor.clone(), survivor, vec![Some(14), None]], 0);
-    let levels: Vec<Level> = chart.list_stretches().iter().map(|lane| lane[1].level).collect();
+    let levels: Vec<Level> = chart.list_intervals().iter().map(|lane| lane[1].level).collect();
     assert_eq!(levels, [Level::Even, Level::Even, Level::Absent]);
     assert!(draw(&chart, LeadershipLayout::Card).html.as_str().contains(">21</text>"));
 }

@@ -66,9 +66,9 @@ fn series_of_0_and_1_are_lanes_with_the_changed_ones_first() {
     assert_eq!(option["series"][0]["data"][60][1], 0.0, "tooltips read the true values");
     let summary = chart.summarize().unwrap();
     assert_eq!([summary.figure, summary.detail], ["2 of 32", "series changed"]);
-    // The thirds of the axis. A gap has no stretch, unlike a zero.
-    for stretches in ["0.00|33.33|1;33.33|66.67|0;66.67|100.00|1", "0.00|33.33|1"] {
-        assert!(summary.html.contains(&format!("data-counts=\"{stretches}\"")), "{stretches}");
+    // The thirds of the axis. A gap has no interval, unlike a zero.
+    for intervals in ["0.00|33.33|1;33.33|66.67|0;66.67|100.00|1", "0.00|33.33|1"] {
+        assert!(summary.html.contains(&format!("data-counts=\"{intervals}\"")), "{intervals}");
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) struct Sentence<'a> {
     proposal_bytes: usize,
 }
 
-/// A stretch of time, as in `from 12:00 to 12:05`.
+/// An interval of time, as in `from 12:00 to 12:05`.
 struct Period {
     /// Since midnight. The last minute or second is included.
     secs: Range<i64>,

@@ -13,7 +13,7 @@
 //! during it in the incident's scope, and the healthy time avoids them.
 
 use super::first_look::{FirstLook, Skip};
-use super::lanes::{Lane, Turn};
+use super::lanes::{Lane, LanePermit};
 use super::rule::Rule;
 use crate::commands::execute::system_actor;
 use crate::parsing::StoredEvidence;
@@ -126,16 +126,16 @@ impl FirstLook {
         let lookback_secs = to_secs(condition.as_ref().map(measure_lookback).unwrap_or_default());
         timing.hidden_secs = lookback_secs;
 
-        let turn = self.wait_for_turn(&rule.target.source, Lane::Charts).await?;
+        let permit = self.acquire_lane(&rule.target.source, Lane::Charts).await?;
         if self.engine.sources.is_live_source(&rule.target.source)
             && let Some(condition) = self.put_symptom_first(&rule).await
         {
             rule.condition = condition;
         }
-        let mut labels = self.find_own_labels(&turn, &rule).await?;
+        let mut labels = self.find_own_labels(&permit, &rule).await?;
         if let Some(condition) = self.separate_clusters(&rule, &labels).await {
             rule.condition = condition;
-            labels = self.find_own_labels(&turn, &rule).await?;
+            labels = self.find_own_labels(&permit, &rule).await?;
         }
         let RuleMetric { text, threshold, recovery, includes_siblings, .. } =
             rule.describe_metric(&labels)?;
@@ -149,7 +149,7 @@ impl FirstLook {
             threshold,
             recovery,
         };
-        let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
+        let chart = self.draw_until_onset(&permit, &rule, &measurement).await?;
         self.record(|state| list_chart_events(state, &chart, &measurement)).await?;
         self.charted_rule.get_or_init(|| rule.clone());
 
@@ -163,7 +163,7 @@ impl FirstLook {
         self.settle_scope(self.place_own_windows(*timing).await).await;
         // If this query fails, the chart alone gives the healthy time.
         if estimate.healthy.is_some()
-            && let Ok(Some(healthy)) = self.avoid_alerts(&turn, &rule, &measurement, &chart).await
+            && let Ok(Some(healthy)) = self.avoid_alerts(&permit, &rule, &measurement, &chart).await
         {
             estimate.healthy = Some(healthy);
         }
@@ -187,37 +187,37 @@ impl FirstLook {
 
     /// Finds which of the alert's labels select series. A rule can add and overwrite labels, so
     /// this runs a query and keeps the labels that the alert shares with the most similar series.
-    async fn find_own_labels(&self, turn: &Turn, rule: &Rule) -> Result<Labels, Skip> {
+    async fn find_own_labels(&self, permit: &LanePermit, rule: &Rule) -> Result<Labels, Skip> {
         let started = self.firing.started;
         let spec = QuerySpec::promql_instant(rule.describe_metric(&[])?.text);
         let query = Query { ask: spec, window: Window { start: started, end: started } };
         let firing = self.firing.clone();
         let find_shared = move |all: Vec<Series>| find_shared_labels(&firing, &all);
-        Ok(self.read_series(turn, rule, query, find_shared).await?.found)
+        Ok(self.read_series(permit, rule, query, find_shared).await?.found)
     }
 
     /// Draws a chart, and a wider one if that shows no onset and the source can afford it.
     async fn draw_until_onset(
         &self,
-        turn: &Turn,
+        permit: &LanePermit,
         rule: &Rule,
         measurement: &Measurement,
     ) -> Result<Chart, Skip> {
-        let source = self.engine.sources.find(&turn.source).ok_or(ApiError::Missing)?;
+        let source = self.engine.sources.find(&permit.source).ok_or(ApiError::Missing)?;
         let policy = &source.config().policy;
         let allowed =
             policy.max_window_hours.map(|hours| i64::from(hours) * 3_600 - AFTERMATH_SECS);
         let max_secs = allowed.unwrap_or(MAX_SECS_BEFORE).clamp(MIN_SECS_BEFORE, MAX_SECS_BEFORE);
         let firing_secs = rule.hold_secs.min(max_secs) + measurement.lookback_secs;
         let secs_before = (2 * firing_secs + NORMAL_SECS).clamp(MIN_SECS_BEFORE, max_secs);
-        let chart = self.draw(turn, rule, measurement, secs_before).await?;
+        let chart = self.draw(permit, rule, measurement, secs_before).await?;
 
         let wider_secs = (secs_before * i64::from(WIDENING)).min(max_secs);
         let would_time_out = chart.took.saturating_mul(WIDENING) > policy.timeout;
         if chart.estimate.is_some() || wider_secs == secs_before || would_time_out {
             return Ok(chart);
         }
-        match self.draw(turn, rule, measurement, wider_secs).await {
+        match self.draw(permit, rule, measurement, wider_secs).await {
             Ok(wider) if wider.estimate.is_some() => Ok(wider),
             _ => Ok(chart),
         }
@@ -225,7 +225,7 @@ impl FirstLook {
 
     async fn draw(
         &self,
-        turn: &Turn,
+        permit: &LanePermit,
         rule: &Rule,
         measurement: &Measurement,
         secs_before: i64,
@@ -233,9 +233,9 @@ impl FirstLook {
         let now = self.engine.query_now(&*self.engine.state(&self.ledger).await?);
         let start = Micros::from_secs(measurement.started.secs() - secs_before);
         let secs = secs_before + AFTERMATH_SECS;
-        let end = start.plus_secs(secs + self.measure_past_firing(turn, secs));
+        let end = start.plus_secs(secs + self.measure_past_firing(permit, secs));
         let window = Window { start, end: end.min(now) };
-        let max_points = self.engine.find_source(&turn.source)?.max_points.min(MAX_POINTS);
+        let max_points = self.engine.find_source(&permit.source)?.max_points.min(MAX_POINTS);
         let step_secs = default_step(window, max_points);
         let spec = QuerySpec::promql_range(fill_absent_errors(&measurement.text), step_secs);
         let measurement = measurement.clone();
@@ -243,16 +243,16 @@ impl FirstLook {
             if all.is_empty() { None } else { Some(measurement.find_onset(&all, start, None)) }
         };
         let Read { id, took, found } =
-            self.read_series(turn, rule, Query { ask: spec, window }, estimate).await?;
+            self.read_series(permit, rule, Query { ask: spec, window }, estimate).await?;
         let no_series = || Skip::because(format!("its expression returned no series ({id})"));
         Ok(Chart { id, window, step_secs, estimate: found.ok_or_else(no_series)?, took })
     }
 
     /// The seconds for which a resolved alert fired, capped so that a chart of `chart_secs` can be
     /// extended by them.
-    fn measure_past_firing(&self, turn: &Turn, chart_secs: i64) -> i64 {
+    fn measure_past_firing(&self, permit: &LanePermit, chart_secs: i64) -> i64 {
         let FiringAlert { started, ended, .. } = self.firing;
-        let source = self.engine.sources.find(&turn.source);
+        let source = self.engine.sources.find(&permit.source);
         let max_hours = source.and_then(|source| source.config().policy.max_window_hours);
         let room = max_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600 - chart_secs);
         let secs = ended.map_or(0, |ended| ended.secs() - started.secs());
@@ -262,20 +262,20 @@ impl FirstLook {
     /// A healthy time of the chart in which no more alerts fired than usual. `None` if none fired.
     async fn avoid_alerts(
         &self,
-        turn: &Turn,
+        permit: &LanePermit,
         rule: &Rule,
         measurement: &Measurement,
         chart: &Chart,
     ) -> Result<Option<Window>, Skip> {
         let window = chart.window;
-        let matchers = self.read_scope().await.write_matchers_for(&turn.source);
+        let matchers = self.read_scope().await.write_matchers_for(&permit.source);
         // A recording has only the count of all its alerts.
         let is_narrowed = !matchers.is_empty() && !rule.target.is_recording;
         let filter = if is_narrowed { format!(", {matchers}") } else { String::new() };
         let text = format!("count(ALERTS{{alertstate=\"firing\"{filter}}})");
         let query = Query { ask: QuerySpec::promql_range(text, chart.step_secs), window };
         let take_first = |all: Vec<Series>| all.into_iter().next();
-        let Some(firing) = self.read_series(turn, rule, query, take_first).await?.found else {
+        let Some(firing) = self.read_series(permit, rule, query, take_first).await?.found else {
             return Ok(None);
         };
         let measurement = measurement.clone();
@@ -288,7 +288,7 @@ impl FirstLook {
     /// Runs a query, and applies `read` to its series on a blocking thread.
     async fn read_series<T: Send + 'static>(
         &self,
-        turn: &Turn,
+        permit: &LanePermit,
         rule: &Rule,
         query: Query,
         read: impl FnOnce(Vec<Series>) -> T + Send + 'static,
@@ -300,7 +300,7 @@ impl FirstLook {
             let request = RunRequest::new(stream, source, query.clone());
             engine.enqueue(&system_actor(), (ledger, &state), &ids::command(), request).await
         };
-        let (id, state) = self.run_query(turn, submit).await?;
+        let (id, state) = self.run_query(permit, submit).await?;
         let took_us = state.find_run(id).and_then(|run| run.answer()).map_or(0, |run| run.took_us);
         let found = self.parse_series(&state, id, read).await?;
         Ok(Read { id, took: Duration::from_micros(took_us.unsigned_abs()), found })

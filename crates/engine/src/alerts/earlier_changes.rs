@@ -32,8 +32,8 @@ impl FirstLook {
     }
 
     async fn search_source(&self, target: &Target, start: Micros) -> Result<(), Skip> {
-        let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
-        let (id, state) = self.run_query(&turn, || self.submit_search(target, start)).await?;
+        let permit = self.acquire_lane(&target.source, Lane::Scans).await?;
+        let (id, state) = self.run_query(&permit, || self.submit_search(target, start)).await?;
         self.scan_ended.notify_one();
         match state.evidence.get(&id).and_then(|record| record.summary()?.missing.first()) {
             Some(_) => {

@@ -1,7 +1,7 @@
 //! Queues the requests of all first looks by source, and leaves a failing source alone.
 //!
 //! Each source has a lane each for rules, charts, scopes, scans, histories and analyses. A first look takes a
-//! [`Turn`] in a lane, and the answers that it gets are counted for all servers. For example, 50
+//! [`LanePermit`] in a lane, and the answers that it gets are counted for all servers. For example, 50
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
 
@@ -31,7 +31,7 @@ const FAILURE_RETENTION: Retention = Retention::Expiring(Duration::from_secs(600
 ///
 /// There is no signal to wait for. Admission counts queries that are not in the source's queue yet,
 /// and sends none when one ends; waiting in the queue itself would take a place that is reserved
-/// for people. Only the few first looks that hold a turn poll, and the others wait in their lane.
+/// for people. Only the few first looks that hold a permit poll, and the others wait in their lane.
 pub(super) const BUSY_DELAY: Duration = Duration::from_millis(250);
 /// The failures that the next query would meet too, unlike an error in one expression.
 const SOURCE_FAILURES: [&str; 13] = [
@@ -99,7 +99,7 @@ struct Failures {
 }
 
 /// A first look's place at the front of a lane, until it is dropped.
-pub(super) struct Turn {
+pub(super) struct LanePermit {
     pub engine: Engine,
     pub source: String,
     lane: Lane,
@@ -107,24 +107,29 @@ pub(super) struct Turn {
 }
 
 impl FirstLook {
-    pub(super) async fn wait_for_turn(&self, source: &str, lane: Lane) -> Result<Turn, Skip> {
+    pub(super) async fn acquire_lane(&self, source: &str, lane: Lane) -> Result<LanePermit, Skip> {
         self.engine.authorize_source(&self.opener, source).await?;
         let queue = self.engine.0.first_looks.lanes.find(source, lane);
         let permit = queue.acquire_owned().await.map_err(failed)?;
-        Ok(Turn { engine: self.engine.clone(), source: source.to_owned(), lane, _permit: permit })
+        Ok(LanePermit {
+            engine: self.engine.clone(),
+            source: source.to_owned(),
+            lane,
+            _permit: permit,
+        })
     }
 
     /// Records and sends the query that `submit` queues, and waits for its result.
     pub(super) async fn run_query<Submitting>(
         &self,
-        turn: &Turn,
+        permit: &LanePermit,
         submit: impl Fn() -> Submitting,
     ) -> Result<(EvidenceId, Arc<State>), Skip>
     where
         Submitting: Future<Output = Result<RunStarted, ApiError>>,
     {
         let began = self.engine.clock.now();
-        let id = turn.submit_when_admitted(submit).await?;
+        let id = permit.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);
         let state = self.engine.wait_until(&self.ledger, &has_ended, pending()).await?;
         let failure = match &state.find_run(id).ok_or(ApiError::Missing)?.progress {
@@ -133,7 +138,7 @@ impl FirstLook {
                 // is not counted.
                 let is_copy = answer.summary.reason.is_none() && answer.executed_at < began;
                 if !is_copy {
-                    turn.count_answer(answer).await;
+                    permit.count_answer(answer).await;
                 }
                 answer.summary.reason.as_ref().map(|reason| reason.what.as_str())
             }
@@ -148,7 +153,7 @@ impl FirstLook {
     }
 }
 
-impl Turn {
+impl LanePermit {
     pub async fn submit_when_admitted<Submitting>(
         &self,
         submit: impl Fn() -> Submitting,

@@ -7,7 +7,7 @@
 //! so that no page takes them for the latest result.
 
 use super::first_look::{FirstLook, Skip};
-use super::lanes::{Lane, Turn};
+use super::lanes::{Lane, LanePermit};
 use super::rule::Rule;
 use crate::commands::execute::system_actor;
 use crate::parsing::compute;
@@ -34,7 +34,7 @@ const MAX_QUERY_TIME: Duration = Duration::from_secs(10);
 /// The time for the whole history, including the wait behind those of other alerts in a storm.
 const MAX_TIME: Duration = Duration::from_secs(45);
 
-const CENSUS_TITLE: &str = "Number of series behind the alert";
+const SERIES_COUNT_TITLE: &str = "Number of series behind the alert";
 const CHART_TITLE: &str = "History of the alert's metric";
 const FIRINGS_TITLE: &str = "Earlier episodes of the rule";
 const LEVEL_TITLE: &str = "The alert's metric before the fault";
@@ -42,7 +42,7 @@ const LEVEL_TITLE: &str = "The alert's metric before the fault";
 /// Sends the queries of one history.
 struct LookbackReader<'a> {
     first_look: &'a FirstLook,
-    turn: Turn,
+    permit: LanePermit,
     alert_chart: EvidenceId,
     has_spare_query: bool,
 }
@@ -68,7 +68,7 @@ impl FirstLook {
     async fn read_lookback(&self, rule: &Rule) -> Result<Lookback, Skip> {
         let Self { engine, ledger, firing, .. } = self;
         let source = &rule.target.source;
-        let turn = self.wait_for_turn(source, Lane::Lookbacks).await?;
+        let permit = self.acquire_lane(source, Lane::Lookbacks).await?;
         let state = engine.state(ledger).await?;
         let (alert, alert_chart) =
             state.alert().zip(state.find_alert_chart()).ok_or(ApiError::Missing)?;
@@ -78,10 +78,10 @@ impl FirstLook {
                 .ok_or_else(|| Skip::because("its expression is not PromQL"))?;
 
         let mut reader =
-            LookbackReader { first_look: self, turn, alert_chart, has_spare_query: true };
-        let census = reader.run(CENSUS_TITLE, narrowed.write_census()).await??;
+            LookbackReader { first_look: self, permit, alert_chart, has_spare_query: true };
+        let counts = reader.run(SERIES_COUNT_TITLE, narrowed.write_series_count()).await??;
         let plan =
-            narrowed.plan(&census.series, engine.follower().find_limits(source, &BTreeMap::new()));
+            narrowed.plan(&counts.series, engine.follower().find_limits(source, &BTreeMap::new()));
         let mut plan = plan.ok_or(Shortfall::SourceLimit)?;
         let mut chart = reader.read(CHART_TITLE, &mut plan, LookbackPlan::write_chart).await?;
         let firings = reader.read_firings(&mut plan, &chart).await?;
@@ -170,17 +170,17 @@ impl LookbackReader<'_> {
             }));
             engine.enqueue(&system_actor(), (ledger, &state), &ids::command(), request).await
         };
-        let id = self.turn.submit_when_admitted(submit).await?;
+        let id = self.permit.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);
         let ending = engine.wait_until(ledger, &has_ended, pending());
         let Ok(state) = engine.tasks().timeout(MAX_QUERY_TIME, ending).await else {
             self.first_look.record(|state| Vec::from_iter(cancel_slow_query(state, id))).await?;
-            self.turn.count_failure().await;
+            self.permit.count_failure().await;
             return Ok(Err(Shortfall::SlowSource));
         };
         let state = state?;
         let answer = state.find_run(id).and_then(|run| run.answer()).ok_or(ApiError::Missing)?;
-        self.turn.count_answer(answer).await;
+        self.permit.count_answer(answer).await;
         Ok(match &answer.summary.reason {
             None if answer.summary.missing.is_empty() => {
                 Ok(Answer { id, series: self.first_look.parse_series(&state, id, identity).await? })

@@ -32,7 +32,7 @@ pub(super) struct Ranking {
 }
 
 pub(super) struct Ranker {
-    turns: Semaphore,
+    permits: Semaphore,
     /// Version 0.3.0 recorded no leads, so they are ranked once, by ledger and number of
     /// redactions.
     unrecorded: Mutex<HashMap<(LedgerId, usize), Leads>>,
@@ -40,7 +40,7 @@ pub(super) struct Ranker {
 
 impl Default for Ranker {
     fn default() -> Self {
-        Self { turns: Semaphore::new(MAX_CONCURRENT_RANKINGS), unrecorded: Mutex::default() }
+        Self { permits: Semaphore::new(MAX_CONCURRENT_RANKINGS), unrecorded: Mutex::default() }
     }
 }
 
@@ -57,7 +57,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
     ) -> Result<Ranking, ApiError> {
-        let _turn = self.0.first_looks.ranker.turns.acquire().await.map_err(failed)?;
+        let _permit = self.0.first_looks.ranker.permits.acquire().await.map_err(failed)?;
         let analysis = self.registry().find(NAME).ok_or(ApiError::Missing)?;
         let context = self.open_context(ledger, state);
         let params = Params::default();

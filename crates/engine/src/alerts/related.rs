@@ -18,7 +18,7 @@ mod untouched;
 
 pub use routing::{AlertRoute, RoutedIncident};
 
-use crate::incidents::alert_facts::{SENDER_LABEL, Whereabouts};
+use crate::incidents::alert_facts::{IncidentLocation, SENDER_LABEL};
 use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
 use crate::tasks::Rounds;
@@ -99,7 +99,7 @@ impl Engine {
         &self,
         session: &Session,
         slug: &Slug,
-        is_inside: &(dyn Fn(&Whereabouts, &Whereabouts) -> bool + Sync),
+        is_inside: &(dyn Fn(&IncidentLocation, &IncidentLocation) -> bool + Sync),
     ) -> Result<Relatives, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let transfers = state.transfers();

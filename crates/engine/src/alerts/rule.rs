@@ -5,7 +5,7 @@
 //! else the only one with the alert's name and labels.
 
 use super::first_look::{FirstLook, Skip};
-use super::lanes::{BUSY_DELAY, Lane, Turn};
+use super::lanes::{BUSY_DELAY, Lane, LanePermit};
 use crate::failed;
 use crate::following::{ask_at, describe_rule, fit_event, write_survey};
 use crate::queries::peek::Reader;
@@ -156,10 +156,10 @@ impl FirstLook {
     }
 
     async fn list_candidates(&self, target: &Target) -> Result<Vec<Candidate>, Skip> {
-        let turn = self.wait_for_turn(&target.source, Lane::Rules).await?;
-        // Spawn a task, so that a request keeps its turn and is counted even if this first look
+        let permit = self.acquire_lane(&target.source, Lane::Rules).await?;
+        // Spawn a task, so that a request keeps its permit and is counted even if this first look
         // stops waiting.
-        let fetch = fetch_candidates(turn, target.clone(), self.firing.clone());
+        let fetch = fetch_candidates(permit, target.clone(), self.firing.clone());
         self.engine
             .tasks()
             .spawn("rule_listing", Initiator::Inquest.scope(fetch))
@@ -169,24 +169,24 @@ impl FirstLook {
 }
 
 async fn fetch_candidates(
-    turn: Turn,
+    permit: LanePermit,
     target: Target,
     firing: FiringAlert,
 ) -> Result<Vec<Candidate>, Skip> {
     let rules = loop {
-        turn.check_source().await?;
-        match turn.engine.sources.fetch_alert_rules(&turn.source).await {
+        permit.check_source().await?;
+        match permit.engine.sources.fetch_alert_rules(&permit.source).await {
             Ok(rules) => break rules,
-            Err(reason) if reason.code == "busy" => turn.engine.tasks().pause(BUSY_DELAY).await,
+            Err(reason) if reason.code == "busy" => permit.engine.tasks().pause(BUSY_DELAY).await,
             Err(reason) => {
-                turn.count_failure().await;
+                permit.count_failure().await;
                 let why =
-                    format!("the rules of {} could not be read: {}", turn.source, reason.what);
+                    format!("the rules of {} could not be read: {}", permit.source, reason.what);
                 return Err(Skip::because(why));
             }
         }
     };
-    turn.count_success().await;
+    permit.count_success().await;
     let candidates = rules.iter().filter_map(|rule| {
         let is_firing = rule.match_alert(&firing)?;
         // Without the URL's source, several sources may have the same rule.

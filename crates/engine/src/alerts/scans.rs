@@ -8,7 +8,7 @@
 
 use super::chart::Timing;
 use super::first_look::{FirstLook, Skip};
-use super::lanes::{Lane, Turn};
+use super::lanes::{Lane, LanePermit};
 use super::windows::are_alike;
 use crate::commands::execute::system_actor;
 use crate::queries::targets::{SourceFacts, Target};
@@ -54,15 +54,15 @@ impl FirstLook {
 
     async fn try_scan(&self, target: &Target, from_chart: ChartWindows<'_>) -> Result<(), Skip> {
         if self.wait_for_chart(target, from_chart.clone()).await.is_err() {
-            let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
-            // The chart may have arrived while the first look waited for its turn.
+            let permit = self.acquire_lane(&target.source, Lane::Scans).await?;
+            // The chart may have arrived while the first look waited for its permit.
             let early_windows = match from_chart.peek() {
                 Some(windows) => *windows,
                 // The default timing has no estimate from a chart.
                 None => self.choose_windows(Timing::default()).await,
             };
             let early_scope = self.read_scope().await;
-            let result = self.scan_windows(turn, target, early_windows).await;
+            let result = self.scan_windows(permit, target, early_windows).await;
             if are_alike(early_windows, from_chart.clone().await)
                 && early_scope.selects_same_as(&self.read_scope().await)
             {
@@ -71,8 +71,8 @@ impl FirstLook {
             // The early scan compared other windows or series, so only the outcome of the next one counts.
         }
         let windows = from_chart.await;
-        let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
-        self.scan_windows(turn, target, windows).await
+        let permit = self.acquire_lane(&target.source, Lane::Scans).await?;
+        self.scan_windows(permit, target, windows).await
     }
 
     /// Fails if the source has waited long enough, and should be scanned without the chart.
@@ -96,15 +96,15 @@ impl FirstLook {
         target.is_recording || (self.may_have_rule(target) && chart_sources == 1)
     }
 
-    /// Keeps the turn until the scan has ended, so that the next first look can reuse its
+    /// Keeps the permit until the scan has ended, so that the next first look can reuse its
     /// responses.
     async fn scan_windows(
         &self,
-        turn: Turn,
+        permit: LanePermit,
         target: &Target,
         windows: Windows,
     ) -> Result<(), Skip> {
-        let (scan, _) = self.run_query(&turn, || self.submit_scan(target, windows)).await?;
+        let (scan, _) = self.run_query(&permit, || self.submit_scan(target, windows)).await?;
         // A scan of logs goes on after its first result. Its progress expires unless it is renewed,
         // so this also ends if the scan dies.
         let mut waited = Duration::ZERO;

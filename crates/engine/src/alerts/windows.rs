@@ -1,7 +1,7 @@
 //! Chooses the times that a first look compares.
 //!
 //! The window is the first ten minutes from the onset, as far as they have passed. The baseline is
-//! the healthy stretch that the chart found, or else ten minutes that end safely before the onset.
+//! the healthy interval that the chart found, or else ten minutes that end safely before the onset.
 //!
 //! For example, a person has set the onset to 14:00, and it is now 14:06. The window is 14:00 to
 //! 14:06, and the baseline 13:48 to 13:58. If another first look has just used nearly the same

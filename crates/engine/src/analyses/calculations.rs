@@ -6,7 +6,7 @@ mod lane;
 mod legacy;
 mod tally;
 
-pub(crate) use lane::Turn;
+pub(crate) use lane::LanePermit;
 
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::runs::find_evidence;
@@ -83,8 +83,8 @@ impl Calculations for Engine {
             Formula::Comparison { inputs, label, statistic } => {
                 let write = async {
                     let lane = self.choose_lane(&ledger, &state, inputs).await;
-                    let turn = lane.wait(&ledger).await?;
-                    let tables = self.read_tables((&ledger, &state), inputs, &turn).await?;
+                    let permit = lane.wait(&ledger).await?;
+                    let tables = self.read_tables((&ledger, &state), inputs, &permit).await?;
                     let titles = inputs.map(|id| {
                         state
                             .evidence
@@ -100,7 +100,7 @@ impl Calculations for Engine {
                         build_comparison(sides, label.as_deref(), statistic)
                             .map_err(|error| explain(&error, ""))
                     };
-                    turn.run_blocking(write).await?
+                    permit.run_blocking(write).await?
                 };
                 hold_memory(write).await?
             }
@@ -182,12 +182,12 @@ impl Engine {
         state: &State,
         ids: &[EvidenceId],
     ) -> Result<Catalog, ApiError> {
-        let turn = self.choose_lane(ledger, state, ids).await.wait(ledger).await?;
+        let permit = self.choose_lane(ledger, state, ids).await.wait(ledger).await?;
         // The examples need the first two tables, so no more than two are in memory at once.
         let mut catalog = None::<Catalog>;
         for ids in ids.chunks(2) {
-            let tables = self.read_tables((ledger, state), ids, &turn).await?;
-            let part = turn.run_blocking(move || build_catalog(&tables)).await?;
+            let tables = self.read_tables((ledger, state), ids, &permit).await?;
+            let part = permit.run_blocking(move || build_catalog(&tables)).await?;
             match &mut catalog {
                 Some(catalog) => catalog.tables.extend(part.tables),
                 None => catalog = Some(part),
@@ -205,9 +205,9 @@ impl Engine {
         sql: &str,
         lane: Lane,
     ) -> Result<Option<Calculated>, ApiError> {
-        let turn = lane.wait(ledger).await?;
+        let permit = lane.wait(ledger).await?;
         let started = self.clock.now();
-        let opened = turn.run_blocking(move || Database::with_memory_limit(lane.memory_bytes()));
+        let opened = permit.run_blocking(move || Database::with_memory_limit(lane.memory_bytes()));
         let mut database = opened.await?.map_err(|error| explain(&error, ""))?;
         // If the client leaves, this future is dropped, but a blocking thread is not.
         let _process = database.guard_process();
@@ -215,7 +215,7 @@ impl Engine {
         let mut restored = Vec::new();
         let result = loop {
             let (statement, table) = (sql.to_owned(), next.take());
-            let attempt = turn.run_blocking(move || {
+            let attempt = permit.run_blocking(move || {
                 let span = table.as_ref().and_then(InputTable::span);
                 let loaded = table.map_or(Ok(()), |table| database.load(table));
                 let result = loaded.and_then(|()| database.run(&statement, TIME_LIMIT));
@@ -233,7 +233,7 @@ impl Engine {
                 }
                 let restored_before = restored.len();
                 let restoring =
-                    self.restore_tables((ledger, state), database, &column, &mut restored, &turn);
+                    self.restore_tables((ledger, state), database, &column, &mut restored, &permit);
                 database = match restoring.await? {
                     Err(CalculationError::Memory) if lane == Lane::Small => return Ok(None),
                     loaded => loaded.map_err(|error| explain(&error, ""))?,
@@ -248,11 +248,11 @@ impl Engine {
             }
             let windowed = state.find_run(id).filter(|run| !run.query.ask.is_tool_call());
             windows.extend(windowed.map(|run| run.query.window));
-            next = Some(self.read_table((ledger, state), id, &turn).await?);
+            next = Some(self.read_table((ledger, state), id, &permit).await?);
         };
         let inputs: Vec<String> = database.list_inputs().into_iter().map(String::from).collect();
         let columns = database.describe_tables();
-        turn.run_blocking(move || drop(database)).await?;
+        permit.run_blocking(move || drop(database)).await?;
         let reading = match result {
             Err(CalculationError::Memory) if lane == Lane::Small => return Ok(None),
             result => result.map_err(|error| explain(&error, &columns))?,

@@ -267,15 +267,15 @@ impl Engine {
         self.check_source_access(state, actor, command).await?;
         self.check_external_rules(state, actor, command).await?;
         let Decision { events, hint } = decide(state, &permit, command, at)?;
-        let loans = self.list_ended_loans(state, actor, &events).await?;
+        let delegations = self.list_ended_delegations(state, actor, &events).await?;
         if !events.is_empty() {
             let attendance = self.plan_attendance_for(state, actor, command, at);
             draft.events.extend(attendance);
         }
         draft.events.extend(events);
         draft.hints.extend(hint);
-        if !loans.is_empty() {
-            let Decision { events, hint } = loans.settle(draft.advance(&actor.id));
+        if !delegations.is_empty() {
+            let Decision { events, hint } = delegations.settle(draft.advance(&actor.id));
             draft.events.extend(events);
             draft.hints.extend(hint);
         }

@@ -60,7 +60,7 @@ impl Engine {
 }
 
 /// Writes the table to an unnamed compressed file, so that a slow download holds neither the parsed
-/// body nor a turn at parsing.
+/// body nor a permit to parse.
 fn spool(
     record: &Evidence,
     log: Option<&LogFile>,

@@ -54,7 +54,7 @@ impl Engine {
                 _ => None,
             };
             let request = FileRequest { evidence: id, search, task, span, window, onset, anchor };
-            // A wrong request is refused without waiting for a turn.
+            // A wrong request is refused without waiting for a permit.
             FileExplorer::new(request.clone()).map_err(refuse_search)?;
             let search = SEARCHES.run(blobs, ledger, file.blob.raw, move |body, cancel| {
                 let explorer = FileExplorer::new(request.clone()).map_err(io::Error::other)?;

@@ -4,7 +4,7 @@
 //! mitigated or resolved. An alert that fires again also gets its own onset from its episode, and
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
-use super::course::BASELINE_SECS;
+use super::history::BASELINE_SECS;
 use super::{AlertFollower, MAX_DELAY_SECS, may_fail_until};
 use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
@@ -77,11 +77,12 @@ impl AlertFollower {
         self.host.authorize_source(sponsor, &work.effect.source).await?;
         let mut window = choose_window(&state, self.clock.now());
         // The window follows from times that somebody without access may have entered.
-        if let Some(lent) = self.find_loan(&state, &work.effect.source) {
-            let [start, end] = [window.start, window.end].map(|at| at.clamp(lent.start, lent.end));
+        if let Some(delegated) = self.find_delegation(&state, &work.effect.source) {
+            let [start, end] =
+                [window.start, window.end].map(|at| at.clamp(delegated.start, delegated.end));
             window = Window { start, end };
         }
-        let request = self.plan_course(&state, &work.effect, window)?;
+        let request = self.plan_history(&state, &work.effect, window)?;
         let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
         let chosen = state.list_chosen_periods();
         let is_longer = known.map(|run| run.query.window).is_none_or(|known| {
@@ -95,7 +96,7 @@ impl AlertFollower {
         let needs_outages = work.fired_again.is_some() || resolved.is_some();
         if is_longer || needs_outages {
             let actor = system_actor();
-            let runs = self.store_course(&actor, ledger, &ids::command(), &request, false).await?;
+            let runs = self.store_history(&actor, ledger, &ids::command(), &request, false).await?;
             if needs_outages {
                 let mut lanes = self.check_lanes(ledger).await?;
                 relapse = (work.fired_again)

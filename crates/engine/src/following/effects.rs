@@ -1,6 +1,6 @@
 //! Serves the requests about an action's effect. Their caller is authorized here.
 
-use super::course::OPERATION;
+use super::history::OPERATION;
 use super::measure::{Authorized, Setup, check_measurable};
 use super::name_lease;
 use crate::access::source_access::authorize_contributor;

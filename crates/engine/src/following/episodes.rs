@@ -9,7 +9,7 @@ use super::{AlertFollower, is_ongoing};
 use crate::failed;
 use crate::parsing::compute;
 use crate::queries::peek::Reader;
-use crate::queries::shared_reading::{ReadingTurn, SharedReading};
+use crate::queries::shared_reading::{ReadingLock, SharedReading};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis_base::metrics::episodes::{Batch, Limits};
@@ -84,7 +84,7 @@ impl AlertFollower {
             let max_age_secs = MAX_AGE_SECS + EVALUATION_SECS + history.progress.delay_secs;
             let is_old = !is_current || history.through < Some(now.plus_secs(-max_age_secs));
             let reaches_present = |rule: AlertRule| self.find_reading_end(state, &rule, now) == now;
-            // An incident can go on after its loan has ended, and the last reading is then outdated.
+            // An incident can go on after its delegation has ended, and the last reading is then outdated.
             if is_old
                 && !state.is_about_past_alert()
                 && (is_ongoing(state) || state.find_alert_rule(*id).is_none_or(reaches_present))
@@ -105,7 +105,7 @@ impl AlertFollower {
         if self.reads_rules(&*self.host.state(ledger).await?) {
             let shared = self.share_rules(ledger);
             let asked_at = self.clock.now();
-            let _turn = shared.wait_for_turn().await?;
+            let _lock = shared.lock().await?;
             let has_new_rules = self.assign_alerts(ledger).await?;
             let known = shared.load().await?;
             let now = self.clock.now();
@@ -123,15 +123,15 @@ impl AlertFollower {
     }
 
     /// Drops the shared reading, so that the next one continues from the record. None begins while the
-    /// returned turn is held.
+    /// returned lock is held.
     pub(crate) async fn restart_readings(
         &self,
         ledger: &LedgerId,
-    ) -> Result<ReadingTurn, ApiError> {
+    ) -> Result<ReadingLock, ApiError> {
         let shared = self.share_rules(ledger);
-        let turn = shared.wait_for_turn().await?;
+        let lock = shared.lock().await?;
         shared.clear().await?;
-        Ok(turn)
+        Ok(lock)
     }
 
     fn share_rules(&self, ledger: &LedgerId) -> SharedReading<'_, RulesReading> {
@@ -205,7 +205,7 @@ impl AlertFollower {
 
         let mut surveyed = Rules::new();
         for (id, rule) in rules.iter().filter(|(_, rule)| !rule.is_surveyed).take(MAX_SURVEYS) {
-            let who = self.choose_lender(&state, sponsor, rule).await;
+            let who = self.choose_delegator(&state, sponsor, rule).await;
             match self.survey_rule(ledger, &state, who, rule.clone()).await {
                 // A rule that could be read is unknown until it can be again.
                 Ok(widened) if widened.query.is_none() && rule.query.is_some() => {}
@@ -226,7 +226,7 @@ impl AlertFollower {
         }
         rules.extend(surveyed);
         rules.retain(|id, rule| {
-            // A backdated resolution can end the loan before what has been read.
+            // A backdated resolution can end the delegation before what has been read.
             let end = self.find_reading_end(&state, rule, read_at);
             let is_finished = end < read_at
                 && histories.get(id).is_some_and(|history| history.through > Some(end));
@@ -274,7 +274,7 @@ impl AlertFollower {
         };
         let batch = compute(ledger, fill).await?;
         let members = batch.list_rules();
-        let who = self.choose_lender(state, sponsor, first).await;
+        let who = self.choose_delegator(state, sponsor, first).await;
         let is_allowed = self.check_unasked_reading(who, &source).await.is_ok();
         let fits = members.contains(&first_id);
         let Some(target) = target.filter(|_| is_allowed && fits) else {

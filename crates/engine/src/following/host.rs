@@ -106,7 +106,7 @@ impl Engine {
             blobs: self.bodies.clone(),
             coordination: self.coordination().clone(),
             schedule: self.0.schedule.clone(),
-            paces: self.0.reading_paces.clone(),
+            rate_limits: self.0.reading_rate_limits.clone(),
             kept_steps: self.0.kept_steps.clone(),
         }
     }

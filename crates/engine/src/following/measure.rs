@@ -1,12 +1,12 @@
 //! Measures an action, when somebody asks and by itself, and records the verdict.
 //!
 //! While the window after the action is open, the shared reading of its metric shows the verdict so
-//! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
+//! far. Whenever that is clear and new, and once more when the window ends, the history is stored as
 //! evidence and judged from there.
 
 use super::AlertFollower;
 use super::MAX_DELAY_SECS;
-use super::course::{Answers, OPERATION, Request};
+use super::history::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
 use crate::commands::execute::system_actor;
 use crate::queries::effects::{check_fits, compare_windows};
@@ -14,7 +14,7 @@ use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use analysis_base::framework::selection::within;
-use analysis_base::metrics::recovery::Course;
+use analysis_base::metrics::recovery::MetricHistory;
 use api::actions::MIN_EARLY_SECS;
 use api::error::ApiError;
 use evidence::reading::Series;
@@ -168,18 +168,18 @@ impl AlertFollower {
         let blank = setup.to_blank(now);
         let (start, end) = (blank.window_before.start, blank.window_after.end);
         let mut request = match recorded {
-            Some(window) => self.plan_course(&state, &setup.effect, window)?,
-            None => self.plan_recent_course(&state, &setup.effect, start, end)?,
+            Some(window) => self.plan_history(&state, &setup.effect, window)?,
+            None => self.plan_recent_history(&state, &setup.effect, start, end)?,
         };
         // The baseline follows from the onset, which somebody without access may have entered.
         if actor.id.0 == ids::SYSTEM
-            && let Some(lent) = self.find_loan(&state, &setup.effect.source)
+            && let Some(delegated) = self.find_delegation(&state, &setup.effect.source)
         {
-            request.skip_steps_before(lent.start.min(start));
+            request.skip_steps_before(delegated.start.min(start));
         }
         let lanes = state.list_lanes();
         drop(state);
-        let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
+        let runs = self.store_history(actor, ledger, command_id, &request, true).await?;
         let judge = move |answers: Answers| {
             let assessment =
                 judged.assess(&request, &request.read(&answers), &answers.values, &lanes, now);
@@ -187,7 +187,7 @@ impl AlertFollower {
                 .map(|window| within(&answers.values, window));
             (assessment, compare_windows((runs.values, &before), (runs.values, &after)))
         };
-        let (mut assessment, measured) = self.read_stored_course(ledger, runs, judge).await?;
+        let (mut assessment, measured) = self.read_stored_history(ledger, runs, judge).await?;
         check_fits(&measured)?;
         // Recording this would make a mistyped metric final.
         if measured.0.points == 0 && measured.1.points == 0 {
@@ -254,7 +254,7 @@ impl Setup {
     pub fn assess(
         &self,
         request: &Request,
-        course: &Course,
+        history: &MetricHistory,
         values: &[Series],
         lanes: &Lanes,
         now: Micros,
@@ -263,8 +263,8 @@ impl Setup {
         let mut ranked =
             lanes.rank_for_action(self.before.end, self.after).into_iter().chain(&lanes.rules);
         let mut assessment = match ranked.find(|lane| request.rules.contains(&lane.rule)) {
-            Some(lane) => course.assess_for_rule(&blank, request.reference, lane, self.is_untimed),
-            None => course.assess(&blank, request.reference, self.is_untimed),
+            Some(lane) => history.assess_for_rule(&blank, request.reference, lane, self.is_untimed),
+            None => history.assess(&blank, request.reference, self.is_untimed),
         };
         assessment.unit = request.find_unit(values);
         lanes.judge(&mut assessment, self.next_action);
@@ -279,10 +279,10 @@ pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect
     let action = state.actions.get(&id)?;
     let default = action.expects.is_none().then(|| effect.clone());
     // Choosing for a person must not make Inquest the sponsor of windows that they have set.
-    let lent = state.find_loan(&effect.source)?;
+    let delegated = state.find_delegation(&effect.source)?;
     let earliest = before.end.plus_secs(-i64::from(effect.before_secs));
     let latest = after.start.plus_secs(effect.after_secs.into());
-    if !state.is_alert_metric(&effect) || earliest < lent.start || lent.end < latest {
+    if !state.is_alert_metric(&effect) || earliest < delegated.start || delegated.end < latest {
         return default;
     }
     let lanes = state.list_lanes();

@@ -1,13 +1,13 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
 
 use super::AlertFollower;
-use super::course::{Answers, Request};
+use super::history::{Answers, Request};
 use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
 use super::subject::{Reading, Subject};
 use crate::parsing::compute;
 use crate::queries::targets::SourceFacts;
-use analysis_base::metrics::recovery::Course;
+use analysis_base::metrics::recovery::MetricHistory;
 use api::alerts::{Outage, Present};
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -128,8 +128,8 @@ impl AlertFollower {
         let open =
             active.find_map(|id| Some((*id, Setup::find(state, *id).filter(is_measured_now)?)));
         let needed_start = open.as_ref().map_or(now, |(_, setup)| setup.before.start);
-        let request = self.plan_live_course(state, effect, needed_start, now)?;
-        let live = match self.peek_course(ledger, who, &request).await {
+        let request = self.plan_live_history(state, effect, needed_start, now)?;
+        let live = match self.peek_history(ledger, who, &request).await {
             Ok(live) => live,
             Err(why) => {
                 return Ok(Present::unknown(
@@ -141,15 +141,15 @@ impl AlertFollower {
         let safe = self.host.load_safe_names(ledger, state).await?;
         compute(ledger, move || {
             let answers = &live.answers;
-            let course = request.read(answers);
-            live.keep_settled(&course);
-            let mut present = describe(&request, &course, answers, &lanes, now);
+            let history = request.read(answers);
+            live.keep_settled(&history);
+            let mut present = describe(&request, &history, answers, &lanes, now);
             if live.is_partial() {
                 mark_partial(&mut present);
             } else if let Some((id, setup)) = open {
                 present.action = Some(id);
                 present.assessment =
-                    Some(setup.assess(&request, &course, &answers.values, &lanes, now));
+                    Some(setup.assess(&request, &history, &answers.values, &lanes, now));
             }
             if !safe.allows_series(&request.plan.values, &answers.values) {
                 withhold_names(&mut present);
@@ -182,37 +182,37 @@ fn withhold_names(present: &mut Present) {
 
 fn describe(
     request: &Request,
-    course: &Course,
+    history: &MetricHistory,
     answers: &Answers,
     lanes: &Lanes,
     now: Micros,
 ) -> Present {
-    let condition = course.find_condition(request.reference);
+    let condition = history.find_condition(request.reference);
     let mut present = Present::default();
     present.read_at = now;
     present.unit = request.find_unit(&answers.values);
-    present.points = course.list_points();
-    present.worst_series = course.list_worst_series();
-    present.series_count = course.count_series();
-    present.data_end = course.find_data_end();
+    present.points = history.list_points();
+    present.worst_series = history.list_worst_series();
+    present.series_count = history.count_series();
+    present.data_end = history.find_data_end();
     // A failing value comes from the newest sample. Only a healthy value can be one scrape behind.
-    present.known_end = condition.recovered.and(course.find_known_end());
+    present.known_end = condition.recovered.and(history.find_known_end());
     present.range_secs = request.plan.lookback_secs;
     present.normal = condition.normal;
-    present.value = condition.recovered.or(course.find_newest_value());
+    present.value = condition.recovered.or(history.find_newest_value());
     present.is_healthy = condition.recovered.is_some();
     present.is_failing = condition.is_failing;
     present.outages = condition.outages;
     if let Some(last) = lanes.list_outages().last() {
         let recovery = lanes.find_recovery();
         present.outages = vec![Outage::new(last.began, recovery)];
-        present.value = course.find_newest_value();
+        present.value = history.find_newest_value();
         present.known_end = recovery.and(match present.value {
-            Some(_) => course.find_known_end(),
+            Some(_) => history.find_known_end(),
             None => lanes.find_known_end(),
         });
         present.since_recovery = recovery.filter(|_| present.value.is_some()).and_then(|start| {
-            Some(Level { value: course.measure_since(start)?, window: Window { start, end: now } })
+            Some(Level { value: history.measure_since(start)?, window: Window { start, end: now } })
         });
         let own = lanes.rules.iter().find(|lane| request.rules.contains(&lane.rule));
         present.normal =
@@ -224,8 +224,9 @@ fn describe(
         present.worst = during.map(|(_, value)| *value).reduce(worse);
     }
     // An alert also resolves when its data ends, and a source without data records no alert.
-    present.firing = course.find_firing().filter(|firing| firing.is_firing || course.is_current());
-    let has_value = course.find_newest_value().is_some();
+    present.firing =
+        history.find_firing().filter(|firing| firing.is_firing || history.is_current());
+    let has_value = history.find_newest_value().is_some();
     present.problem = match present.data_end {
         // The rules have checked the data and the traffic themselves.
         _ if lanes.find_recovery().is_some()
@@ -234,7 +235,7 @@ fn describe(
             None
         }
         None => Some("The metric has no recent data.".to_owned()),
-        Some(end) if !course.is_current() => {
+        Some(end) if !history.is_current() => {
             Some(format!("The data ends at {}.", Present::format_time(end, now)))
         }
         Some(_) if condition.has_lost_traffic && (!has_value || !condition.is_failing) => {

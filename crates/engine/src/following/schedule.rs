@@ -23,10 +23,10 @@ const FIRST_POLL_DELAY: Duration = Duration::from_secs(15);
 pub(crate) struct Schedule {
     tasks: Tasks,
     /// Never held across an await.
-    turns: Mutex<HashMap<LedgerId, Turn>>,
+    checks: Mutex<HashMap<LedgerId, Check>>,
 }
 
-struct Turn {
+struct Check {
     due: Instant,
     is_running: bool,
     /// The incident's last event, and the one at which its check began.
@@ -66,7 +66,7 @@ struct Retry {
 
 impl Schedule {
     pub(crate) fn new(tasks: Tasks) -> Self {
-        Self { tasks, turns: Mutex::default() }
+        Self { tasks, checks: Mutex::default() }
     }
 
     /// Call it whenever an incident is loaded or changes.
@@ -83,21 +83,21 @@ impl Schedule {
             Retry { delay: FIRST_POLL_DELAY, due: self.tasks.now() + FIRST_POLL_DELAY };
         let retries = HashMap::from([(Job::Rules, first_poll)]);
         let fresh =
-            Turn { due, is_running: false, seq: 0, checked_seq: 0, announcement: None, retries };
-        let mut turns = self.lock();
-        let turn = turns.entry(ledger.clone()).or_insert(fresh);
-        if turn.seq != state.seq {
-            (turn.seq, turn.due) = (state.seq, turn.due.min(due));
-            turn.announcement.get_or_insert_with(|| self.tasks.announce(CHECK_TASK));
+            Check { due, is_running: false, seq: 0, checked_seq: 0, announcement: None, retries };
+        let mut checks = self.lock();
+        let check = checks.entry(ledger.clone()).or_insert(fresh);
+        if check.seq != state.seq {
+            (check.seq, check.due) = (state.seq, check.due.min(due));
+            check.announcement.get_or_insert_with(|| self.tasks.announce(CHECK_TASK));
         }
     }
 
     pub(super) fn take_due(&self) -> Vec<LedgerId> {
         let (now, mut due) = (self.tasks.now(), Vec::new());
-        for (ledger, turn) in self.lock().iter_mut() {
-            if !turn.is_running && turn.due <= now {
-                (turn.is_running, turn.checked_seq) = (true, turn.seq);
-                turn.announcement = None;
+        for (ledger, check) in self.lock().iter_mut() {
+            if !check.is_running && check.due <= now {
+                (check.is_running, check.checked_seq) = (true, check.seq);
+                check.announcement = None;
                 due.push(ledger.clone());
             }
         }
@@ -106,36 +106,36 @@ impl Schedule {
 
     /// Without a `delay`, the incident is checked again only if it has changed meanwhile.
     pub(super) fn finish(&self, ledger: &LedgerId, delay: Option<Duration>) {
-        let mut turns = self.lock();
-        let Some(turn) = turns.get_mut(ledger) else { return };
-        match (turn.seq != turn.checked_seq).then_some(CHECK_INTERVAL).or(delay) {
-            Some(delay) => (turn.is_running, turn.due) = (false, self.tasks.now() + delay),
-            None => drop(turns.remove(ledger)),
+        let mut checks = self.lock();
+        let Some(check) = checks.get_mut(ledger) else { return };
+        match (check.seq != check.checked_seq).then_some(CHECK_INTERVAL).or(delay) {
+            Some(delay) => (check.is_running, check.due) = (false, self.tasks.now() + delay),
+            None => drop(checks.remove(ledger)),
         }
     }
 
     /// How long the job must still wait.
     pub(super) fn measure_rest(&self, ledger: &LedgerId, job: Job) -> Duration {
-        let turns = self.lock();
-        let retry = turns.get(ledger).and_then(|turn| turn.retries.get(&job));
+        let checks = self.lock();
+        let retry = checks.get(ledger).and_then(|check| check.retries.get(&job));
         retry.map(|retry| retry.due.saturating_duration_since(self.tasks.now())).unwrap_or_default()
     }
 
     pub(super) fn repeat_after(&self, ledger: &LedgerId, job: Job, delay: Duration) {
-        if let Some(turn) = self.lock().get_mut(ledger) {
-            turn.retries.insert(job, Retry { delay, due: self.tasks.now() + delay });
+        if let Some(check) = self.lock().get_mut(ledger) {
+            check.retries.insert(job, Retry { delay, due: self.tasks.now() + delay });
         }
     }
 
     pub(super) fn postpone(&self, ledger: &LedgerId, job: Job) {
-        let mut turns = self.lock();
-        let Some(turn) = turns.get_mut(ledger) else { return };
+        let mut checks = self.lock();
+        let Some(check) = checks.get_mut(ledger) else { return };
         let delay =
-            turn.retries.get(&job).map_or(FIRST_RETRY_DELAY, |last| last.delay * RETRY_FACTOR);
-        turn.retries.insert(job, Retry { delay, due: self.tasks.now() + delay });
+            check.retries.get(&job).map_or(FIRST_RETRY_DELAY, |last| last.delay * RETRY_FACTOR);
+        check.retries.insert(job, Retry { delay, due: self.tasks.now() + delay });
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Turn>> {
-        self.turns.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Check>> {
+        self.checks.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -105,15 +105,15 @@ impl AlertFollower {
         if self.is_fresh_reading(&known) {
             return Ok(known);
         }
-        let turn = shared.wait_for_turn().await?;
+        let lock = shared.lock().await?;
         let known = shared.load().await?;
         // Somebody else's reading counts, however long it took.
-        if turn.has_waited || self.is_fresh_reading(&known) {
+        if lock.has_waited || self.is_fresh_reading(&known) {
             return Ok(known);
         }
         let permits = self.sources.find(source).ok_or(ApiError::Missing)?.config().policy.permits;
         let _permit =
-            self.paces.wait_for_turn(&self.tasks, source, permits).await.map_err(failed)?;
+            self.rate_limits.acquire_permit(&self.tasks, source, permits).await.map_err(failed)?;
         // The source may have been marked as stressed during the wait.
         if !self.may_query_unasked(source).await {
             return Ok(known.outdate(self.clock.now(), describe_stress(source)));

@@ -34,18 +34,18 @@ pub(crate) struct AlertFacts {
     /// When the newest of its firing alerts began, if it has had a first look.
     pub firing_since: Option<Micros>,
     /// This is empty once the incident is closed, which keeps the many old summaries small.
-    pub whereabouts: Whereabouts,
+    pub whereabouts: IncidentLocation,
 }
 
 /// Where an incident lies.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Whereabouts {
+pub(crate) struct IncidentLocation {
     /// The labels of the incident and of its first alert's series.
     pub labels: BTreeMap<String, String>,
     pub scope: Scope,
 }
 
-impl Whereabouts {
+impl IncidentLocation {
     fn of(state: &State) -> Self {
         let shared = state.incident.iter().flat_map(|incident| incident.labels.clone());
         let own = state.alert().and_then(|alert| alert.labels).unwrap_or_default();
@@ -78,9 +78,9 @@ impl AlertFacts {
                 .first_look_status()
                 .and_then(|_| firing.iter().map(|alert| alert.since).max()),
             whereabouts: if closed.is_some() {
-                Whereabouts::default()
+                IncidentLocation::default()
             } else {
-                Whereabouts::of(state)
+                IncidentLocation::of(state)
             },
             is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
         }
@@ -112,7 +112,7 @@ pub(crate) struct OpeningAlert {
 impl OpeningAlert {
     fn of(state: &State) -> Option<Self> {
         let alert = state.find_fired_alert()?;
-        let Whereabouts { mut labels, scope } = Whereabouts::of(state);
+        let IncidentLocation { mut labels, scope } = IncidentLocation::of(state);
         let roles = [LabelRole::Namespace, LabelRole::Workload];
         labels.retain(|name, _| {
             is_environment_label(name, &scope) || roles.iter().any(|role| role.includes(name))

@@ -4,7 +4,7 @@
 //! load another. So the share that the first large blob needs is kept for the running task, and its
 //! later steps use that share instead of waiting for a second one.
 //!
-//! Other work may be waiting for the share while it holds a turn of its own. Work that has the share
+//! Other work may be waiting for the share while it holds a permit of its own. Work that has the share
 //! must therefore not wait for a number check, a calculation, a query, or another task's parsing.
 
 use super::FairQueue;
@@ -25,7 +25,7 @@ tokio::task_local! {
 
 struct Share {
     _memory: Permits,
-    _turn: SemaphorePermit<'static>,
+    _permit: SemaphorePermit<'static>,
 }
 
 /// The memory for large work. Blocking threads keep a clone, because they outlive a cancelled
@@ -82,13 +82,13 @@ impl LargeShare {
     }
 
     async fn wait(ledger: &LedgerId, limits: SizeLimits) -> Result<Self, ApiError> {
-        let turn = QUEUE.wait(ledger).await?;
+        let permit = QUEUE.wait(ledger).await?;
         let memory = if limits == SizeLimits::CURRENT {
             memory::reserve_large().await
         } else {
             memory::reserve_all_heavy().await
         };
-        Ok(Self(Arc::new(Share { _memory: memory.map_err(failed)?, _turn: turn })))
+        Ok(Self(Arc::new(Share { _memory: memory.map_err(failed)?, _permit: permit })))
     }
 }
 

@@ -24,7 +24,7 @@ impl FairQueue {
         self.permits.acquire().await.map_err(failed)
     }
 
-    /// Waits for a turn, and then for `mib` of the memory that all heavy work shares.
+    /// Waits for a permit, and then for `mib` of the memory that all heavy work shares.
     pub async fn reserve(&'static self, ledger: &LedgerId, mib: u32) -> Result<Permits, ApiError> {
         Ok([self.wait(ledger).await?, memory::reserve(mib).await.map_err(failed)?])
     }

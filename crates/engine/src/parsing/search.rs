@@ -1,8 +1,8 @@
 //! Runs searches in files, whose cost depends on what a user types.
 //!
 //! Two run at a time, in lanes of their own. One lane takes a search of any length. While it is
-//! busy, a search gets a short turn in the other, and starts again in the first if that is not
-//! enough. So slow searches, however many, delay a quick one only by a short turn per incident.
+//! busy, a search gets a short time slice in the other, and starts again in the first if that is not
+//! enough. So slow searches, however many, delay a quick one only by a short time slice per incident.
 
 use super::FairQueue;
 use super::stream::OpenBlob;
@@ -34,14 +34,19 @@ pub(crate) static SEARCHES: Searches =
 
 pub(crate) struct Searches {
     short_lane: FairQueue,
-    short_turn: Duration,
+    short_time_slice: Duration,
     long_lane: FairQueue,
     time_limit: Duration,
 }
 
 impl Searches {
-    const fn new(short_turn: Duration, time_limit: Duration) -> Self {
-        Self { short_lane: FairQueue::new(1), short_turn, long_lane: FairQueue::new(1), time_limit }
+    const fn new(short_time_slice: Duration, time_limit: Duration) -> Self {
+        Self {
+            short_lane: FairQueue::new(1),
+            short_time_slice,
+            long_lane: FairQueue::new(1),
+            time_limit,
+        }
     }
 
     /// Streams a blob to `search`, which may run twice. If it does much work between two reads, it
@@ -66,7 +71,7 @@ impl Searches {
                     (OpenBlob::open(blobs, ledger, &raw.body).await?, Arc::clone(&search));
                 let permit = [permit, reserve(blob.is_gzip, MAX_LIGHT_MIB).await.map_err(failed)?];
                 let attempt = blob.scan(permit, move |source, cancel| search(source, cancel));
-                if let Ok(result) = timeout(self.short_turn, attempt).await {
+                if let Ok(result) = timeout(self.short_time_slice, attempt).await {
                     return result;
                 }
                 self.long_lane.wait(ledger).await?
@@ -170,7 +175,7 @@ mod tests {
             for _ in 0..3 {
                 started.recv().await;
             }
-            // The lane is what matters: on a busy machine, any search can outlast so short a turn.
+            // The lane is what matters: on a busy machine, any search can outlast so short a time slice.
             drop(LANES.short_lane.wait(&fixture.ledger).await.unwrap());
         };
         tokio::select! {

@@ -34,8 +34,8 @@ impl Engine {
         cancel: CancellationToken,
     ) -> QueryOutcome {
         let (ledger, source) = (request.ledger.clone(), request.source.clone());
-        let turn = cancel.run_until_cancelled(self.sources.wait_to_scan(&source)).await.flatten();
-        let Some((_turn, target)) = turn.zip(self.sources.find(&source)) else {
+        let permit = cancel.run_until_cancelled(self.sources.wait_to_scan(&source)).await.flatten();
+        let Some((_permit, target)) = permit.zip(self.sources.find(&source)) else {
             return QueryOutcome::Cancelled;
         };
         let policy = &target.config().policy;

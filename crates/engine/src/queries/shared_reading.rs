@@ -17,8 +17,8 @@ pub(crate) struct SharedReading<'a, T> {
 }
 
 /// The right to take the next reading, until it is dropped.
-pub(crate) struct ReadingTurn {
-    /// Whether somebody else had the turn when it was requested.
+pub(crate) struct ReadingLock {
+    /// Whether somebody else had the lock when it was requested.
     pub has_waited: bool,
     _lease: Lease,
 }
@@ -34,13 +34,13 @@ impl<'a, T: SharedValue + Clone> SharedReading<'a, T> {
     }
 
     /// Load the reading again afterwards, because the previous holder may have renewed it.
-    pub async fn wait_for_turn(&self) -> Result<ReadingTurn, ApiError> {
+    pub async fn lock(&self) -> Result<ReadingLock, ApiError> {
         let name = self.name_lease();
         if let Some(lease) = self.coordination.try_lock(&name).await.map_err(failed)? {
-            return Ok(ReadingTurn { has_waited: false, _lease: lease });
+            return Ok(ReadingLock { has_waited: false, _lease: lease });
         }
         let lease = self.coordination.lock(&name).await.map_err(failed)?;
-        Ok(ReadingTurn { has_waited: true, _lease: lease })
+        Ok(ReadingLock { has_waited: true, _lease: lease })
     }
 
     pub async fn is_being_read(&self) -> Result<bool, ApiError> {

@@ -149,7 +149,7 @@ impl Levels {
     fn find_first_changed(&self, samples: &[Sample]) -> usize {
         let least_unusual = (UNUSUAL_FACTOR * self.normal_peak).max(MAX_NORMAL_PROGRESS);
         let mut first_changed = samples.len().saturating_sub(1);
-        // The last sample of the normal stretch that the search is crossing.
+        // The last sample of the normal interval that the search is crossing.
         let mut dip_end: Option<Micros> = None;
         for (position, sample) in samples.iter().enumerate().rev() {
             let is_unusual = self.to_progress(sample.value) > least_unusual;

@@ -289,10 +289,10 @@ fn find_trend<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     is_trend.then_some(Shift::between(ShiftKind::Trend, first, first, last))
 }
 
-/// Either end of the stretch that differs most can be the change, unless it is a single sample.
+/// Either end of the interval that differs most can be the change, unless it is a single sample.
 fn find_level_change<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
-    let Range { start, end } = find_distinct_stretch(samples);
-    // A stretch within a fiftieth of the window's start has no level before it.
+    let Range { start, end } = find_distinct_interval(samples);
+    // An interval within a fiftieth of the window's start has no level before it.
     if start < (samples.len() / 50).max(MIN_LEVEL_POINTS) {
         return test_cut(samples, end);
     }
@@ -338,9 +338,9 @@ fn is_warm_up(samples: &[Sample<'_>], entry: &Shift<'_>) -> bool {
         && earlier.is_sorted_by(|one, next| one.value <= next.value)
 }
 
-/// The stretch that differs most from the rest. It lies between the extremes of the running sum of
+/// The interval that differs most from the rest. It lies between the extremes of the running sum of
 /// deviations from the mean.
-fn find_distinct_stretch(samples: &[Sample<'_>]) -> Range<usize> {
+fn find_distinct_interval(samples: &[Sample<'_>]) -> Range<usize> {
     #[derive(Default)]
     struct Extreme {
         sum: f64,

@@ -5,7 +5,7 @@ use super::dumps::find_dependent_findings;
 use super::history::ClusterHistory;
 use super::kinds::{is_condition_signal, is_ranking_signal};
 use super::marks::{Annotation, to_marker};
-use super::populations::Census;
+use super::populations::PartitionSet;
 use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
@@ -41,7 +41,7 @@ pub(super) struct ClusterAnalysis {
     /// Whether the reading names topics, so that a topic filter applies.
     pub has_topics: bool,
     /// What the reading counts without the topic filter.
-    pub census: Option<Census>,
+    pub partition_set: Option<PartitionSet>,
     /// Whether there is a history of the same partitions, which a chart can show beside the snapshot.
     pub has_lanes: bool,
     pub known: KnownBrokers,
@@ -100,7 +100,7 @@ impl Loader<'_> {
         let (topics, group) = self.resolve_topics(&params.topics).await?;
         let asked = self.parse_time("minute", &params.at, now)?;
         let counted_at = asked.or(reading.window().map(|window| window.end)).unwrap_or(now);
-        let census = Census::take(self.state, &reading, counted_at);
+        let partition_set = PartitionSet::take(self.state, &reading, counted_at);
         let reading = reading.filter_topics(&topics);
         let has_topics = reading.has_topics();
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
@@ -166,7 +166,7 @@ impl Loader<'_> {
             history.id == snapshot.id || {
                 let is_filtered_alike =
                     matches!(topics, Topics::All) || history.has_topics() == has_topics;
-                let both = census.zip(Census::take(self.state, history, at));
+                let both = partition_set.zip(PartitionSet::take(self.state, history, at));
                 is_filtered_alike
                     && both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
             }
@@ -223,7 +223,7 @@ impl Loader<'_> {
             seq,
             snapshot,
             has_topics,
-            census,
+            partition_set,
             has_lanes,
             known,
             ranking,

@@ -41,8 +41,8 @@ pub(super) async fn build_display(
     let mut passed_over = None;
     if params.of.is_empty()
         && params.topics.trim().is_empty()
-        && let Some(widest) = sets.first().map(|set| set.census.id)
-        && let Some(narrower) = view.as_ref().and_then(|view| view.analysis.census)
+        && let Some(widest) = sets.first().map(|set| set.partition_set.id)
+        && let Some(narrower) = view.as_ref().and_then(|view| view.analysis.partition_set)
         && narrower.id != widest
     {
         let mut params = LeadershipParams { of: widest.to_string(), ..params };
@@ -72,9 +72,9 @@ async fn list_sets(
     view: Option<&View>,
 ) -> Vec<CountedSet> {
     let Some(analysis) = view.map(|view| &view.analysis) else { return Vec::new() };
-    let Some(census) = analysis.census else { return Vec::new() };
+    let Some(partition_set) = analysis.partition_set else { return Vec::new() };
     let readings: Vec<_> = page.readings.iter().map(|choice| choice.id).collect();
-    Loader::new(context.evidence()).list_sets(census, analysis.snapshot.at, &readings).await
+    Loader::new(context.evidence()).list_sets(partition_set, analysis.snapshot.at, &readings).await
 }
 
 async fn draw_page(

@@ -3,7 +3,7 @@
 
 use super::analysis::invalid_parameter;
 use super::kinds::find_unfiltered_source;
-use super::populations::Census;
+use super::populations::PartitionSet;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use crate::clusters::find_other_clusters;
@@ -145,7 +145,7 @@ impl Loader<'_> {
         let own = Some(distance(current)).filter(|own| *own > 0)?;
         let other = self.load_reading(other).await.filter(|other| distance(other) < own)?;
         // A complete count of some partitions is no better count of all.
-        let [ours, theirs] = [current, &other].map(|one| Census::take(self.state, one, at));
+        let [ours, theirs] = [current, &other].map(|one| PartitionSet::take(self.state, one, at));
         let is_narrower = ours.zip(theirs).is_some_and(|(ours, theirs)| {
             theirs.partitions < ours.partitions && !ours.counts_same(&theirs, self.state)
         });

@@ -5,7 +5,7 @@ use super::cards::MAX_SEARCHED_BYTES;
 use super::headline::{describe_coverage, list_idle, qualify_remedy};
 use super::history::{BrokerHistory, ClusterHistory};
 use super::model::chart_leaders;
-use super::populations::Census;
+use super::populations::PartitionSet;
 use super::ranked::RankedRow;
 use analysis_base::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
@@ -154,12 +154,12 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     let end = *reading.times().last()?;
     let mut has_all_partitions = false;
     // Like the Leadership page, it shows the widest set of partitions that was counted at that time.
-    if let Some(census) = Census::take(loader.state, &reading, end)
-        && let Some(widest) = loader.list_sets(census, end, &readings).await.first()
+    if let Some(partition_set) = PartitionSet::take(loader.state, &reading, end)
+        && let Some(widest) = loader.list_sets(partition_set, end, &readings).await.first()
     {
         has_all_partitions = widest.is_all;
-        if widest.census.id != reading.id {
-            reading = loader.load_reading(widest.census.id).await?;
+        if widest.partition_set.id != reading.id {
+            reading = loader.load_reading(widest.partition_set.id).await?;
         }
     }
     let title = loader.state.title(reading.id).filter(|_| !has_all_partitions);

@@ -22,7 +22,7 @@ const BROKERS: Provenance = Provenance::Metric(Origin::ReplicaManager);
 
 /// The partitions that one reading counts.
 #[derive(Clone, Copy)]
-pub(super) struct Census {
+pub(super) struct PartitionSet {
     pub id: EvidenceId,
     /// `None` if its query selects topics or a consumer group.
     source: Option<Provenance>,
@@ -31,7 +31,7 @@ pub(super) struct Census {
     has_history: bool,
 }
 
-impl Census {
+impl PartitionSet {
     /// Counts the partitions at the reading's time that is nearest to `at`.
     pub fn take(state: &State, reading: &LeadershipReading, at: Micros) -> Option<Self> {
         let known = KnownBrokers::default();
@@ -85,7 +85,7 @@ fn widen(window: Window) -> Window {
 
 /// A set of partitions, and the reading that stands for it.
 pub(super) struct CountedSet {
-    pub census: Census,
+    pub partition_set: PartitionSet,
     /// Whether the brokers' own counts confirm that it has every partition.
     pub is_all: bool,
 }
@@ -95,31 +95,45 @@ impl Loader<'_> {
     /// first. The selected reading stands for its own set.
     pub(super) async fn list_sets(
         &self,
-        selected: Census,
+        selected: PartitionSet,
         at: Micros,
         readings: &[EvidenceId],
     ) -> Vec<CountedSet> {
-        let to_set = |census: Census| CountedSet { census, is_all: census.source == Some(BROKERS) };
+        let to_set = |partition_set: PartitionSet| CountedSet {
+            partition_set,
+            is_all: partition_set.source == Some(BROKERS),
+        };
         let mut sets = vec![to_set(selected)];
         let mut others = Vec::new();
         for id in self.list_other_readings(selected, readings) {
             let reading = self.load_reading(id).await;
-            let census = reading.and_then(|reading| Census::take(self.state, &reading, at));
-            others.extend(census.filter(|census| census.window.overlaps(widen(selected.window))));
+            let partition_set =
+                reading.and_then(|reading| PartitionSet::take(self.state, &reading, at));
+            others.extend(
+                partition_set
+                    .filter(|partition_set| partition_set.window.overlaps(widen(selected.window))),
+            );
         }
-        others.sort_by_key(|census| !census.has_history);
+        others.sort_by_key(|partition_set| !partition_set.has_history);
         for other in others.into_iter().map(to_set) {
-            match sets.iter_mut().find(|set| set.census.counts_same(&other.census, self.state)) {
+            match sets
+                .iter_mut()
+                .find(|set| set.partition_set.counts_same(&other.partition_set, self.state))
+            {
                 Some(set) => set.is_all |= other.is_all,
                 None => sets.push(other),
             }
         }
-        sets.sort_by_key(|set| Reverse((set.is_all, set.census.rank())));
+        sets.sort_by_key(|set| Reverse((set.is_all, set.partition_set.rank())));
         sets
     }
 
     /// The readings that may count other partitions, without parsing any of them.
-    fn list_other_readings(&self, selected: Census, readings: &[EvidenceId]) -> Vec<EvidenceId> {
+    fn list_other_readings(
+        &self,
+        selected: PartitionSet,
+        readings: &[EvidenceId],
+    ) -> Vec<EvidenceId> {
         let is_from_brokers = |id: EvidenceId| {
             let record = self.state.evidence.get(&id);
             record.and_then(|record| find_unfiltered_source(record)) == Some(BROKERS)
@@ -157,25 +171,26 @@ impl ClusterAnalysis {
     pub(super) fn name_populations(&self, state: &State, sets: &[CountedSet]) -> Vec<Population> {
         let topics =
             Some(self.params.topics.trim()).filter(|_| self.has_topics).unwrap_or_default();
-        let write_query = |census: &Census, topics: &str| {
-            let has_time = census.window.overlaps(widen(self.find_instant()));
+        let write_query = |partition_set: &PartitionSet, topics: &str| {
+            let has_time = partition_set.window.overlaps(widen(self.find_instant()));
             let minute = if has_time { self.params.at.as_str() } else { "" };
-            encode(&[("of", &census.id.to_string()), ("minute", minute), ("topics", topics)])
+            encode(&[("of", &partition_set.id.to_string()), ("minute", minute), ("topics", topics)])
         };
-        let to_population = |CountedSet { census, is_all }: &CountedSet| Population {
-            name: match state.title(census.id) {
+        let to_population = |CountedSet { partition_set, is_all }: &CountedSet| Population {
+            name: match state.title(partition_set.id) {
                 _ if *is_all => "All partitions".to_owned(),
                 Some(title) => title.to_owned(),
-                None => format_count(format_grouped(census.partitions), "partition"),
+                None => format_count(format_grouped(partition_set.partitions), "partition"),
             },
-            query: write_query(census, ""),
-            is_shown: census.id == self.snapshot.id && topics.is_empty(),
+            query: write_query(partition_set, ""),
+            is_shown: partition_set.id == self.snapshot.id && topics.is_empty(),
         };
-        let filtered = self.census.filter(|_| !topics.is_empty()).map(|census| Population {
-            name: format!("Topics: {topics}"),
-            query: write_query(&census, topics),
-            is_shown: true,
-        });
+        let filtered =
+            self.partition_set.filter(|_| !topics.is_empty()).map(|partition_set| Population {
+                name: format!("Topics: {topics}"),
+                query: write_query(&partition_set, topics),
+                is_shown: true,
+            });
         sets.iter().map(to_population).chain(filtered).collect()
     }
 

@@ -7,7 +7,7 @@ use crate::model::command::ActionCommand;
 use crate::model::event::{Effect, Event, Measurement};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Action, Done, EvidenceKind, Progress, State};
-use crate::rules::stale::{check_action, list_action_lapses};
+use crate::rules::stale::{check_action, list_action_invalidations};
 use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
 use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::time::{Micros, Window};
@@ -121,7 +121,7 @@ fn approve_or_decline(
         .as_ref()
         .is_some_and(|(_, approved, before)| *approved == approve && *before == why);
     // Approving again after the hypothesis was ruled out is a new decision.
-    if is_repeated && (!approve || list_action_lapses(context.state, existing).is_empty()) {
+    if is_repeated && (!approve || list_action_invalidations(context.state, existing).is_empty()) {
         return Ok(Decision::default());
     }
     // The basis may have been retracted or ruled out after the approver read the proposal.

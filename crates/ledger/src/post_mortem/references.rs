@@ -33,7 +33,7 @@ use crate::text::{
     Cited, Prose, citations, escape_markdown, one_line, skip_cited_lines, to_source,
 };
 use crate::view::context::claim_text;
-use cautions::Scope;
+use cautions::CautionOptions;
 use std::collections::{BTreeSet, VecDeque};
 
 const SEPARATORS: [&str; 6] = ["", ",", ";", "and", ", and", "to"];
@@ -48,8 +48,11 @@ pub(super) fn add_cautions(mut document: Document, state: &State, names: &Names)
     let retracted = &Retracted::of(state);
     let rewriter = Rewriter { state, names, profile: Profile::Internal, listed: None, retracted };
     for section in &mut document.sections {
-        let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
-        section.blocks.iter_mut().for_each(|block| rewriter.rewrite_block(block, scope));
+        let options = CautionOptions {
+            lists_retractions: section.anchor == RETRACTIONS,
+            ..CautionOptions::default()
+        };
+        section.blocks.iter_mut().for_each(|block| rewriter.rewrite_block(block, options));
     }
     // A caution can name a retracted claim that the document did not mention before.
     let mentioned = ids_in(&document.sections).into_iter();
@@ -69,7 +72,10 @@ fn quote_without_asides(state: &State, text: &str, max_chars: usize) -> String {
         retracted: &Retracted::default(),
     };
     let mut text = Prose::from(text);
-    rewriter.rewrite_text(&mut text, Scope { lists_retractions: true, ..Scope::default() });
+    rewriter.rewrite_text(
+        &mut text,
+        CautionOptions { lists_retractions: true, ..CautionOptions::default() },
+    );
     one_line(&text.0, max_chars)
 }
 
@@ -96,64 +102,64 @@ impl Rewriter<'_> {
         self.listed.is_none_or(|listed| listed.contains(&id)) || !self.state.has(id)
     }
 
-    fn rewrite_block(&self, block: &mut Block, scope: Scope) {
+    fn rewrite_block(&self, block: &mut Block, options: CautionOptions) {
         match block {
             Block::Heading(_) => {}
             Block::Prose(text)
             | Block::Drawing { caption: text, .. }
-            | Block::Chart { caption: text, .. } => self.rewrite_text(text, scope),
+            | Block::Chart { caption: text, .. } => self.rewrite_text(text, options),
             Block::Table { rows, .. } => {
-                rows.iter_mut().for_each(|row| self.rewrite_row(row, scope))
+                rows.iter_mut().for_each(|row| self.rewrite_row(row, options))
             }
         }
     }
 
-    fn rewrite_row(&self, row: &mut [Prose], scope: Scope) {
+    fn rewrite_row(&self, row: &mut [Prose], options: CautionOptions) {
         let id = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
         let id = id.filter(|id| self.keeps(*id));
         let cells = row.get_mut(usize::from(id.is_some())..).unwrap_or_default();
-        cells.iter_mut().for_each(|cell| self.rewrite_text(cell, scope));
+        cells.iter_mut().for_each(|cell| self.rewrite_text(cell, options));
         if let Some(id) = id {
-            self.caution_row(id, cells, scope);
+            self.caution_row(id, cells, options);
         }
     }
 
-    fn rewrite_text(&self, Prose(text): &mut Prose, scope: Scope) {
-        let scope = Scope {
-            is_flagged: scope.is_flagged || !scope.is_typed && text.contains(DEPENDENCY_FLAG),
-            is_cleared: !scope.is_typed && self.is_cleared(text),
-            ..scope
+    fn rewrite_text(&self, Prose(text): &mut Prose, options: CautionOptions) {
+        let options = CautionOptions {
+            is_flagged: options.is_flagged || !options.is_typed && text.contains(DEPENDENCY_FLAG),
+            is_cleared: !options.is_typed && self.is_cleared(text),
+            ..options
         };
         // In a post-mortem, even citations that stay may repeat each other.
         let may_change = |id: AnyId| match self.listed {
             Some(_) => self.state.has(id),
-            None => self.needs_caution(id, scope),
+            None => self.needs_caution(id, options),
         };
         if citations(text).iter().any(|(id, _)| may_change(*id))
-            || !self.list_label_cautions(&list_linked_ids(text), scope).is_empty()
+            || !self.list_label_cautions(&list_linked_ids(text), options).is_empty()
         {
-            *text = to_source(&self.rewrite(tokenize(text).into(), scope));
+            *text = to_source(&self.rewrite(tokenize(text).into(), options));
         }
     }
 
-    fn rewrite(&self, mut rest: VecDeque<Token>, section_scope: Scope) -> Vec<Token> {
+    fn rewrite(&self, mut rest: VecDeque<Token>, section_options: CautionOptions) -> Vec<Token> {
         let mut out = Vec::new();
-        let mut scope = section_scope;
+        let mut options = section_options;
         let mut earlier = BTreeSet::new();
         let past_beliefs = self.retracted.locate_kept(self.state, rest.make_contiguous());
         while let Some(token) = rest.pop_front() {
-            scope.is_past_belief = past_beliefs.contains(&rest.len());
+            options.is_past_belief = past_beliefs.contains(&rest.len());
             let first = match token {
                 Token::Citation(first) => first,
                 Token::Image { id, .. } => {
-                    let cautions = self.describe_supplies(&[id.into()], true, scope);
+                    let cautions = self.describe_supplies(&[id.into()], true, options);
                     out.push(token);
                     out.extend(cautions.iter().map(|text| Token::Text(format!(" ({text})"))));
                     continue;
                 }
                 _ => {
                     out.push(token);
-                    let cautions = self.list_label_cautions(&links::read_last_label(&out), scope);
+                    let cautions = self.list_label_cautions(&links::read_last_label(&out), options);
                     if !cautions.is_empty() {
                         out.push(Token::Text(format!(" ({})", cautions.join("; "))));
                     }
@@ -176,11 +182,11 @@ impl Rewriter<'_> {
             if may_change && let Some(around) = find_aside(&before, &after, !has_words(&rest)) {
                 out.truncate(out.len() - usize::from(!before.is_empty()));
                 rest.drain(..usize::from(!after.is_empty()));
-                out.push(Token::Text(self.replace_aside(&group, around, &earlier, scope)));
+                out.push(Token::Text(self.replace_aside(&group, around, &earlier, options)));
                 earlier.extend(list_ids(&self.list_kept(&group)));
             } else {
                 let ids = list_ids(&group);
-                let cautions = self.list_cautions(&ids, true, scope).join("; ");
+                let cautions = self.list_cautions(&ids, true, options).join("; ");
                 out.extend(original);
                 if !cautions.is_empty() {
                     let is_aside = before.ends_with('(') && after.starts_with(')');
@@ -190,7 +196,7 @@ impl Rewriter<'_> {
                 }
                 earlier.extend(ids.into_iter().filter(|id| self.keeps(*id)));
             }
-            scope.is_flagged = section_scope.is_flagged || warns_for_next;
+            options.is_flagged = section_options.is_flagged || warns_for_next;
         }
         out
     }
@@ -218,7 +224,7 @@ impl Rewriter<'_> {
         group: &[Cited],
         Surroundings { start, end }: Surroundings<'_>,
         earlier: &BTreeSet<AnyId>,
-        scope: Scope,
+        options: CautionOptions,
     ) -> String {
         let mut ids = list_ids(group);
         let mut kept = self.list_kept(group);
@@ -227,7 +233,7 @@ impl Rewriter<'_> {
             kept.retain(|cited| !earlier.contains(&cited.id));
             ids.retain(|id| !earlier.contains(id));
         }
-        let cautions = self.list_cautions_beside(&ids, &list_ids(&kept), false, scope).join("; ");
+        let cautions = self.list_cautions_beside(&ids, &list_ids(&kept), false, options).join("; ");
         let has_caution = !cautions.is_empty();
         let follows_aside =
             start.ends_with(").") && !earlier.is_empty() && !self.state.is_first_edition();

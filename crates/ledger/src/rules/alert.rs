@@ -1,16 +1,16 @@
 //! The alert that an incident began with, and what Inquest's first look made of it.
 
+mod delegation;
 mod firings;
 mod first_look;
 mod gaps;
-mod lending;
 mod metric;
 mod starts;
 
+pub use delegation::{DelegationEnds, record_delegation_ends};
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 pub use gaps::{plan_gap_end, plan_gap_start};
-pub use lending::{LoanEnds, record_loan_ends};
 pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 

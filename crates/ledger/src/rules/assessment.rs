@@ -1,6 +1,6 @@
 //! The verdict on an action, in more detail than the released [`ActionStatus`] can hold.
 //!
-//! The server reaches it from the course of the action's metric, and records it in the same write as
+//! The server reaches it from the history of the action's metric, and records it in the same write as
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
 
 use crate::id::{ActionId, EvidenceId};

@@ -10,7 +10,8 @@ use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, Stat
 use crate::rules::action_status::{ActionStatus, judge_action, pending_actions};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::{
-    Lapse, Purpose, StaleSummary, check_action, check_live_summary, find_elimination, list_lapses,
+    Invalidation, Purpose, StaleSummary, check_action, check_live_summary, find_elimination,
+    list_invalidations,
 };
 use crate::rules::steps::StepRole;
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
@@ -310,10 +311,13 @@ fn draft_status(
         let all = state.list_hypotheses().filter(|found| !state.is_retracted(found.id));
         all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
     } else {
-        written.map(|written| list_lapses(state, written, Purpose::Report)).unwrap_or_default()
+        written
+            .map(|written| list_invalidations(state, written, Purpose::Report))
+            .unwrap_or_default()
     };
-    eliminated.sort_by_key(|lapse| Reverse(lapse.stamp.seq));
-    let described = eliminated.iter().filter_map(|lapse| describe_elimination(state, lapse));
+    eliminated.sort_by_key(|invalidation| Reverse(invalidation.stamp.seq));
+    let described =
+        eliminated.iter().filter_map(|invalidation| describe_elimination(state, invalidation));
     parts.extend(described.take(MAX_ELIMINATED));
     if best.is_empty() && !parts.is_empty() {
         parts.push(Draft::filler(NO_EXPLANATION));
@@ -361,11 +365,14 @@ fn describe_disputes(state: &State, item: AnyId) -> impl Iterator<Item = String>
 }
 
 /// `None` unless the lapse is that of a hypothesis which is no longer a candidate.
-fn describe_elimination(state: &State, lapse: &Lapse<'_>) -> Option<Draft> {
-    let AnyId::HypothesisId(id) = lapse.item else { return None };
+fn describe_elimination(state: &State, invalidation: &Invalidation<'_>) -> Option<Draft> {
+    let AnyId::HypothesisId(id) = invalidation.item else { return None };
     let hypothesis = state.hypotheses.get(&id).filter(|found| !is_candidate(state, found))?;
     let claim = quote(&Statement::of(state, hypothesis).cause);
-    Some(Draft { text: format!("{}: “{claim}”.", lapse.state_fact()), seq: lapse.stamp.seq })
+    Some(Draft {
+        text: format!("{}: “{claim}”.", invalidation.state_fact()),
+        seq: invalidation.stamp.seq,
+    })
 }
 
 /// The oldest pending action, or else an open test of the explanation.

@@ -30,7 +30,7 @@ pub(crate) const FURTHER_ONSET: &str = "true";
 /// What people see as the name of a further onset.
 pub(crate) const FURTHER_ONSET_LABEL: &str = "Impact began again";
 
-/// A stretch of time in which the incident had an impact.
+/// An interval of time in which the incident had an impact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct ImpactPeriod {

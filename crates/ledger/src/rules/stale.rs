@@ -59,14 +59,14 @@ pub(crate) enum Purpose {
 
 /// Something that happened to an item which a text rests on.
 #[derive(PartialEq, Eq)]
-pub(crate) struct Lapse<'a> {
+pub(crate) struct Invalidation<'a> {
     pub item: AnyId,
     /// Completes "H-2 was …".
     verb: &'static str,
     pub stamp: &'a Stamp,
 }
 
-impl Lapse<'_> {
+impl Invalidation<'_> {
     /// Such as `H-2 was ruled out`.
     pub(crate) fn state_fact(&self) -> String {
         format!("{} was {}", self.item, self.verb)
@@ -82,7 +82,7 @@ pub fn check_summary(state: &State) -> StaleSummary {
     let check = |written: Option<&AuthoredText>, purpose| {
         let written = written?;
         let retracted = describe_retractions(state, &impact, written);
-        join_warnings(&list_lapses(state, written, purpose), retracted)
+        join_warnings(&list_invalidations(state, written, purpose), retracted)
     };
     StaleSummary {
         impact: check(state.impact.last().map(AsRef::as_ref), Purpose::Report),
@@ -108,11 +108,12 @@ pub(crate) fn check_pending_action(
 ) -> Option<String> {
     let warning = impact.for_item(action.id.into());
     let retracted = warning.map(|warning| format!("{}.", warning.describe()));
-    join_warnings(&list_action_lapses(state, action), retracted)
+    join_warnings(&list_action_invalidations(state, action), retracted)
 }
 
-fn join_warnings(lapses: &[Lapse<'_>], retracted: Option<String>) -> Option<String> {
-    let sentences: Vec<String> = lapses.iter().map(Lapse::describe).chain(retracted).collect();
+fn join_warnings(invalidations: &[Invalidation<'_>], retracted: Option<String>) -> Option<String> {
+    let sentences: Vec<String> =
+        invalidations.iter().map(Invalidation::describe).chain(retracted).collect();
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
@@ -133,27 +134,30 @@ pub(crate) fn describe_retractions(
 }
 
 /// What happened to the cited items after the text was written, apart from retractions.
-pub(crate) fn list_lapses<'a>(
+pub(crate) fn list_invalidations<'a>(
     state: &'a State,
     written: &AuthoredText,
     purpose: Purpose,
-) -> Vec<Lapse<'a>> {
-    let mut lapses = Vec::new();
-    let mut candidates = list_cited_lapses(state, &written.cites, &written.text, purpose);
+) -> Vec<Invalidation<'a>> {
+    let mut invalidations = Vec::new();
+    let mut candidates = list_cited_invalidations(state, &written.cites, &written.text, purpose);
     if purpose == Purpose::Report && calls_leading(&written.text) {
         candidates
             .extend(find_root_cause_mark(state).or_else(|| find_new_leader(state, &written.cites)));
     }
-    for lapse in candidates {
-        if lapse.stamp.seq > written.stamp.seq && !lapses.contains(&lapse) {
-            lapses.push(lapse);
+    for invalidation in candidates {
+        if invalidation.stamp.seq > written.stamp.seq && !invalidations.contains(&invalidation) {
+            invalidations.push(invalidation);
         }
     }
-    lapses
+    invalidations
 }
 
 /// What happened to the basis of a pending action since someone last vouched for it.
-pub(crate) fn list_action_lapses<'a>(state: &'a State, action: &Action) -> Vec<Lapse<'a>> {
+pub(crate) fn list_action_invalidations<'a>(
+    state: &'a State,
+    action: &Action,
+) -> Vec<Invalidation<'a>> {
     let id = AnyId::from(action.id);
     let edits = state.edits.get(&id).into_iter().flatten().map(|(stamp, _)| stamp.seq);
     let affirmations = state.affirmed.get(&id).into_iter().flatten();
@@ -161,27 +165,27 @@ pub(crate) fn list_action_lapses<'a>(state: &'a State, action: &Action) -> Vec<L
         .chain(affirmations.map(|affirmation| affirmation.stamp.seq))
         .chain(action.decided.iter().map(|(stamp, ..)| stamp.seq))
         .fold(action.proposed.seq, u64::max);
-    let mut lapses = Vec::new();
+    let mut invalidations = Vec::new();
     for cite in &action.cites {
         if let AnyId::HypothesisId(id) = cite.id
             && let Some(hypothesis) = state.hypotheses.get(&id)
         {
-            lapses.extend(check_hypothesis(state, hypothesis, &action.text));
+            invalidations.extend(check_hypothesis(state, hypothesis, &action.text));
         }
     }
-    lapses.retain(|lapse| lapse.stamp.seq > vouched);
-    lapses
+    invalidations.retain(|invalidation| invalidation.stamp.seq > vouched);
+    invalidations
 }
 
-fn list_cited_lapses<'a>(
+fn list_cited_invalidations<'a>(
     state: &'a State,
     cites: &[Cite],
     text: &str,
     purpose: Purpose,
-) -> Vec<Lapse<'a>> {
-    let mut lapses = Vec::new();
+) -> Vec<Invalidation<'a>> {
+    let mut invalidations = Vec::new();
     for cite in cites {
-        lapses.extend(list_disputes_of(state, cite.id).map(|dispute| Lapse {
+        invalidations.extend(list_disputes_of(state, cite.id).map(|dispute| Invalidation {
             item: dispute.finding.into(),
             verb: "disputed",
             stamp: &dispute.contradiction.noted,
@@ -193,55 +197,60 @@ fn list_cited_lapses<'a>(
                 let Some(end) = dispute.and_then(|found| found.explained.as_ref()) else {
                     continue;
                 };
-                lapses.push(Lapse { item: cite.id, verb: "settled", stamp: &end.stamp });
+                invalidations.push(Invalidation {
+                    item: cite.id,
+                    verb: "settled",
+                    stamp: &end.stamp,
+                });
             }
             AnyId::HypothesisId(id) => {
                 let Some(hypothesis) = state.hypotheses.get(&id) else { continue };
-                lapses.extend(check_hypothesis(state, hypothesis, text));
+                invalidations.extend(check_hypothesis(state, hypothesis, text));
             }
             AnyId::ActionId(id) => {
                 let Some(action) = state.actions.get(&id) else { continue };
-                lapses.extend(check_progress(action, text, purpose));
-                lapses.extend(check_relapse(state, action).filter(|_| purpose == Purpose::Report));
+                invalidations.extend(check_progress(action, text, purpose));
+                invalidations
+                    .extend(check_relapse(state, action).filter(|_| purpose == Purpose::Report));
                 if is_pending(action) {
-                    lapses.extend(list_action_lapses(state, action));
+                    invalidations.extend(list_action_invalidations(state, action));
                 }
             }
             AnyId::QuestionId(id) if purpose == Purpose::Plan => {
                 let Some(question) = state.questions.get(&id) else { continue };
-                lapses.extend(check_question(state, question));
+                invalidations.extend(check_question(state, question));
             }
             _ => {}
         }
     }
-    lapses
+    invalidations
 }
 
 /// How a hypothesis left the competition for the cause, unless it was retracted.
 pub(crate) fn find_elimination<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
-) -> Option<Lapse<'a>> {
+) -> Option<Invalidation<'a>> {
     let item = AnyId::from(hypothesis.id);
     if let Some(stamp) = ruled_out_at(state, hypothesis) {
-        return Some(Lapse { item, verb: "ruled out", stamp });
+        return Some(Invalidation { item, verb: "ruled out", stamp });
     }
     if let Some((stamp, _)) = &hypothesis.demoted {
-        return Some(Lapse { item, verb: "marked as only a trigger", stamp });
+        return Some(Invalidation { item, verb: "marked as only a trigger", stamp });
     }
     let successor = state.authored_attribute(Some(item), Attribute::SupersededBy)?;
-    Some(Lapse { item, verb: "superseded", stamp: &successor.stamp })
+    Some(Invalidation { item, verb: "superseded", stamp: &successor.stamp })
 }
 
-fn find_root_cause_mark(state: &State) -> Option<Lapse<'_>> {
+fn find_root_cause_mark(state: &State) -> Option<Invalidation<'_>> {
     let hypothesis = root_cause(state)?;
     let (stamp, _) = hypothesis.cause.as_ref()?;
-    Some(Lapse { item: hypothesis.id.into(), verb: "marked as the root cause", stamp })
+    Some(Invalidation { item: hypothesis.id.into(), verb: "marked as the root cause", stamp })
 }
 
 /// The leading hypothesis, if it has overtaken a cited one that is still a candidate. Its newest
 /// finding or test result dates that.
-fn find_new_leader<'a>(state: &'a State, cites: &[Cite]) -> Option<Lapse<'a>> {
+fn find_new_leader<'a>(state: &'a State, cites: &[Cite]) -> Option<Invalidation<'a>> {
     let is_cited = |found: &Hypothesis| {
         let mut cited = cites.iter().map(|cite| cite.id);
         cited.any(|id| matches!(id, AnyId::HypothesisId(id) if state.find_survivor(id) == found.id))
@@ -255,59 +264,63 @@ fn find_new_leader<'a>(state: &'a State, cites: &[Cite]) -> Option<Lapse<'a>> {
     let results = leader.refuters.iter().flat_map(|test| &test.looks).map(|result| &result.stamp);
     let links = list_links(state, leader.id).map(|link| link.stamp);
     let stamp = results.chain(links).max_by_key(|stamp| stamp.seq)?;
-    Some(Lapse { item: leader.id.into(), verb: "in the lead", stamp })
+    Some(Invalidation { item: leader.id.into(), verb: "in the lead", stamp })
 }
 
 fn check_hypothesis<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
     text: &str,
-) -> Option<Lapse<'a>> {
+) -> Option<Invalidation<'a>> {
     let item = AnyId::from(hypothesis.id);
     let survivor = state.hypotheses.get(&state.find_survivor(hypothesis.id))?;
     if !calls_ruled_out(text, item) {
         return find_elimination(state, survivor);
     }
     let reopening = find_reopening(state, survivor)?;
-    Some(Lapse { item, verb: "reopened", stamp: &reopening.stamp })
+    Some(Invalidation { item, verb: "reopened", stamp: &reopening.stamp })
 }
 
 /// Finds a further onset after the action, which shows that the action's effect did not last.
-fn check_relapse<'a>(state: &'a State, action: &Action) -> Option<Lapse<'a>> {
+fn check_relapse<'a>(state: &'a State, action: &Action) -> Option<Invalidation<'a>> {
     let done = action.done.as_ref()?.at;
     let later = state.timeline_entries().filter(|entry| entry.occurred.at > done);
     let mut onsets = later.filter(|entry| state.is_further_onset(entry.id));
     let onset = onsets.find(|entry| !state.is_retracted(entry.id))?;
-    Some(Lapse {
+    Some(Invalidation {
         item: action.id.into(),
         verb: "followed by another outage, as recorded",
         stamp: &onset.recorded,
     })
 }
 
-fn check_progress<'a>(action: &'a Action, text: &str, purpose: Purpose) -> Option<Lapse<'a>> {
+fn check_progress<'a>(
+    action: &'a Action,
+    text: &str,
+    purpose: Purpose,
+) -> Option<Invalidation<'a>> {
     let item = AnyId::from(action.id);
     let is_called_for = purpose == Purpose::Plan && !is_precondition(text, item);
     match (&action.done, &action.decided) {
         (Some(done), _) if is_called_for => {
-            Some(Lapse { item, verb: "done", stamp: &done.recorded })
+            Some(Invalidation { item, verb: "done", stamp: &done.recorded })
         }
-        (None, Some((stamp, false, _))) => Some(Lapse { item, verb: "declined", stamp }),
+        (None, Some((stamp, false, _))) => Some(Invalidation { item, verb: "declined", stamp }),
         (None, Some((stamp, true, _))) if is_called_for && asks_for_decision(text) => {
-            Some(Lapse { item, verb: "approved", stamp })
+            Some(Invalidation { item, verb: "approved", stamp })
         }
         _ => None,
     }
 }
 
-fn check_question<'a>(state: &'a State, question: &'a Question) -> Option<Lapse<'a>> {
+fn check_question<'a>(state: &'a State, question: &'a Question) -> Option<Invalidation<'a>> {
     let item = AnyId::from(question.id);
     let disputed = state.dispute(question.id).map_or(0, |dispute| dispute.stamp.seq);
     if let Some(answer) = question.answers.iter().find(|answer| answer.stamp.seq > disputed) {
-        return Some(Lapse { item, verb: "answered", stamp: &answer.stamp });
+        return Some(Invalidation { item, verb: "answered", stamp: &answer.stamp });
     }
     if let Some((stamp, ..)) = &question.closed {
-        return Some(Lapse { item, verb: "closed", stamp });
+        return Some(Invalidation { item, verb: "closed", stamp });
     }
     find_elimination(state, state.hypotheses.get(&question.refutes?)?)
 }

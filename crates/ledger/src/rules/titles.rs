@@ -126,7 +126,7 @@ fn follows_all_conclusions(state: &State, seq: u64) -> bool {
         state.list_hypotheses().filter(|cause| state.find_conclusion(cause.id).is_some());
     concluded.all(|cause| {
         let retracted = state.retraction_of(cause.id).map(|retraction| &retraction.stamp);
-        let eliminated = find_elimination(state, cause).map(|lapse| lapse.stamp);
+        let eliminated = find_elimination(state, cause).map(|invalidation| invalidation.stamp);
         let reduced = state
             .authored_attribute(Some(cause.id.into()), Attribute::ContributingFactor)
             .map(|role| &role.stamp);

@@ -9,7 +9,8 @@ use crate::model::state::State;
 use crate::rules::action_status::pending_actions;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::{
-    Lapse, Purpose, describe_later_events, describe_retractions, list_action_lapses, list_lapses,
+    Invalidation, Purpose, describe_later_events, describe_retractions, list_action_invalidations,
+    list_invalidations,
 };
 use crate::rules::titles::Statement;
 use crate::rules::{describe_objections, mark_dispute};
@@ -80,15 +81,15 @@ fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
     let mut lines = Vec::new();
     for (label, update, purpose) in updates {
         let Some(update) = update else { continue };
-        let lapses = list_lapses(state, update, purpose);
-        let text = if lapses.is_empty() {
+        let invalidations = list_invalidations(state, update, purpose);
+        let text = if invalidations.is_empty() {
             let retracted = describe_retractions(state, impact, update);
             let later = describe_later_events(state, update, purpose).filter(|_| label != IMPACT);
             let warning =
                 later.map(|why| format!("Out of date. {why} It said: ")).unwrap_or_default();
             warning + &flatten(&update.text) + retracted.map_or("", |_| RETRACTION_WARNING)
         } else {
-            format!("Out of date.{}", describe_lapses(&lapses))
+            format!("Out of date.{}", describe_invalidations(&invalidations))
         };
         lines.push(format!("{label} ({} UTC): {text}", update.stamp.at.short()));
     }
@@ -96,8 +97,8 @@ fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
 }
 
 /// Each sentence starts with a space.
-fn describe_lapses(lapses: &[Lapse<'_>]) -> String {
-    lapses.iter().map(|lapse| format!(" {}", lapse.describe())).collect()
+fn describe_invalidations(invalidations: &[Invalidation<'_>]) -> String {
+    invalidations.iter().map(|invalidation| format!(" {}", invalidation.describe())).collect()
 }
 
 fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
@@ -120,8 +121,8 @@ fn list_actions(state: &State, impact: &RetractionImpact) -> impl Iterator<Item 
     pending_actions(state).map(move |action| {
         let status = if action.decided.is_some() { "To do" } else { "Awaiting approval" };
         let warning = impact.for_item(action.id.into()).map_or("", |_| RETRACTION_WARNING);
-        let lapses = describe_lapses(&list_action_lapses(state, action));
-        format!("{status} ({}): {}{warning}{lapses}", action.id, flatten(&action.text))
+        let invalidations = describe_invalidations(&list_action_invalidations(state, action));
+        format!("{status} ({}): {}{warning}{invalidations}", action.id, flatten(&action.text))
     })
 }
 

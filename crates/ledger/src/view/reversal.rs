@@ -117,26 +117,29 @@ pub(super) fn describe_retraction(
     })
 }
 
-pub(super) struct Ruling<'a> {
+pub(super) struct RulingOut<'a> {
     status: HypothesisStatus,
     pub(super) stamp: &'a Stamp,
     explanation: String,
 }
 
-pub(super) fn find_ruling<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Option<Ruling<'a>> {
+pub(super) fn find_ruling<'a>(
+    state: &'a State,
+    hypothesis: &'a Hypothesis,
+) -> Option<RulingOut<'a>> {
     if let Some(stamp) = ruled_out_at(state, hypothesis) {
         let explanation = explain_ruling_out(state, hypothesis).unwrap_or_default();
-        return Some(Ruling { status: HypothesisStatus::RuledOut, stamp, explanation });
+        return Some(RulingOut { status: HypothesisStatus::RuledOut, stamp, explanation });
     }
     let (stamp, why) =
         hypothesis.demoted.as_ref().filter(|_| !state.is_retracted(hypothesis.id))?;
-    Some(Ruling { status: HypothesisStatus::TriggerOnly, stamp, explanation: why.clone() })
+    Some(RulingOut { status: HypothesisStatus::TriggerOnly, stamp, explanation: why.clone() })
 }
 
 pub(super) fn describe_ruling(
     context: &ViewContext<'_>,
     hypothesis: &Hypothesis,
-    ruling: &Ruling<'_>,
+    ruling: &RulingOut<'_>,
 ) -> Reversal {
     // The explanation ends with its source, which shortening may cut off.
     let source = citations(&ruling.explanation).pop().map(|(id, _)| id);

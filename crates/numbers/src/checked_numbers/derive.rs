@@ -34,7 +34,7 @@ const ROUNDS: usize = 2;
 
 /// Arithmetic that gives a number, but from operands that do not confirm it.
 #[derive(Default)]
-struct Excuse {
+struct Unconfirmed {
     expression: String,
     /// In the base unit of its dimension.
     value: f64,
@@ -57,7 +57,7 @@ pub(super) fn derive_missing(entries: &mut [Entry], times: &[NamedTime], indexes
             }
         }
     }
-    excuse_missing(entries, times, indexes);
+    unconfirmed_missing(entries, times, indexes);
 }
 
 fn confirm(entries: &[Entry], position: usize, times: &[NamedTime]) -> Option<NumberMatch> {
@@ -104,7 +104,7 @@ fn to_computed(
 
 /// Of two missing numbers that explain each other, only the likelier result is excused, so that the
 /// other keeps its warning. That is a multiple such as `3x`, or else the later number.
-fn excuse_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Index>]) {
+fn unconfirmed_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Index>]) {
     let is_multiple =
         |entry: &Entry| entry.measurement.quantity.unit.dimension == Dimension::Factor;
     let mut order: Vec<usize> = (0..entries.len()).rev().collect();
@@ -113,14 +113,16 @@ fn excuse_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Ind
     let mut used_as_operands = BTreeSet::new();
     for position in order {
         if !used_as_operands.contains(&position)
-            && let Some(excuse) = find_excuse(entries, position, times, &wholes)
-            && let Some(evidence) = excuse.evidence.or(indexes.first().map(|index| index.evidence))
+            && let Some(unconfirmed) = find_unconfirmed(entries, position, times, &wholes)
+            && let Some(evidence) =
+                unconfirmed.evidence.or(indexes.first().map(|index| index.evidence))
             && let Some(entry) = entries.get_mut(position)
         {
-            used_as_operands.extend(excuse.missing_operand);
-            let value = excuse.value / entry.measurement.quantity.unit.scale;
-            let origin = describe_value(&entry.measurement, evidence, excuse.expression, value);
-            entry.verdict = if excuse.is_reported {
+            used_as_operands.extend(unconfirmed.missing_operand);
+            let value = unconfirmed.value / entry.measurement.quantity.unit.scale;
+            let origin =
+                describe_value(&entry.measurement, evidence, unconfirmed.expression, value);
+            entry.verdict = if unconfirmed.is_reported {
                 NumberMatch::Reported(origin)
             } else {
                 NumberMatch::Ambiguous(vec![Offer::new(origin, None)])
@@ -130,19 +132,23 @@ fn excuse_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Ind
 }
 
 /// Tries the numbers and times of nearby sentences. Prefers an excuse without a missing operand.
-fn find_excuse(
+fn find_unconfirmed(
     entries: &[Entry],
     position: usize,
     times: &[NamedTime],
     wholes: &[Operand],
-) -> Option<Excuse> {
+) -> Option<Unconfirmed> {
     let wanted =
         &entries.get(position).filter(|entry| entry.is_missing() && entry.is_listed())?.measurement;
     let gaps = list_gaps(wanted, times, wanted.sentence.saturating_sub(1)..=wanted.sentence);
     if let Some(gap) = gaps.iter().find(|gap| is_result(wanted, gap.secs)) {
-        return Some(Excuse { expression: gap.format(), value: gap.secs, ..Excuse::default() });
+        return Some(Unconfirmed {
+            expression: gap.format(),
+            value: gap.secs,
+            ..Unconfirmed::default()
+        });
     }
-    let mut excuses = Vec::new();
+    let mut unconfirmed = Vec::new();
     for precision in Precision::ALL {
         let operands = list_operands(entries, position, precision, Entry::is_listed);
         let mut derivations = combine(wanted, &operands);
@@ -150,12 +156,12 @@ fn find_excuse(
         derivations.retain(|derivation| {
             is_result(wanted, derivation.value) && derivation.is_as_worded(&wanted.wording)
         });
-        excuses.extend(derivations.iter().filter_map(Excuse::of));
+        unconfirmed.extend(derivations.iter().filter_map(Unconfirmed::of));
     }
-    excuses.into_iter().min_by_key(|excuse| excuse.missing_operand)
+    unconfirmed.into_iter().min_by_key(|unconfirmed| unconfirmed.missing_operand)
 }
 
-impl Excuse {
+impl Unconfirmed {
     /// `None` if the evidence lacks more than one operand.
     fn of(derivation: &Derivation<'_>) -> Option<Self> {
         let terms = &derivation.terms;

@@ -11,11 +11,11 @@
 //! by the pod's name, so the number is missing, and 57 contradicts it (`contradiction`).
 
 mod candidate;
+mod context;
 mod contradiction;
 mod conversion;
 mod implied;
 mod rater;
-mod scope;
 mod spelling;
 mod statistics;
 #[cfg(test)]
@@ -32,8 +32,8 @@ use candidate::{Candidate, Doubt};
 use claims::measurement::Measurement;
 use claims::unit::Unit;
 use claims::wording::FALLS;
+use context::SearchContext;
 use ledger::id::EvidenceId;
-use scope::Scope;
 use std::cmp::Reverse;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ const CONVERSION_ERROR: f64 = 1e-9;
 pub(super) struct Search<'a> {
     wanted: &'a Measurement,
     /// One for each piece of evidence.
-    scopes: Vec<Scope<'a>>,
+    contexts: Vec<SearchContext<'a>>,
 }
 
 impl<'a> Search<'a> {
@@ -62,16 +62,16 @@ impl<'a> Search<'a> {
     ) -> Self {
         let known = indexes.iter().flat_map(|index| index.names.subjects.iter());
         let mentions = Rc::new(list_mentions(&wanted.wording.clauses, &known));
-        let scopes = indexes
+        let contexts = indexes
             .iter()
-            .map(|index| Scope::new(wanted, index, lines, pins, Rc::clone(&mentions)));
-        Self { wanted, scopes: scopes.collect() }
+            .map(|index| SearchContext::new(wanted, index, lines, pins, Rc::clone(&mentions)));
+        Self { wanted, contexts: contexts.collect() }
     }
 
     pub fn judge(&self) -> NumberMatch {
-        let mut matches = self.list_matches(&self.scopes);
+        let mut matches = self.list_matches(&self.contexts);
         if let Some(best) = matches.first()
-            && self.is_convincing(best, &self.scopes)
+            && self.is_convincing(best, &self.contexts)
         {
             return best.confirm(self.wanted, &matches);
         }
@@ -91,9 +91,9 @@ impl<'a> Search<'a> {
                 |place: &Candidate<'a>| place.offer(self.wanted, self.is_distinct_if_cited(place));
             return NumberMatch::Ambiguous(matches.iter().map(offer).collect());
         }
-        let implied = implied::list(self.wanted, &self.scopes);
+        let implied = implied::list(self.wanted, &self.contexts);
         if implied.is_empty() {
-            let nearest = contradiction::find(self.wanted, &self.scopes);
+            let nearest = contradiction::find(self.wanted, &self.contexts);
             return NumberMatch::Missing { nearest, elsewhere: Vec::new() };
         }
         let offers = implied.into_iter().take(MAX_OFFERS).map(|origin| Offer::new(origin, None));
@@ -108,15 +108,15 @@ impl<'a> Search<'a> {
 
     /// The place that fits best, however likely it is to be chance.
     pub fn locate(&self) -> Option<Origin> {
-        self.list_matches(&self.scopes).first().map(|best| best.to_origin(self.wanted))
+        self.list_matches(&self.contexts).first().map(|best| best.to_origin(self.wanted))
     }
 
     /// Whether the evidence has the number only for another thing or time than the sentence names.
     pub fn is_misattributed(&self) -> bool {
         let mut has_own = false;
         let mut has_other = false;
-        for scope in &self.scopes {
-            scope.visit(&self.wanted.range, &mut |candidate| {
+        for context in &self.contexts {
+            context.visit(&self.wanted.range, &mut |candidate| {
                 has_other |= candidate.is_other_named || candidate.is_at_other_time;
                 has_own |= !candidate.is_other_named && candidate.doubt == Doubt::None;
             });
@@ -127,28 +127,28 @@ impl<'a> Search<'a> {
     /// The pieces of evidence that would each confirm the number, best first. Across a whole
     /// incident a short number is always somewhere, so the sentence must also name it.
     pub fn find_in_each(&self, limit: usize) -> Vec<Origin> {
-        let find = |scope: &'_ Scope<'a>| {
-            let scope = std::slice::from_ref(scope);
-            let best = self.list_matches(scope).into_iter().next()?;
+        let find = |context: &'_ SearchContext<'a>| {
+            let context = std::slice::from_ref(context);
+            let best = self.list_matches(context).into_iter().next()?;
             let is_specific = best.own_words != 0
                 || self.wanted.count_significant_digits() >= MIN_SPECIFIC_DIGITS;
             let is_quoted = best.statistic.is_none()
                 && best.column.kind.is_result()
                 && best.find_provenance() == Provenance::Read;
-            if is_specific && is_quoted && self.is_convincing(&best, scope) {
+            if is_specific && is_quoted && self.is_convincing(&best, context) {
                 Some(best)
             } else {
                 None
             }
         };
-        let mut found: Vec<_> = self.scopes.iter().filter_map(find).collect();
+        let mut found: Vec<_> = self.contexts.iter().filter_map(find).collect();
         found.sort_by_key(|best| Reverse(best.relevance));
         found.iter().take(limit).map(|best| best.to_origin(self.wanted)).collect()
     }
 
     /// The best few candidates: those with the least doubt, then those that were read from data,
     /// then the most relevant, then the closest.
-    fn list_matches(&self, scopes: &[Scope<'a>]) -> Vec<Candidate<'a>> {
+    fn list_matches(&self, contexts: &[SearchContext<'a>]) -> Vec<Candidate<'a>> {
         let rank = |candidate: &Candidate<'_>| {
             let error = (candidate.converted().abs() - self.wanted.quantity.magnitude).abs();
             let is_typed = candidate.may_be_typed_in_sql();
@@ -166,8 +166,8 @@ impl<'a> Search<'a> {
             best.sort_by_key(rank);
             best.truncate(MAX_OFFERS);
         };
-        for scope in scopes {
-            scope.visit(&self.wanted.range, &mut |candidate| {
+        for context in contexts {
+            context.visit(&self.wanted.range, &mut |candidate| {
                 if candidate.doubt != Doubt::Contradicted {
                     keep(candidate);
                 }
@@ -177,7 +177,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether a match has no doubt, and few rivals among the values that are as relevant.
-    fn is_convincing(&self, best: &Candidate<'_>, scopes: &[Scope<'a>]) -> bool {
+    fn is_convincing(&self, best: &Candidate<'_>, contexts: &[SearchContext<'a>]) -> bool {
         if best.doubt != Doubt::None {
             return false;
         }
@@ -185,8 +185,8 @@ impl<'a> Search<'a> {
             |other: &Candidate<'_>| other.doubt == Doubt::None && other.relevance >= best.relevance;
         let mut rivals = Rivals::new(self.wanted, best.is_cited);
         let range = rivals.range.clone();
-        for scope in scopes {
-            scope.visit_unrated(None, &range, &mut |value, rate| {
+        for context in contexts {
+            context.visit_unrated(None, &range, &mut |value, rate| {
                 rivals.add_if(value.converted, || is_rival(&rate()));
             });
         }
@@ -208,7 +208,7 @@ impl<'a> Search<'a> {
     /// Whether the text says that something fell to 0, and its only evidence is one series that
     /// ends at exactly 0 and stays there. A series has one final level, so that is not chance.
     fn is_fall_to_zero(&self, candidate: &Candidate<'_>) -> bool {
-        let [scope] = self.scopes.as_slice() else { return false };
+        let [context] = self.contexts.as_slice() else { return false };
         let Measurement { quantity, wording, .. } = self.wanted;
         let column = candidate.column;
         let is_claimed = quantity.magnitude == 0.0
@@ -222,8 +222,8 @@ impl<'a> Search<'a> {
             && (!candidate.is_unrelated || quantity.unit == Unit::PLAIN);
         let is_only_series = column.kind == Kind::Samples
             && candidate.statistic.is_none()
-            && scope.index.is_complete
-            && scope.list_series().count() == 1;
+            && context.index.is_complete
+            && context.list_series().count() == 1;
         let zeros = column.values.iter().rev().take_while(|sample| sample.value == 0.0);
         is_claimed
             && is_meant
@@ -236,8 +236,8 @@ impl<'a> Search<'a> {
     fn is_distinct_if_cited(&self, place: &Candidate<'_>) -> bool {
         let mut rivals = Rivals::new(self.wanted, true);
         let range = rivals.range.clone();
-        for scope in &self.scopes {
-            scope.visit_unrated(Some(place), &range, &mut |value, rate| {
+        for context in &self.contexts {
+            context.visit_unrated(Some(place), &range, &mut |value, rate| {
                 rivals.add_if(value.converted, || place.has_same_citation(&rate()));
             });
         }
@@ -259,8 +259,8 @@ impl<'a> Search<'a> {
             (candidate.doubt, Reverse(candidate.relevance), distance(candidate.converted()))
         };
         let mut best: Option<Candidate<'a>> = None;
-        for scope in &self.scopes {
-            scope.visit(&side, &mut |candidate| {
+        for context in &self.contexts {
+            context.visit(&side, &mut |candidate| {
                 if candidate.column.kind.is_result()
                     && !candidate.is_unrelated
                     && candidate.doubt != Doubt::Contradicted

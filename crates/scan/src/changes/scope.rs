@@ -1,6 +1,6 @@
 //! Asks a source of metrics where an incident lies, and what has happened elsewhere.
 //!
-//! A `census` of the scraped targets says how large the source is, and which of the alert's labels name
+//! A `target_list` of the scraped targets says how large the source is, and which of the alert's labels name
 //! its `environment`. A small source is read whole. On a large one, the scope starts with the owners of
 //! the `rule_series`, with what the alert names, and with what fails behind its `ingress`. It then grows
 //! along measured `calls`. Its `contents` give the names by which logs and traces are selected.
@@ -14,7 +14,6 @@
 
 mod alerts;
 mod calls;
-mod census;
 mod condition;
 mod contents;
 mod elsewhere;
@@ -23,6 +22,7 @@ mod fellow_clients;
 mod ingress;
 mod reporters;
 mod rule_series;
+mod target_list;
 
 pub use alerts::{AlertLocation, ServiceKey};
 pub use elsewhere::Neighbour;
@@ -35,12 +35,12 @@ use super::fetch::series::Series;
 use super::interpret::catalog::CustomEntries;
 use super::interpret::listing::Listing;
 use api::changes::Windows;
-use census::Census;
 use condition::Condition;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
 use std::collections::{BTreeMap, BTreeSet};
+use target_list::TargetList;
 
 /// At a usual 200 series each, this many targets still fit into one scan. It also allows for one
 /// application with its replicas, databases and machines.
@@ -92,19 +92,19 @@ impl ScopeSearch {
     /// # Errors
     /// If the source does not list its targets.
     pub fn measure(&self, transport: &mut dyn Transport) -> Result<Scope, Reason> {
-        let mut surveyor = Surveyor::start(self, transport)?;
-        surveyor.scope.contents.get_or_insert_default().backend_filter.clear();
+        let mut finder = ScopeFinder::start(self, transport)?;
+        finder.scope.contents.get_or_insert_default().backend_filter.clear();
         if self.scope.origin == Origin::Alert {
-            surveyor.find_members();
+            finder.find_members();
         } else {
-            surveyor.complete_chosen_members();
+            finder.complete_chosen_members();
         }
-        if surveyor.scope.extent == Extent::Whole {
-            surveyor.leave_out_backends_of_other_stages();
+        if finder.scope.extent == Extent::Whole {
+            finder.leave_out_backends_of_other_stages();
         }
-        crate::add_specialist_contents(&mut surveyor);
-        surveyor.measure_contents();
-        Ok(surveyor.scope)
+        crate::add_specialist_contents(&mut finder);
+        finder.measure_contents();
+        Ok(finder.scope)
     }
 
     /// Lists what lies outside the scope in its environment, the most relevant first.
@@ -112,40 +112,48 @@ impl ScopeSearch {
     /// # Errors
     /// If the source does not list its targets.
     pub fn list_neighbours(&self, transport: &mut dyn Transport) -> Result<Vec<Neighbour>, Reason> {
-        Ok(Surveyor::start(self, transport)?.list_neighbours())
+        Ok(ScopeFinder::start(self, transport)?.list_neighbours())
     }
 }
 
 /// One search in progress.
-pub(crate) struct Surveyor<'a> {
+pub(crate) struct ScopeFinder<'a> {
     pub search: &'a ScopeSearch,
     client: Client<'a>,
-    census: Census,
+    target_list: TargetList,
     pub scope: Scope,
     is_incomplete: bool,
     /// Whether the source has refused a selector that names no metric.
     needs_metric_names: bool,
 }
 
-impl<'a> Surveyor<'a> {
+impl<'a> ScopeFinder<'a> {
     fn start(search: &'a ScopeSearch, transport: &'a mut dyn Transport) -> Result<Self, Reason> {
         let mut client = Client::new(transport);
         let mut scope = search.scope.clone();
         environment::remove_overruled_places(&mut scope, &search.labels);
         environment::survey_places(&mut scope, &mut client, search)?;
-        let mut census = Census::take(&mut client, search, &scope)?;
-        census.rule_series = rule_series::query_rule_series(&mut client, search, &scope, &census);
-        environment::settle_external_places(&mut scope, &census, &mut client, search);
-        census.keep_within(&scope.places);
-        environment::add_dropped_places(&mut scope, &mut census, search);
-        let stage = environment::find_stage_of_namespace(&scope, &census, search);
-        census.other_stages = environment::list_other_stages(&census, stage);
+        let mut target_list = TargetList::take(&mut client, search, &scope)?;
+        target_list.rule_series =
+            rule_series::query_rule_series(&mut client, search, &scope, &target_list);
+        environment::settle_external_places(&mut scope, &target_list, &mut client, search);
+        target_list.keep_within(&scope.places);
+        environment::add_dropped_places(&mut scope, &mut target_list, search);
+        let stage = environment::find_stage_of_namespace(&scope, &target_list, search);
+        target_list.other_stages = environment::list_other_stages(&target_list, stage);
         let contents = scope.contents.get_or_insert_default();
         contents.source.clone_from(&search.source);
-        contents.namespace_label.clone_from(&census.namespace_label);
-        contents.service_label.clone_from(&census.service_label);
-        contents.other_stages.clone_from(&census.other_stages);
-        Ok(Self { search, client, census, scope, is_incomplete: false, needs_metric_names: false })
+        contents.namespace_label.clone_from(&target_list.namespace_label);
+        contents.service_label.clone_from(&target_list.service_label);
+        contents.other_stages.clone_from(&target_list.other_stages);
+        Ok(Self {
+            search,
+            client,
+            target_list,
+            scope,
+            is_incomplete: false,
+            needs_metric_names: false,
+        })
     }
 
     /// Members that an earlier search found stay, because a failed service may have vanished since.
@@ -207,20 +215,21 @@ impl<'a> Surveyor<'a> {
     /// is first narrowed to the targets that have its labels. In Kubernetes, that would lose what the
     /// kubelet says about a pod, whose own labels it does not repeat.
     fn narrow_to_small_environment(&mut self) -> bool {
-        let is_small = |census: &Census| census.targets.len() <= MAX_TARGETS_READ_WHOLE;
+        let is_small =
+            |target_list: &TargetList| target_list.targets.len() <= MAX_TARGETS_READ_WHOLE;
         let has_no_namespace = |member: &Member| member.namespace.is_none();
-        if !is_small(&self.census) && self.list_alerting().iter().all(has_no_namespace) {
+        if !is_small(&self.target_list) && self.list_alerting().iter().all(has_no_namespace) {
             for place in &mut self.scope.places {
-                place.is_required = self.census.has_label(&place.label, &place.value);
-                self.census.keep_within(std::slice::from_ref(place));
+                place.is_required = self.target_list.has_label(&place.label, &place.value);
+                self.target_list.keep_within(std::slice::from_ref(place));
             }
         }
-        is_small(&self.census) && !self.has_many_series()
+        is_small(&self.target_list) && !self.has_many_series()
     }
 
     /// Without targets or without their sizes, a source counts as small.
     fn has_many_series(&mut self) -> bool {
-        if self.census.targets.is_empty() {
+        if self.target_list.targets.is_empty() {
             return false;
         }
         let sizes =
@@ -234,8 +243,8 @@ impl<'a> Surveyor<'a> {
     fn place_chosen_services(&mut self) {
         for member in std::mem::take(&mut self.scope.members) {
             let mut placed = Vec::new();
-            if member.namespace.is_none() && self.census.list_in(&member).next().is_none() {
-                let parts = self.census.list_own_stage().map(|target| &target.part);
+            if member.namespace.is_none() && self.target_list.list_in(&member).next().is_none() {
+                let parts = self.target_list.list_own_stage().map(|target| &target.part);
                 placed.extend(parts.filter(|part| part.service == member.service).cloned());
             }
             if placed.is_empty() {

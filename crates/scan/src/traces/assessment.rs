@@ -69,7 +69,7 @@ pub(super) struct Failures {
 
 /// What all operations of a comparison share.
 #[derive(Clone, Copy)]
-pub(super) struct Scope {
+pub(super) struct ComparisonBasis {
     /// The number of traces.
     pub traces: Sides<f64>,
     /// The G statistic from which two shares differ.
@@ -79,8 +79,8 @@ pub(super) struct Scope {
 impl Assessment {
     /// A confirmed slowdown names the change. Otherwise failures do, then any other change, and
     /// last an unconfirmed slowdown.
-    pub fn new(target: Target, calls: &Calls<'_>, scope: Scope) -> Self {
-        let failures = find_failures(target, calls, scope);
+    pub fn new(target: Target, calls: &Calls<'_>, basis: ComparisonBasis) -> Self {
+        let failures = find_failures(target, calls, basis);
         let measures = list_measures(target, calls);
         let shifts: Vec<Shift> =
             measures.iter().filter_map(|measure| Shift::find(calls, *measure)).collect();
@@ -103,7 +103,7 @@ impl Assessment {
         }
         let change = match failures {
             Some(_) => Some(Change::Failures),
-            None => find_other_change(calls, scope),
+            None => find_other_change(calls, basis),
         };
         if change.is_none()
             && let Some(shift) = find_largest(&|shift| shift.is_large(calls))
@@ -160,17 +160,17 @@ fn list_measures(target: Target, calls: &Calls<'_>) -> &'static [Measure] {
     }
 }
 
-fn find_failures(target: Target, calls: &Calls<'_>, scope: Scope) -> Option<Failures> {
+fn find_failures(target: Target, calls: &Calls<'_>, basis: ComparisonBasis) -> Option<Failures> {
     let requests = calls.map(|calls| group_by_trace(calls).count() as f64);
     let failed = calls.map(|calls| {
         group_by_trace(calls).filter(|request| request.iter().any(Call::has_failed)).count() as f64
     });
     let exposures = if target == Target::Unanswered {
         // The calls that succeeded have a server span, and are in other rows.
-        scope.traces
+        basis.traces
     } else if calls.baseline.is_empty() {
         // An operation that is new has failed in none of the baseline's traces.
-        Sides { baseline: scope.traces.baseline, ..requests }
+        Sides { baseline: basis.traces.baseline, ..requests }
     } else {
         requests
     };
@@ -179,11 +179,11 @@ fn find_failures(target: Target, calls: &Calls<'_>, scope: Scope) -> Option<Fail
     let differs = |sizes: Sides<f64>| {
         let shares =
             [failed.baseline / sizes.baseline.max(1.0), failed.window / sizes.window.max(1.0)];
-        compare_shares(shares, [sizes.baseline, sizes.window]) >= scope.threshold
+        compare_shares(shares, [sizes.baseline, sizes.window]) >= basis.threshold
     };
     // A call that was rare, such as one behind a cache, can only be judged among all traces.
     let was_rare = requests.baseline < MIN_TRACES as f64 && failed.baseline == 0.0;
-    let is_significant = differs(exposures) || was_rare && differs(scope.traces);
+    let is_significant = differs(exposures) || was_rare && differs(basis.traces);
     if after < before + FAILURE_FLOOR || !is_significant {
         return None;
     }
@@ -195,7 +195,7 @@ fn find_failures(target: Target, calls: &Calls<'_>, scope: Scope) -> Option<Fail
 }
 
 /// Slower onward calls, more calls per request, or an operation that only one side has.
-fn find_other_change(calls: &Calls<'_>, scope: Scope) -> Option<Change> {
+fn find_other_change(calls: &Calls<'_>, basis: ComparisonBasis) -> Option<Change> {
     if Shift::find(calls, Measure::Callee).is_some_and(|shift| shift.is_confirmed()) {
         return Some(Change::OnwardCalls);
     }
@@ -206,10 +206,10 @@ fn find_other_change(calls: &Calls<'_>, scope: Scope) -> Option<Change> {
             && compare_ranks(&counts.window, &counts.baseline) >= MIN_Z;
         return if has_more { Some(Change::CallsPerRequest) } else { None };
     }
-    let Sides { baseline, window } = scope.traces;
+    let Sides { baseline, window } = basis.traces;
     let shares = [counts.baseline.len() as f64 / baseline, counts.window.len() as f64 / window];
     let change = if calls.baseline.is_empty() { Change::Appeared } else { Change::Vanished };
-    let is_significant = compare_shares(shares, [baseline, window]) >= scope.threshold;
+    let is_significant = compare_shares(shares, [baseline, window]) >= basis.threshold;
     if is_significant { Some(change) } else { None }
 }
 

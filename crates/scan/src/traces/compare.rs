@@ -8,7 +8,7 @@
 #[cfg(test)]
 mod tests;
 
-use super::assessment::{Assessment, Scope, group_by_trace};
+use super::assessment::{Assessment, ComparisonBasis, group_by_trace};
 use super::calls::{
     Call, Calls, Collected, Collector, MAX_DISTINCT_OPERATIONS, Measure, OperationKey, Sides,
     Target,
@@ -90,10 +90,10 @@ pub(super) fn compare(collector: Collector<'_>, evidence: Sides<EvidenceId>) -> 
     // The more operations are tested, the more of them differ by chance. Adding 2 ln n makes
     // chance about n times less likely to exceed the threshold.
     let threshold = SIGNIFICANT + 2.0 * (operations.len() as f64).ln();
-    let scope = Scope { traces: traces.map(|count| *count as f64), threshold };
+    let basis = ComparisonBasis { traces: traces.map(|count| *count as f64), threshold };
     let mut candidates = Vec::new();
     for (&key, calls) in &operations {
-        let mut assessment = Assessment::new(key.target, calls, scope);
+        let mut assessment = Assessment::new(key.target, calls, basis);
         if !has_enough_data {
             assessment = Assessment { ratio: assessment.ratio, ..Assessment::default() };
         }
@@ -125,11 +125,11 @@ pub(super) fn compare(collector: Collector<'_>, evidence: Sides<EvidenceId>) -> 
             row.subject = hosts.name_service(caller);
         }
         if has_enough_data {
-            row.callers = list_callers(key, calls, &operations, &hosts, scope);
+            row.callers = list_callers(key, calls, &operations, &hosts, basis);
             row.callers.truncate(MAX_CALLERS);
         }
         if has_enough_data && key.target == Target::Service && operation.slow_caller.is_none() {
-            row.outlier = find_outlier(calls, scope);
+            row.outlier = find_outlier(calls, basis);
         }
         operation.examples = pick_examples(calls, evidence);
         if rows.len() < MAX_EXPLAINED && operation.change.is_some() {

@@ -28,7 +28,7 @@ pub(super) struct Place<'a> {
 }
 
 /// The last span of an instance in the window.
-struct Sighting<'a> {
+struct LastSpan<'a> {
     at: Micros,
     version: &'a str,
     ip: Option<&'a str>,
@@ -38,7 +38,7 @@ struct Sighting<'a> {
 pub(super) struct Hosts<'a> {
     /// By an instance's name or IP address. `None` if several services run there.
     places: HashMap<&'a str, Option<Place<'a>>>,
-    in_window: BTreeMap<Place<'a>, Sighting<'a>>,
+    in_window: BTreeMap<Place<'a>, LastSpan<'a>>,
     /// The services whose names end with their namespace, and those names without it.
     short_names: HashMap<&'a str, &'a str>,
 }
@@ -59,7 +59,7 @@ impl<'a> Hosts<'a> {
         let is_latest = self.in_window.get(&place).is_none_or(|last| last.at < span.start);
         if side == Side::Window && is_latest {
             let version = span.find_attribute(&VERSION_KEYS).unwrap_or_default();
-            self.in_window.insert(place, Sighting { at: span.start, version, ip });
+            self.in_window.insert(place, LastSpan { at: span.start, version, ip });
         }
         Some(instance)
     }
@@ -92,7 +92,7 @@ impl<'a> Hosts<'a> {
 
     /// Those that recorded spans in the window.
     pub fn list_instances(&self) -> Vec<Instance> {
-        let describe = |(place, last): (&Place<'a>, &Sighting<'a>)| {
+        let describe = |(place, last): (&Place<'a>, &LastSpan<'a>)| {
             let mut instance = Instance::default();
             instance.service = self.name_service(place.service);
             place.instance.clone_into(&mut instance.name);

@@ -116,7 +116,7 @@ impl<'t, 'a> Outline<'t, 'a> {
         vec![SpanMark::new(interval, label, is_failure)]
     }
 
-    /// The longest stretch of a part.
+    /// The longest interval of a part.
     fn locate(&self, part: &Part<'_, '_>) -> Option<Interval> {
         let segments = self.explanation.path.iter();
         let own =

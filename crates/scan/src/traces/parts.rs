@@ -7,7 +7,7 @@
 //! For example, one of ten pods takes 999 ms instead of 9 ms. The geometric mean of the operation
 //! grows only 1.6 times, but that of the pod 100 times, so the pod differs.
 
-use super::assessment::{Assessment, Scope, Shift, group_by_trace};
+use super::assessment::{Assessment, ComparisonBasis, Shift, group_by_trace};
 use super::calls::{Call, Calls, Measure, OperationKey, Outcome, Sides, Target};
 use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
@@ -81,7 +81,7 @@ pub(super) fn list_callers<'a>(
     calls: &Calls<'a>,
     operations: &Operations<'a>,
     hosts: &Hosts<'_>,
-    scope: Scope,
+    basis: ComparisonBasis,
 ) -> Vec<Caller> {
     let groups = match key.target {
         Target::Pool => return Vec::new(),
@@ -100,9 +100,9 @@ pub(super) fn list_callers<'a>(
         service: hosts.name_service(caller),
         part: Part {
             timings: calls.map(|calls| summarize_calls(calls)),
-            assessment: Assessment::new(target, &calls, scope),
+            assessment: Assessment::new(target, &calls, basis),
         },
-        stop: if has_moved { None } else { find_stop(key, caller, &calls, operations, scope) },
+        stop: if has_moved { None } else { find_stop(key, caller, &calls, operations, basis) },
         new_call: match key.target {
             Target::Unanswered | Target::Topic => None,
             _ => find_new_call(caller, &calls, operations),
@@ -118,7 +118,7 @@ fn find_stop<'a>(
     caller: &'a str,
     calls: &Calls<'a>,
     operations: &Operations<'a>,
-    scope: Scope,
+    basis: ComparisonBasis,
 ) -> Option<Sides<Share>> {
     if calls.baseline.len() < MIN_TRACES {
         return None;
@@ -152,7 +152,7 @@ fn find_stop<'a>(
     let sizes = [baseline.total as f64, window.total as f64];
     let has_stopped = before >= MIN_STEADY_SHARE
         && after <= STOPPED_RATIO * before
-        && compare_shares([before, after], sizes) >= scope.threshold;
+        && compare_shares([before, after], sizes) >= basis.threshold;
     if has_stopped { Some(Sides { baseline, window }) } else { None }
 }
 
@@ -197,7 +197,7 @@ fn list_successful_traces(calls: &[Call<'_>]) -> impl Iterator<Item = usize> {
 }
 
 /// Tests only the slowest instance and the one that fails most, since no other can differ alone.
-pub(super) fn find_outlier(calls: &Calls<'_>, scope: Scope) -> Option<Outlier> {
+pub(super) fn find_outlier(calls: &Calls<'_>, basis: ComparisonBasis) -> Option<Outlier> {
     let mut instances = group(calls, |call| call.instance);
     instances.retain(|_, calls| count_requests(&calls.window) >= MIN_INSTANCE_REQUESTS);
     let find_worst = |read: fn(&Call<'_>) -> Option<f64>| {
@@ -209,14 +209,14 @@ pub(super) fn find_outlier(calls: &Calls<'_>, scope: Scope) -> Option<Outlier> {
     let slowest = find_worst(|call| call.total_ms().map(f64::ln_1p));
     let most_failing = find_worst(|call| Some(f64::from(call.has_failed())));
     let mut suspects = slowest.into_iter().chain(most_failing);
-    suspects.find_map(|(instance, own)| compare_with_peers(instance, own, calls, scope))
+    suspects.find_map(|(instance, own)| compare_with_peers(instance, own, calls, basis))
 }
 
 fn compare_with_peers<'a>(
     instance: &str,
     own: &Calls<'a>,
     all: &Calls<'a>,
-    scope: Scope,
+    basis: ComparisonBasis,
 ) -> Option<Outlier> {
     let is_peer = |call: &&Call<'_>| call.instance.is_some_and(|other| other != instance);
     let peers: Calls<'a> = all.map(|calls| calls.iter().filter(is_peer).copied().collect());
@@ -233,13 +233,13 @@ fn compare_with_peers<'a>(
     let peers = with_past(&peers);
     let side_by_side = Sides { baseline: peers.window.clone(), window: own.window.clone() };
     // This second test only confirms the first, so it needs no correction for multiple comparisons.
-    let confirming = Scope { threshold: SIGNIFICANT, ..scope };
+    let confirming = ComparisonBasis { threshold: SIGNIFICANT, ..basis };
     let is_slower = |calls: &Calls<'_>, measure: Measure| {
         Shift::find(calls, measure).is_some_and(|shift| shift.is_confirmed())
     };
     let fails_more =
         |calls: &Calls<'_>| Assessment::new(Target::Service, calls, confirming).failures.is_some();
-    let mut assessment = Assessment::new(Target::Service, &own, scope);
+    let mut assessment = Assessment::new(Target::Service, &own, basis);
     assessment.slowdown = assessment.slowdown.filter(|shift| {
         shift.is_confirmed()
             && is_slower(&side_by_side, shift.measure)

@@ -87,7 +87,7 @@ impl SqliteConnections {
 
     pub(super) async fn execute_unsynced(&self, query: SqliteQuery) -> sqlx::Result<u64> {
         // Queues behind this process's other writes instead of polling for the database lock.
-        let _turn = self.acquire_writer().await?;
+        let _guard = self.acquire_writer().await?;
         Lease::acquire(slice::from_ref(&self.unsynced_writer)).await?.execute(query).await
     }
 

@@ -25,15 +25,15 @@ pub(super) fn find_last_evaluation(secs: i64) -> i64 {
 }
 
 /// The webhook names its groups by digests, so no real notification can belong to this one.
-pub(super) fn list_incident_labels(course: &Drill) -> BTreeMap<String, String> {
+pub(super) fn list_incident_labels(scenario: &Drill) -> BTreeMap<String, String> {
     let mut labels = list_labels();
-    labels.insert(WEBHOOK_LABEL.to_owned(), format!("drill-{}", course.paged_at));
+    labels.insert(WEBHOOK_LABEL.to_owned(), format!("drill-{}", scenario.paged_at));
     labels
 }
 
 /// When the alert ended, if that has happened and the incident can still be told.
-pub(super) fn find_untold_end(state: &State, course: &Drill, now: Micros) -> Option<Micros> {
-    let first_healthy = find_last_evaluation(course.find_recovery()? + EVALUATION_SECS - 1);
+pub(super) fn find_untold_end(state: &State, scenario: &Drill, now: Micros) -> Option<Micros> {
+    let first_healthy = find_last_evaluation(scenario.find_recovery()? + EVALUATION_SECS - 1);
     let is_open = state.incident.as_ref()?.closed.is_none();
     let alerts = state.list_reported_alerts();
     let is_firing = alerts.iter().any(|alert| alert.fingerprint == FINGERPRINT && alert.is_firing);
@@ -44,10 +44,10 @@ pub(super) fn find_untold_end(state: &State, course: &Drill, now: Micros) -> Opt
 pub(super) async fn notify(
     incident: &Incident<'_>,
     sender: &Session,
-    course: &Drill,
+    scenario: &Drill,
     ended_at: Option<Micros>,
 ) -> Result<(), ApiError> {
-    let payload = write_notification(course, ended_at).to_string();
+    let payload = write_notification(scenario, ended_at).to_string();
     match incident.engine.record_notification(sender, &incident.slug, payload).await {
         Ok(_) => Ok(()),
         Err(UploadError::Api(error)) => Err(error),
@@ -58,9 +58,9 @@ pub(super) async fn notify(
 pub(super) async fn start_first_look(
     incident: &Incident<'_>,
     sender: &Session,
-    course: &Drill,
+    scenario: &Drill,
 ) -> Result<(), ApiError> {
-    let payload = write_notification(course, None).to_string();
+    let payload = write_notification(scenario, None).to_string();
     incident.engine.start_from_alert(sender, &incident.slug, payload, true).await
 }
 
@@ -70,7 +70,7 @@ fn list_labels() -> BTreeMap<String, String> {
 }
 
 /// The cluster's port changes with each start, so annotations name the rule instead of a URL.
-fn write_notification(course: &Drill, ended_at: Option<Micros>) -> Value {
+fn write_notification(scenario: &Drill, ended_at: Option<Micros>) -> Value {
     let status = if ended_at.is_some() { "resolved" } else { "firing" };
     let origin = [("expression", ALERT_RULE.expression), ("expression_source", DRILL_METRICS)];
     let annotations: BTreeMap<_, _> =
@@ -85,7 +85,7 @@ fn write_notification(course: &Drill, ended_at: Option<Micros>) -> Value {
             "status": status,
             "labels": list_labels(),
             "annotations": annotations,
-            "startsAt": Micros::from_secs(course.paged_at).rfc3339(),
+            "startsAt": Micros::from_secs(scenario.paged_at).rfc3339(),
             "endsAt": ended_at.map_or_else(|| NO_END.to_owned(), |end| end.rfc3339()),
             "fingerprint": FINGERPRINT,
         }],

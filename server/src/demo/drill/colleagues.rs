@@ -31,17 +31,17 @@ const LOOKBACK: &str = "-15m";
 /// A query takes milliseconds, so only an overloaded machine comes near this.
 const MAX_QUERY_WAIT: Duration = Duration::from_secs(60);
 
-pub(super) async fn investigate(incident: &Incident<'_>, course: &Drill) -> Result<(), ApiError> {
-    report_drain(&Colleague::join(incident, OPS_ON_CALL).await?, course).await?;
+pub(super) async fn investigate(incident: &Incident<'_>, scenario: &Drill) -> Result<(), ApiError> {
+    report_drain(&Colleague::join(incident, OPS_ON_CALL).await?, scenario).await?;
     blame_release(&Colleague::join(incident, DEVELOPER).await?).await?;
     find_slow_broker(&Colleague::join(incident, KAFKA_ON_CALL).await?).await
 }
 
 /// Leaves the stream free for whoever queries it first, so that an engineer who joins has one.
-async fn report_drain(ops: &Colleague<'_>, course: &Drill) -> Result<(), ApiError> {
+async fn report_drain(ops: &Colleague<'_>, scenario: &Drill) -> Result<(), ApiError> {
     let lines = ops.query(BROKER_LOGS, "lucene", "message:shutdown").await?;
     let text = format!("Drained {DRAINED_NODE} for a kernel update");
-    ops.note_change(course.drained_at(), text, lines).await?;
+    ops.note_change(scenario.drained_at(), text, lines).await?;
     ops.hand_over(BROKER_LOGS, None).await
 }
 

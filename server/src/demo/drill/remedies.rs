@@ -73,9 +73,9 @@ pub(super) async fn propose(
     Ok(remedies)
 }
 
-/// The course of the drill by its record. An action that was reworded, given another time or
+/// The scenario of the drill by its record. An action that was reworded, given another time or
 /// retracted has still been done.
-pub(super) fn read_course(state: &State) -> Option<Drill> {
+pub(super) fn read_scenario(state: &State) -> Option<Drill> {
     let record = state.find_current_drill()?;
     let actions = record.remedies.iter().filter_map(|(id, key)| {
         let remedy = PROPOSALS.iter().find(|proposal| proposal.key == key)?.remedy;

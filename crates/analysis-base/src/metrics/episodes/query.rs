@@ -4,7 +4,7 @@ use super::advance::advance;
 use super::comparison::Comparison;
 use super::proof::Proof;
 use super::ranges::write_quick_condition;
-use super::scope::{Scope, write_names, write_selector};
+use super::scope::{WorkloadSelector, write_names, write_selector};
 use super::steps::Reading;
 use crate::metrics::recovery::write_request_rate;
 use evidence::query::promql::{check_structure, parse, selectors};
@@ -35,7 +35,7 @@ const MAX_FINE_SECS: i64 = 4 * 3_600;
 const MAX_GAP_SECS: i64 = 14 * 86_400;
 /// After each failure, a reading asks for this many times less, in case it was too much for the source.
 const SHORTENING: i64 = 4;
-/// It asks for no less new time than this, and skips a stretch that fails for good in such pieces.
+/// It asks for no less new time than this, and skips an interval that fails for good in such pieces.
 const PIECE_SECS: i64 = 600;
 /// This many failures shorten the longest window to one piece.
 const MAX_SHORTENINGS: u32 = 4;
@@ -185,7 +185,7 @@ impl Batch {
         Self { members: Vec::new(), terms: Vec::new(), window, step_secs, is_catching_up, now }
     }
 
-    /// After this batch has failed, the same one with a later window. A query can fail on one stretch of
+    /// After this batch has failed, the same one with a later window. A query can fail on one interval of
     /// data for good, and each further failure skips more. `None` while a shorter window may yet do.
     pub fn skip_unreadable(&self) -> Option<Self> {
         let first = self.members.first()?;
@@ -333,9 +333,11 @@ fn list_parts(
     has_level: bool,
 ) -> Vec<(Part, String)> {
     // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
-    let names = write_names(Scope::of_names(&rule.labels, &query.own_labels).list_names());
+    let names =
+        write_names(WorkloadSelector::of_names(&rule.labels, &query.own_labels).list_names());
     let count = |condition: &str| format!("count by ({names}) ({condition})");
-    let of_alerts = Scope::of_alerts(&rule.labels, &query.own_labels).list_lenient_matchers();
+    let of_alerts =
+        WorkloadSelector::of_alerts(&rule.labels, &query.own_labels).list_lenient_matchers();
     // The parser's own spelling lets `estimate_timestamps` find the selector.
     let alerts = parse(&write_selector("ALERTS", &of_alerts));
     let mut parts = vec![(Part::Held, count(&query.condition))];

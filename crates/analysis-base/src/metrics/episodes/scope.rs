@@ -30,7 +30,7 @@ pub fn add_labels(known: &mut LabelValues, labels: &[(String, String)]) -> bool 
         known.extend(labels.iter().map(|(name, value)| (name.clone(), [value.clone()].into())));
         return true;
     }
-    let before = Scope::new(known).list_patterns();
+    let before = WorkloadSelector::new(known).list_patterns();
     for (name, values) in known.iter_mut().filter(|(_, values)| !values.is_empty()) {
         let own = labels.iter().find(|(other, _)| other == name);
         let value = own.map_or("", |(_, value)| value);
@@ -42,13 +42,15 @@ pub fn add_labels(known: &mut LabelValues, labels: &[(String, String)]) -> bool 
             values.clear();
         }
     }
-    Scope::new(known).list_patterns() != before
+    WorkloadSelector::new(known).list_patterns() != before
 }
 
 /// Whether the rule's labels select other series than they did `before`, by its own query.
 pub fn widens_rule(rule: &AlertRule, before: &LabelValues) -> bool {
     let Some(query) = &rule.query else { return false };
-    let list = |labels: &LabelValues| Scope::of_names(labels, &query.own_labels).list_patterns();
+    let list = |labels: &LabelValues| {
+        WorkloadSelector::of_names(labels, &query.own_labels).list_patterns()
+    };
     list(&rule.labels) != list(before)
 }
 
@@ -84,9 +86,9 @@ fn remove_port(address: &str) -> &str {
 }
 
 /// The labels that select a workload.
-pub(super) struct Scope(LabelValues);
+pub(super) struct WorkloadSelector(LabelValues);
 
-impl Scope {
+impl WorkloadSelector {
     pub fn new(labels: &LabelValues) -> Self {
         let has_pod = labels.keys().any(|name| LabelRole::Pod.includes(name));
         let is_on_own_node = list_pods(labels).next().is_some()

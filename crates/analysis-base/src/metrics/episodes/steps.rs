@@ -1,7 +1,7 @@
 //! Reads what the result of a batch shows of one rule at each step. Times are in seconds.
 
 use super::query::{Member, Part, UNDATED};
-use super::scope::Scope;
+use super::scope::WorkloadSelector;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use evidence::values::statistics::{median, percentile};
@@ -125,7 +125,7 @@ impl Reading {
         window: Window,
         step_secs: i64,
     ) -> Self {
-        let scope = Scope::of_names(&member.rule.labels, &query.own_labels);
+        let scope = WorkloadSelector::of_names(&member.rule.labels, &query.own_labels);
         let select = |part: Part| result.iter().filter(move |series| part.is_of(position, series));
         let read = |part| collect(select(part).filter(|series| scope.allows(&series.labels)));
         let read_state = |state: &str| {

@@ -10,7 +10,9 @@ use super::ranges::{
     find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
     write_quick_condition,
 };
-use super::scope::{Scope, exclude_values, is_exporter_label, write_names, write_selector};
+use super::scope::{
+    WorkloadSelector, exclude_values, is_exporter_label, write_names, write_selector,
+};
 use super::symptom;
 use crate::metrics::recovery::{
     choose_live_sibling, fill_absent_errors, is_error_rate, list_error_inputs,
@@ -58,7 +60,7 @@ impl RuleMetric {
             let text = condition.to_owned();
             return Some(Self { text, threshold: None, recovery: None, includes_siblings: false });
         };
-        let (comparison, scope) = (remove_guards(&condition), Scope::new(labels));
+        let (comparison, scope) = (remove_guards(&condition), WorkloadSelector::new(labels));
         let test = find_shortest_window(&comparison).unwrap_or(&comparison);
         let mut measured = find_charted_metric(&comparison)?;
         let mut threshold = find_mildest_threshold(&comparison);
@@ -140,7 +142,7 @@ impl Survey {
 
     /// Makes the first test the one that, by the result of that query, did not hold `earlier`.
     pub fn put_symptom_first(&mut self, earlier: &[Series]) {
-        symptom::put_first(&mut self.condition, earlier, &Scope::new(&self.labels));
+        symptom::put_first(&mut self.condition, earlier, &WorkloadSelector::new(&self.labels));
     }
 
     /// An instant query, for the time at which the rule fired.
@@ -175,7 +177,7 @@ impl Survey {
             self.may_separate_by(name) && is_place && has_own && is_mixed
         });
         self.places.extend(places.keys().cloned());
-        let matchers = Scope::new(&places).list_lenient_matchers();
+        let matchers = WorkloadSelector::new(&places).list_lenient_matchers();
         edit_selectors(&mut self.condition, &|selector| {
             selector.matchers.matchers.extend(matchers.iter().cloned());
         });
@@ -185,7 +187,7 @@ impl Survey {
     /// `None` if the source had no series for the rule, which then follows its notifications.
     pub fn conclude(&self, result: &[Series]) -> Option<RuleQuery> {
         let own_labels = self.find_own_labels(result)?;
-        let scope = Scope::of_names(&self.labels, &own_labels);
+        let scope = WorkloadSelector::of_names(&self.labels, &own_labels);
         let mut condition = self.condition.clone();
         for matcher in scope.list_matchers() {
             narrow(&mut condition, &matcher);
@@ -332,7 +334,9 @@ fn write_targets(scraped: &[&Series], places: &BTreeSet<String>) -> Option<Strin
     // An exporter may write a label such as `site` itself, and `up` then lacks it.
     let (usual, unusual): (LabelValues, LabelValues) =
         labels.into_iter().partition(|(name, _)| names_target(name) || is_usual_place_label(name));
-    let matchers =
-        [Scope::new(&usual).list_matchers(), Scope::new(&unusual).list_lenient_matchers()];
+    let matchers = [
+        WorkloadSelector::new(&usual).list_matchers(),
+        WorkloadSelector::new(&unusual).list_lenient_matchers(),
+    ];
     Some(write_selector("up", &matchers.concat()))
 }

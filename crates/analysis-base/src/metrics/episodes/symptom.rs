@@ -6,7 +6,7 @@
 use super::comparison::is_test;
 use super::query::{Part, tag};
 use super::ranges::find_shortest_window;
-use super::scope::Scope;
+use super::scope::WorkloadSelector;
 use evidence::query::promql::{find_wrapped, selectors};
 use evidence::reading::Series;
 use promql_parser::parser::Expr;
@@ -30,7 +30,7 @@ pub(super) fn write_query(condition: &Expr, names: &str) -> Option<String> {
 }
 
 /// `result` answers [`write_query`].
-pub(super) fn put_first(condition: &mut Expr, result: &[Series], scope: &Scope) {
+pub(super) fn put_first(condition: &mut Expr, result: &[Series], scope: &WorkloadSelector) {
     let tests = list_tests(condition);
     let count_holds = |test: &Expr| {
         let position = tests.iter().position(|known| known == test).unwrap_or(tests.len());

@@ -54,11 +54,11 @@ pub(super) struct Line {
 }
 
 #[derive(Clone)]
-pub struct Course {
+pub struct MetricHistory {
     pub(super) lines: Vec<Line>,
     /// The worst value of the metric as it is written, at each time.
     chart: Values,
-    /// The series behind that chart. Copies of the course share them.
+    /// The series behind that chart. Copies of the history share them.
     pub(super) written: Arc<[(Labels, Values)]>,
     /// The times at which the alert fired.
     firing: Values,
@@ -82,7 +82,7 @@ pub struct Course {
     pub(super) end: i64,
 }
 
-impl Course {
+impl MetricHistory {
     /// `better` is the direction in which the metric recovers.
     pub fn read(plan: &Plan, results: Results<'_>, better: Direction) -> Self {
         let sign = if better == Direction::Down { 1.0 } else { -1.0 };
@@ -178,7 +178,7 @@ impl Course {
         Some(firing)
     }
 
-    /// The level of the worst series since `start`. `None` if the course does not reach back that far.
+    /// The level of the worst series since `start`. `None` if the history does not reach back that far.
     pub fn measure_since(&self, start: Micros) -> Option<f64> {
         let samples = self.list_samples(&Line::join(&self.lines));
         let since = select(&samples, start.secs(), self.end);

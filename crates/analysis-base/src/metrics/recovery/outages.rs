@@ -6,7 +6,7 @@
 //! An outage begins where the level passes the alert's threshold, or else half of the way from normal
 //! to its worst. It ends where the level is near normal for long enough, while the traffic goes on.
 
-use super::lines::{Course, Line, Sample};
+use super::lines::{Line, MetricHistory, Sample};
 use super::trend::{list_levels, measure_level, select};
 use api::alerts::Outage;
 use evidence::reading::onset::measure_noise;
@@ -39,7 +39,7 @@ pub struct Reference {
     pub threshold: Option<f64>,
 }
 
-/// How the metric stands at the end of its course.
+/// How the metric stands at the end of its history.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Condition {
@@ -79,13 +79,13 @@ pub(super) struct Span {
 
 /// A line, and what is needed to judge it.
 pub(super) struct Subject<'a> {
-    pub course: &'a Course,
+    pub history: &'a MetricHistory,
     pub line: &'a Line,
     pub samples: Vec<Sample>,
     pub reference: Reference,
 }
 
-impl Course {
+impl MetricHistory {
     /// Describes the worst series at each time, as an alert on any of them does.
     pub fn find_condition(&self, reference: Reference) -> Condition {
         let line = Line::join(&self.lines);
@@ -125,18 +125,18 @@ pub(super) struct Baseline {
 }
 
 impl<'a> Subject<'a> {
-    pub fn new(course: &'a Course, line: &'a Line, reference: Reference) -> Self {
-        Self { course, line, samples: course.list_samples(line), reference }
+    pub fn new(history: &'a MetricHistory, line: &'a Line, reference: Reference) -> Self {
+        Self { history, line, samples: history.list_samples(line), reference }
     }
 
     fn find_threshold(&self) -> Option<f64> {
-        self.reference.threshold.map(|threshold| threshold * self.course.sign)
+        self.reference.threshold.map(|threshold| threshold * self.history.sign)
     }
 
     /// The level before the onset, without any earlier outage that passed the threshold.
     pub fn find_baseline(&self) -> Option<Baseline> {
         let before = select(&self.samples, i64::MIN, self.reference.onset?.secs());
-        let mut levels = list_levels(before, self.course.hold_secs);
+        let mut levels = list_levels(before, self.history.hold_secs);
         levels.retain(|level| self.find_threshold().is_none_or(|threshold| *level <= threshold));
         let level = median(&mut levels)?;
         Some(Baseline { level, noise: measure_noise(levels.into_iter(), level)? })
@@ -149,10 +149,10 @@ impl<'a> Subject<'a> {
     /// Without a baseline, errors are normally absent, and a value that is only ever 0 or 1 says
     /// whether something works.
     fn assume_baseline(&self) -> Option<Baseline> {
-        let should_fall = self.course.sign > 0.0;
+        let should_fall = self.history.sign > 0.0;
         let is_switch = self.is_switch();
         let level = match (should_fall, is_switch) {
-            (true, _) if is_switch || self.course.form.is_filled => 0.0,
+            (true, _) if is_switch || self.history.form.is_filled => 0.0,
             (false, true) => -1.0,
             _ => return None,
         };
@@ -161,9 +161,9 @@ impl<'a> Subject<'a> {
 
     /// `None` unless the line is known to have failed between the two times.
     pub fn find_scale(&self, start: i64, end: i64) -> Option<Scale> {
-        let levels = list_levels(select(&self.samples, start, end), self.course.hold_secs);
-        // An outage that has only just begun has not yet filled a stretch.
-        let latest = select(&self.samples, start.max(end - self.course.hold_secs), end);
+        let levels = list_levels(select(&self.samples, start, end), self.history.hold_secs);
+        // An outage that has only just begun has not yet filled an interval.
+        let latest = select(&self.samples, start.max(end - self.history.hold_secs), end);
         let newest = latest.last_chunk::<2>().and_then(|two| measure_level(two));
         let worst = levels.into_iter().chain(newest).reduce(f64::max)?;
         let threshold = self.find_threshold().filter(|threshold| worst > *threshold);
@@ -213,10 +213,11 @@ impl<'a> Subject<'a> {
         let samples = select(&self.samples, from, i64::MAX);
         let is_failing = |sample: &Sample| sample.value > scale.edge;
         let begins = |sample: &Sample| {
-            let stretch = select(samples, sample.secs - 1, sample.secs - 1 + self.course.hold_secs);
+            let interval =
+                select(samples, sample.secs - 1, sample.secs - 1 + self.history.hold_secs);
             is_failing(sample)
-                && stretch.iter().filter(|sample| is_failing(sample)).count() > 1
-                && measure_level(stretch).is_some_and(|level| level > scale.alarm)
+                && interval.iter().filter(|sample| is_failing(sample)).count() > 1
+                && measure_level(interval).is_some_and(|level| level > scale.alarm)
         };
         let inside = samples.iter().position(begins)?;
         Some(self.date_failure(scale, samples.get(..=inside)?)?.max(from))
@@ -225,10 +226,10 @@ impl<'a> Subject<'a> {
     /// The time just before the failing samples with which `samples` end.
     fn date_failure(&self, scale: Scale, samples: &[Sample]) -> Option<i64> {
         let failing = samples.iter().rev().take_while(|sample| sample.value > scale.edge);
-        let last_healthy = failing.last()?.secs - self.course.step_secs;
+        let last_healthy = failing.last()?.secs - self.history.step_secs;
         // A new series has a rate only from its second sample, and its first already had failures.
         let is_new = self.line.absent.contains(&last_healthy);
-        Some(last_healthy - if is_new { self.course.interval_secs } else { 0 })
+        Some(last_healthy - if is_new { self.history.interval_secs } else { 0 })
     }
 
     /// Follows an outage to its end, if the samples show one.
@@ -238,13 +239,13 @@ impl<'a> Subject<'a> {
         let runs = samples.chunk_by(|one, next| is_failing(one) == is_failing(next));
         for calm in runs.skip(1).filter(|run| !run.iter().any(is_failing)) {
             let hold_secs = self.choose_hold(lull_secs);
-            let mut starts = calm.iter().map(|sample| sample.secs - self.course.step_secs);
+            let mut starts = calm.iter().map(|sample| sample.secs - self.history.step_secs);
             let ended = starts.find(|start| self.has_recovered(scale, began, *start, hold_secs));
             if ended.is_some() {
                 return Span { began, ended, lull_secs };
             }
             if calm.last().map(|sample| sample.secs) < samples.last().map(|sample| sample.secs) {
-                lull_secs = lull_secs.max(self.course.measure_secs(calm.len()));
+                lull_secs = lull_secs.max(self.history.measure_secs(calm.len()));
             }
         }
         Span { began, ended: None, lull_secs }
@@ -252,17 +253,17 @@ impl<'a> Subject<'a> {
 
     /// How long the line must be healthy for an outage with such a lull to end.
     pub fn choose_hold(&self, lull_secs: i64) -> i64 {
-        self.course.hold_secs.max((2 * lull_secs).min(MAX_HOLD_SECS))
+        self.history.hold_secs.max((2 * lull_secs).min(MAX_HOLD_SECS))
     }
 
     fn has_recovered(&self, scale: Scale, began: i64, start: i64, hold_secs: i64) -> bool {
-        let step_secs = self.course.step_secs;
+        let step_secs = self.history.step_secs;
         let end = start + hold_secs / step_secs * step_secs;
-        let stretch = select(&self.samples, start, end);
+        let interval = select(&self.samples, start, end);
         let is_covered = self.samples.last().is_some_and(|last| last.secs >= end)
-            && 2 * self.course.measure_secs(stretch.len()) > hold_secs;
+            && 2 * self.history.measure_secs(interval.len()) > hold_secs;
         is_covered
-            && measure_level(stretch).is_some_and(|level| level <= scale.healthy)
+            && measure_level(interval).is_some_and(|level| level <= scale.healthy)
             && self.has_traffic(began, start, end)
     }
 
@@ -270,10 +271,12 @@ impl<'a> Subject<'a> {
     /// double it by retries, so the reference is the lower of two rates: before the outage, and at
     /// its start.
     pub fn has_traffic(&self, outage_began: i64, start: i64, end: i64) -> bool {
-        let Some(traffic) = self.course.measure_traffic(self.line, start, end) else { return true };
+        let Some(traffic) = self.history.measure_traffic(self.line, start, end) else {
+            return true;
+        };
         let before = self.line.find_usual_traffic(outage_began);
-        let first_hold = (outage_began + self.course.hold_secs).min(start);
-        let during = self.course.measure_traffic(self.line, outage_began, first_hold);
+        let first_hold = (outage_began + self.history.hold_secs).min(start);
+        let during = self.history.measure_traffic(self.line, outage_began, first_hold);
         let usual = before.into_iter().chain(during).reduce(f64::min).unwrap_or(0.0);
         traffic > MIN_TRAFFIC_SHARE * usual
     }

@@ -1,4 +1,4 @@
-//! Writes the two queries from which the course of a metric is read.
+//! Writes the two queries from which the history of a metric is read.
 
 use evidence::query::promql::{measure_lookback, parse, quote, selectors};
 use evidence::query::zero_fill::{add_zero_fill, strip_zero_fill};

@@ -1,4 +1,4 @@
-//! The level, the noise and the slope of a stretch of samples.
+//! The level, the noise and the slope of an interval of samples.
 
 use super::lines::Sample;
 
@@ -24,7 +24,7 @@ pub(super) fn measure_level(samples: &[Sample]) -> Option<f64> {
     Some(first + excess / weight)
 }
 
-/// The level of each stretch of `length_secs` that the samples cover, or else that of them all.
+/// The level of each interval of `length_secs` that the samples cover, or else that of them all.
 pub(super) fn list_levels(samples: &[Sample], length_secs: i64) -> Vec<f64> {
     let first = samples.first().map_or(0, |sample| sample.secs);
     let ends = samples.iter().map(|sample| sample.secs).filter(|end| *end >= first + length_secs);

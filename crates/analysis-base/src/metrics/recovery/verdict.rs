@@ -15,7 +15,7 @@
 //! Of several lines, the least reassuring one decides. Those that end or begin near the action, as the
 //! series of replaced pods do, are joined first.
 
-use super::lines::{Course, Line, Sample};
+use super::lines::{Line, MetricHistory, Sample};
 use super::outages::{Reference, Scale, Span, Subject};
 use super::trend::{
     find_largest_fall, find_slope, find_usual_dip, list_levels, measure_jitter, measure_level,
@@ -26,7 +26,7 @@ use evidence::values::statistics::percentile;
 use ledger::rules::assessment::{Assessment, Judgement, Level};
 use ledger::rules::episodes::{Episode, Lane, RuleFindings, Symptom};
 
-/// The course before an action covers this many periods of `hold_secs`, or about five minutes.
+/// The history before an action covers this many periods of `hold_secs`, or about five minutes.
 const EARLIER_HOLDS: i64 = 5;
 /// The latest level covers this many periods of `hold_secs`. A negative verdict waits that long
 /// too, because a rollout takes time. A shorter recovery counts as brief.
@@ -85,7 +85,7 @@ struct Case<'a> {
     end: i64,
 }
 
-impl Course {
+impl MetricHistory {
     /// Fills in `blank`, whose window before the action ends at the action. With `may_be_earlier`,
     /// the action may have happened before its recorded time.
     pub fn assess(
@@ -123,9 +123,9 @@ impl Course {
     ) -> Assessment {
         let (done, end) = (blank.window_before.end, blank.window_after.end);
         let ongoing = lane.find_episode_at(done).copied().unwrap_or_default();
-        let mut course = self.join_for_rule(&ongoing);
-        course.lag_secs = lane.lag_secs.min(blank.planned_secs / 2);
-        let Some(line) = course.lines.first() else { return blank.clone() };
+        let mut history = self.join_for_rule(&ongoing);
+        history.lag_secs = lane.lag_secs.min(blank.planned_secs / 2);
+        let Some(line) = history.lines.first() else { return blank.clone() };
         let to_span = |episode: &Episode| Span {
             began: episode.began.secs(),
             ended: episode
@@ -136,7 +136,7 @@ impl Course {
             lull_secs: episode.pause_secs.max(self.interval_secs + self.step_secs),
         };
         let spans = lane.episodes.iter().filter(|episode| episode.began < end).map(to_span);
-        let subject = Subject::new(&course, line, reference);
+        let subject = Subject::new(&history, line, reference);
         let case = Case::new(subject, Some(spans.collect()), blank, may_be_earlier);
         let mut assessment = case.judge(blank).assessment;
         // The range of a new pod starts empty, which looks like fewer bursts until it has filled.
@@ -149,14 +149,14 @@ impl Course {
         }
         // A fault that goes on often dips for a minute, which must not become the last word.
         if assessment.judgement == Judgement::StillFailing
-            && blank.planned_secs < SETTLED_HOLDS * course.hold_secs
+            && blank.planned_secs < SETTLED_HOLDS * history.hold_secs
         {
             assessment.judgement = Judgement::TooEarly;
         }
         if ongoing.is_intermittent() {
             assessment.scaled_secs = None;
         }
-        // For a rule that was not read, the course has the only baseline.
+        // For a rule that was not read, the history has the only baseline.
         if lane.as_of.is_some() {
             assessment.normal = lane.normal;
         }
@@ -217,7 +217,7 @@ impl<'a> Case<'a> {
         let outage = spans.iter().rfind(|span| span.began < done).copied();
         let next_outage = spans.iter().find(|span| span.began >= done).copied();
         // A recovery that had not yet held when the action was recorded may well be its effect.
-        let just_before = done - subject.course.hold_secs..done;
+        let just_before = done - subject.history.hold_secs..done;
         let ended = outage.and_then(|outage| outage.ended);
         let done =
             ended.filter(|ended| may_be_earlier && just_before.contains(ended)).unwrap_or(done);
@@ -225,8 +225,8 @@ impl<'a> Case<'a> {
         Self { subject, scale, outage, next_outage, before_start, done, start, end }
     }
 
-    fn course(&self) -> &'a Course {
-        self.subject.course
+    fn history(&self) -> &'a MetricHistory {
+        self.subject.history
     }
 
     fn select(&self, start: i64, end: i64) -> &[Sample] {
@@ -237,37 +237,37 @@ impl<'a> Case<'a> {
     fn list_earlier(&self, holds: i64) -> &[Sample] {
         // An outage can take its series with it, as a restart does until the first success.
         let last = self.select(i64::MIN, self.done).last().filter(|_| self.outage.is_some());
-        let start = last.map_or(self.done, |last| last.secs) - holds * self.course().hold_secs;
+        let start = last.map_or(self.done, |last| last.secs) - holds * self.history().hold_secs;
         let began = self.outage.filter(|outage| outage.ended.is_none_or(|ended| ended > start));
         self.select(began.map_or(start, |outage| outage.began.max(start)), self.done)
     }
 
     fn to_level(&self, samples: &[Sample]) -> Option<Level> {
-        let start = Micros::from_secs(samples.first()?.secs - self.course().step_secs);
+        let start = Micros::from_secs(samples.first()?.secs - self.history().step_secs);
         let window = Window { start, end: Micros::from_secs(samples.last()?.secs) };
         let mean = measure_level(samples)?;
         // A mean would give a state such as `up` a value that it never had.
-        let is_state = self.subject.is_switch() && !self.course().form.is_per_request;
+        let is_state = self.subject.is_switch() && !self.history().form.is_per_request;
         Some(Level {
-            value: self.course().restore(if is_state { mean.round() } else { mean }),
+            value: self.history().restore(if is_state { mean.round() } else { mean }),
             window,
         })
     }
 
     fn judge(&self, blank: &Assessment) -> Judged {
-        let course = self.course();
+        let history = self.history();
         let mut assessment = blank.clone();
         assessment.series.clone_from(&self.subject.line.name);
         assessment.scaled_secs =
-            (course.form.is_increase && course.lag_secs == 0).then_some(course.lookback_secs);
+            (history.form.is_increase && history.lag_secs == 0).then_some(history.lookback_secs);
         assessment.threshold = self.subject.reference.threshold;
-        assessment.normal = self.subject.find_baseline().map(|found| course.restore(found.level));
+        assessment.normal = self.subject.find_baseline().map(|found| history.restore(found.level));
         assessment.before = self.to_level(self.list_earlier(1));
         let last = self.subject.samples.last().map_or(self.done, |sample| sample.secs);
-        let last_scrape = course.data_end.unwrap_or(last);
+        let last_scrape = history.data_end.unwrap_or(last);
         // A line without traffic has no values, although its source goes on.
         let data_end = if self.has_lost_traffic() { last_scrape } else { last.min(last_scrape) };
-        let has_ended = data_end + course.patience_secs < self.end;
+        let has_ended = data_end + history.patience_secs < self.end;
         assessment.data_ended_at = has_ended.then(|| Micros::from_secs(data_end));
 
         // A line that had recovered before the action, and fails after it, is judged by its levels.
@@ -277,7 +277,7 @@ impl<'a> Case<'a> {
             Some((outage, ended)) => self.describe_recovery(outage, ended, &mut assessment),
             _ => {
                 let latest =
-                    self.select(self.start.max(last - SETTLED_HOLDS * course.hold_secs), last);
+                    self.select(self.start.max(last - SETTLED_HOLDS * history.hold_secs), last);
                 let latest = self.drop_stale_failures(latest);
                 assessment.judgement = self.judge_levels(latest, has_ended, blank.is_early());
                 // The first values after an action may still cover the time before it.
@@ -292,7 +292,7 @@ impl<'a> Case<'a> {
     /// Until the next scrape, a value describes the time before the action. If no later one fails, such
     /// values are no part of the level after it.
     fn drop_stale_failures<'s>(&self, samples: &'s [Sample]) -> &'s [Sample] {
-        let fresh = select(samples, self.done + self.course().interval_secs, self.end);
+        let fresh = select(samples, self.done + self.history().interval_secs, self.end);
         if self.are_healthy(fresh) { fresh } else { samples }
     }
 
@@ -303,41 +303,41 @@ impl<'a> Case<'a> {
 
     /// Whether an outage ended before the action. Its end is known only to within a step.
     fn was_over(&self, ended: i64) -> bool {
-        ended + self.course().step_secs < self.done
+        ended + self.history().step_secs < self.done
     }
 
     fn describe_recovery(&self, outage: Span, ended: i64, assessment: &mut Assessment) {
-        let course = self.course();
+        let history = self.history();
         let until = self.next_outage.map_or(self.end, |next| next.began);
         // A relapse shows only at the next scrape, so the time just before it is not known as healthy.
-        let unknown_secs = self.next_outage.map_or(0, |_| course.interval_secs);
-        let healthy = self.select(ended, (until - unknown_secs).max(ended + course.step_secs));
+        let unknown_secs = self.next_outage.map_or(0, |_| history.interval_secs);
+        let healthy = self.select(ended, (until - unknown_secs).max(ended + history.step_secs));
         assessment.after = self.to_level(healthy);
         assessment.failed_again_at = self.next_outage.map(|next| Micros::from_secs(next.began));
-        if let Some(last) = healthy.last().filter(|_| course.form.counts_requests) {
-            let traffic = course.measure_traffic(self.subject.line, ended, last.secs);
+        if let Some(last) = healthy.last().filter(|_| history.form.counts_requests) {
+            let traffic = history.measure_traffic(self.subject.line, ended, last.secs);
             assessment.requests = traffic.map(|rate| (rate * (last.secs - ended) as f64).round());
         }
         let was_over = self.was_over(ended);
-        let recovered = if was_over { ended } else { (ended - course.lag_secs).max(self.done) };
+        let recovered = if was_over { ended } else { (ended - history.lag_secs).max(self.done) };
         assessment.recovered_at = Some(Micros::from_secs(recovered));
         if was_over {
-            let last_hold = self.select(outage.began.max(ended - course.hold_secs), ended);
+            let last_hold = self.select(outage.began.max(ended - history.hold_secs), ended);
             assessment.before = self.to_level(last_hold);
         }
         let level = measure_level(healthy).unwrap_or_default();
         assessment.judgement = if was_over || self.was_improving(level, ended) {
             Judgement::AlreadyRecovering
-        } else if self.next_outage.is_some() && until - ended < SETTLED_HOLDS * course.hold_secs {
+        } else if self.next_outage.is_some() && until - ended < SETTLED_HOLDS * history.hold_secs {
             Judgement::RecoveredBriefly
         } else {
             Judgement::Recovered
         };
     }
 
-    /// Whether the course before the action explains most of the fall to `level`, reached at `secs`.
+    /// Whether the history before the action explains most of the fall to `level`, reached at `secs`.
     fn was_improving(&self, level: f64, secs: i64) -> bool {
-        let hold_secs = self.course().hold_secs;
+        let hold_secs = self.history().hold_secs;
         let earlier = self.list_earlier(EARLIER_HOLDS);
         let levels = list_levels(earlier, hold_secs);
         let peak = levels.iter().copied().reduce(f64::max);
@@ -374,39 +374,39 @@ impl<'a> Case<'a> {
     /// How far the line has dipped again and again during the outage, before the action.
     fn measure_usual_dip(&self) -> f64 {
         let Some(outage) = self.outage else { return 0.0 };
-        find_usual_dip(&list_levels(self.select(outage.began, self.done), self.course().hold_secs))
+        find_usual_dip(&list_levels(self.select(outage.began, self.done), self.history().hold_secs))
     }
 
     /// The standard error of the difference between two levels.
     fn measure_error(&self, samples: &[Sample]) -> f64 {
-        let count = self.course().hold_secs / self.course().step_secs;
+        let count = self.history().hold_secs / self.history().step_secs;
         measure_jitter(samples) * (2.0 / count as f64).sqrt()
     }
 
     fn has_lost_traffic(&self) -> bool {
-        let course = self.course();
-        let end = course.data_end.unwrap_or(self.end).min(self.end);
+        let history = self.history();
+        let end = history.data_end.unwrap_or(self.end).min(self.end);
         let began = self.outage.map_or(self.done, |outage| outage.began);
-        let start = end - course.hold_secs;
+        let start = end - history.hold_secs;
         start >= self.done && !self.subject.has_traffic(began, start, end)
     }
 
     /// For a line that has not recovered. `latest` are its last samples after the action.
     fn judge_levels(&self, latest: &[Sample], has_ended: bool, is_open: bool) -> Judgement {
-        let course = self.course();
+        let history = self.history();
         let measured_secs =
-            latest.last().map_or(0, |last| last.secs - self.start + course.step_secs);
+            latest.last().map_or(0, |last| last.secs - self.start + history.step_secs);
         let undecided = match (has_ended, self.has_lost_traffic()) {
             (true, _) => Judgement::NoData,
             (false, true) => Judgement::LostTraffic,
             (false, false) => Judgement::TooEarly,
         };
         let Some(before) = measure_level(self.list_earlier(1)) else { return Judgement::NoData };
-        let Some(after) = measure_level(latest).filter(|_| measured_secs >= course.hold_secs)
+        let Some(after) = measure_level(latest).filter(|_| measured_secs >= history.hold_secs)
         else {
             return undecided;
         };
-        let is_settled = measured_secs >= SETTLED_HOLDS * course.hold_secs + course.lag_secs;
+        let is_settled = measured_secs >= SETTLED_HOLDS * history.hold_secs + history.lag_secs;
         let judgement = self.compare(before, after, latest);
         let is_better = matches!(judgement, Judgement::Improved | Judgement::StillFailing);
         // After an outage with lulls, the wait for a recovery is long, and the fall has already shown.
@@ -420,7 +420,7 @@ impl<'a> Case<'a> {
             Judgement::NoData => is_settled,
             _ if is_better => true,
             // The next action has closed the window, so no more will be known.
-            _ if !is_open => measured_secs >= course.hold_secs + course.lag_secs,
+            _ if !is_open => measured_secs >= history.hold_secs + history.lag_secs,
             // A fall that is still too small may be the start of a slow recovery.
             _ => is_settled && find_slope(latest).is_none_or(|slope| slope > 0.0),
         };
@@ -428,7 +428,7 @@ impl<'a> Case<'a> {
     }
 
     fn is_failing_at_end(&self) -> bool {
-        let last = self.select(self.end - self.course().patience_secs, self.end).last();
+        let last = self.select(self.end - self.history().patience_secs, self.end).last();
         self.scale.zip(last).is_some_and(|(scale, last)| last.value > scale.edge)
     }
 
@@ -437,14 +437,14 @@ impl<'a> Case<'a> {
         let (Some(scale), Some(outage)) = (self.scale, self.outage) else { return false };
         let after = self.select(self.done, self.end).iter().rev();
         let healthy = after.take_while(|sample| sample.value <= scale.healthy).count();
-        let healthy_secs = self.course().measure_secs(healthy);
+        let healthy_secs = self.history().measure_secs(healthy);
         // A lull that is no longer than the earlier ones is no sign of anything.
         healthy_secs > outage.lull_secs
             && healthy_secs <= self.subject.choose_hold(outage.lull_secs)
     }
 
     fn compare(&self, before: f64, after: f64, latest: &[Sample]) -> Judgement {
-        let hold_secs = self.course().hold_secs;
+        let hold_secs = self.history().hold_secs;
         let earlier = self.list_earlier(EARLIER_HOLDS);
         let swing = SWING_FACTOR * find_largest_fall(&list_levels(earlier, hold_secs));
         let chance = CHANCE_ERRORS * self.measure_error(earlier).min(self.measure_error(latest));
@@ -454,7 +454,7 @@ impl<'a> Case<'a> {
             let material = way.map_or(MIN_SHARE_OF_LEVEL * before.abs(), |way| share * way.abs());
             material.max(chance)
         };
-        // A level is the mean of a stretch, so a rising line was higher at the action, and goes on.
+        // A level is the mean of an interval, so a rising line was higher at the action, and goes on.
         let rise = self.find_earlier_slope().unwrap_or(0.0).max(0.0);
         let end = latest.last().map_or(self.end, |last| last.secs);
         let is_falling = find_slope(latest).is_some_and(|slope| slope < 0.0);
@@ -493,7 +493,7 @@ impl<'a> Case<'a> {
         let before = self.select(self.before_start.max(began), self.done);
         // A backlog that grew until the action is higher afterwards, even as it drains.
         let was_climbing = find_slope(before).is_some_and(|slope| slope > 0.0);
-        let mut levels = list_levels(before, self.course().hold_secs);
+        let mut levels = list_levels(before, self.history().hold_secs);
         let is_unusual = percentile(&mut levels, LOW_PERCENTILE).is_none_or(|low| after < low);
         let is_lower = measure_level(self.select(self.start, self.end)) < measure_level(before);
         fall > SWING_FACTOR * self.measure_usual_dip() && (was_climbing || is_unusual && is_lower)

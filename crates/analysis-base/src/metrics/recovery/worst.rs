@@ -1,6 +1,6 @@
 //! Chooses and names the few series of a metric that get a lane on the wall display.
 
-use super::lines::{Course, Labels, Values};
+use super::lines::{Labels, MetricHistory, Values};
 use api::alerts::MetricSeries;
 use evidence::secrets::mask;
 use evidence::telemetry::{LabelRole, shorten_instance};
@@ -17,7 +17,7 @@ struct Candidate<'a> {
     current: Option<f64>,
 }
 
-impl Course {
+impl MetricHistory {
     pub fn count_series(&self) -> usize {
         self.written.len()
     }

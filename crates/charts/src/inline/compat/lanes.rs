@@ -1,6 +1,6 @@
 //! Partitions led over time, as one lane per broker.
 //!
-//! A lane is divided into stretches of equal count, shaded by their ratio to the even share. Where
+//! A lane is divided into intervals of equal count, shaded by their ratio to the even share. Where
 //! a broker has no sample, the hatched background shows. The strip below a lane is its stall state.
 
 mod html;
@@ -110,7 +110,7 @@ impl Share {
 
 /// Consecutive samples with the same count. Its ends are in percent of the width.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Stretch {
+struct Interval {
     from: f64,
     to: f64,
     count: u64,
@@ -120,7 +120,7 @@ struct Stretch {
 /// A lane, ready to be drawn.
 struct Row<'a> {
     lane: &'a Lane<'a>,
-    stretches: Vec<Stretch>,
+    intervals: Vec<Interval>,
 }
 
 impl Row<'_> {
@@ -128,7 +128,7 @@ impl Row<'_> {
     fn rank(&self) -> (Option<Reverse<Tone>>, Option<u8>, usize) {
         let tones = self.lane.states.iter().map(|(_, status)| status.tone);
         let stall = tones.filter(|tone| *tone <= Tone::Warning).map(Reverse).max();
-        let skew = self.stretches.iter().map(|stretch| stretch.share.severity()).max();
+        let skew = self.intervals.iter().map(|interval| interval.share.severity()).max();
         (stall, skew.or(Some(u8::MAX)), self.lane.led.iter().filter(|led| led.is_none()).count())
     }
 }
@@ -155,7 +155,7 @@ impl LaneChart<'_> {
 
     /// The rows to show in full, and the rest. If there is a rest, unusual brokers come first.
     fn split_rows(&self, limit: usize) -> (Vec<Row<'_>>, Vec<Row<'_>>) {
-        let rows = self.lanes.iter().map(|lane| Row { lane, stretches: self.list_stretches(lane) });
+        let rows = self.lanes.iter().map(|lane| Row { lane, intervals: self.list_intervals(lane) });
         let mut rows: Vec<Row<'_>> = rows.collect();
         // A single remaining lane takes no more space than its summary would.
         if rows.len() <= limit.saturating_add(1) {
@@ -166,7 +166,7 @@ impl LaneChart<'_> {
         (rows, rest)
     }
 
-    fn list_stretches(&self, lane: &Lane<'_>) -> Vec<Stretch> {
+    fn list_intervals(&self, lane: &Lane<'_>) -> Vec<Interval> {
         let axis = self.axis();
         let sample = |(index, (at, led)): (usize, (&Micros, &Option<u64>))| {
             let even_share = self.even_share.get(index).copied().filter(|share| *share > 0.0);
@@ -177,7 +177,7 @@ impl LaneChart<'_> {
         let join = |run: &[(Window, u64, Option<f64>)]| {
             let ((first, count, _), (last, ..)) = (run.first()?, run.last()?);
             let known: Vec<f64> = run.iter().filter_map(|(.., share)| *share).collect();
-            Some(Stretch {
+            Some(Interval {
                 from: axis.x(first.start.millis()),
                 to: axis.x(last.end.millis()),
                 count: *count,
@@ -195,7 +195,7 @@ fn list_keys<'a>(
 ) -> (BTreeSet<Share>, Vec<(Tone, String)>) {
     let (mut shares, mut states) = (BTreeSet::new(), BTreeMap::<Tone, BTreeSet<&str>>::new());
     for row in rows {
-        shares.extend(row.stretches.iter().map(|stretch| stretch.share));
+        shares.extend(row.intervals.iter().map(|interval| interval.share));
         for (_, status) in row.lane.states {
             states.entry(status.tone).or_default().insert(status.label);
         }

@@ -26,7 +26,7 @@ const AMBIGUITY_COST: f64 = 2.0;
 /// A name is tried at this many places along its line.
 const PLACES: u8 = 24;
 
-/// The course of a line, as straight pieces from left to right.
+/// The path of a line, as straight pieces from left to right.
 #[derive(Default)]
 pub(super) struct Outline {
     pieces: Vec<[Position; 2]>,

@@ -9,7 +9,7 @@ use super::plot::{TIMES_HEIGHT, TOP};
 use super::selection::{ShownLine, find_named};
 use crate::binary::{Lanes, arrange_lanes, is_set};
 use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_shared_words};
-use crate::inline::binary::{Stretch, list_stretches};
+use crate::inline::binary::{Interval, list_intervals};
 use crate::inline::shapes::{escape_text, stretch_paths, trace_rectangle};
 use crate::model::Line;
 use evidence::display::format_count;
@@ -69,14 +69,14 @@ pub(super) fn add_marks_and_times(drawing: &mut Drawing, axis: TimeAxis, options
 }
 
 fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Drawing {
-    let stretches = list_stretches(axis, line);
-    let draw_stretch = |Stretch { from, to, is_set }: &Stretch| {
+    let intervals = list_intervals(axis, line);
+    let draw_interval = |Interval { from, to, is_set }: &Interval| {
         let top = if *is_set { 0.0 } else { BAR_HEIGHT - 1.0 };
         trace_rectangle(*from, *to, top, BAR_HEIGHT)
     };
     let draw_all = |is_set: bool, fill: &str| {
-        let own = stretches.iter().filter(|stretch| stretch.is_set == is_set);
-        format_html!("<path d=\"{}\" fill=\"{fill}\"/>", own.map(draw_stretch).collect::<String>())
+        let own = intervals.iter().filter(|interval| interval.is_set == is_set);
+        format_html!("<path d=\"{}\" fill=\"{fill}\"/>", own.map(draw_interval).collect::<String>())
     };
     let paths = draw_all(true, "var(--share-2)") + draw_all(false, "var(--series-1)");
     let shapes = format_html!(
@@ -92,7 +92,7 @@ fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Draw
             let x = from.midpoint(to);
             format_html!("<text x=\"{x:.2}%\" y=\"11\" text-anchor=\"middle\" fill=\"var(--text)\">{text}</text>")
         };
-        let states = stretches.iter().map(|one| label(one.from, one.to, if one.is_set { "1" } else { "0" }));
+        let states = intervals.iter().map(|one| label(one.from, one.to, if one.is_set { "1" } else { "0" }));
         let gaps = gaps.iter().map(|gap| label(axis.x(gap.start), axis.x(gap.end), "no data"));
         states.chain(gaps).collect()
     });

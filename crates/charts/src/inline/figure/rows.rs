@@ -1,4 +1,4 @@
-//! Values without a course: which of them a figure shows, and their table.
+//! Values that are no time series: which of them a figure shows, and their table.
 
 use super::claim::ClaimText;
 use super::description::TimeFormat;

@@ -44,8 +44,8 @@ impl FirstLook {
 
     async fn search_commits(&self, source: &str, search: &Search) {
         let run = async {
-            let turn = self.wait_for_turn(source, Lane::Scans).await?;
-            self.run_query(&turn, || self.submit_commit_search(search)).await?;
+            let permit = self.acquire_lane(source, Lane::Scans).await?;
+            self.run_query(&permit, || self.submit_commit_search(search)).await?;
             Ok::<(), Skip>(())
         };
         match run.await {

@@ -95,20 +95,22 @@ impl FirstLook {
         self.run_step(target, Step::RequestPath, windows).await
     }
 
-    /// Fails if the step's queries could not be queued. Keeps its turn until they have all ended.
+    /// Fails if the step's queries could not be queued. Keeps its permit until they have all ended.
     async fn run_step(&self, target: &Target, step: Step, windows: Windows) -> Result<(), Skip> {
-        let turn = self.wait_for_turn(&target.source, Lane::Analyses).await?;
+        let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
         let known = self.engine.state(&self.ledger).await?.evidence.keys().next_back().copied();
         // With the same ID, a second attempt on a busy source does not repeat the queued queries.
         let command_id = ids::command();
-        turn.submit_when_admitted(|| self.submit_step(target, step, windows, &command_id)).await?;
+        permit
+            .submit_when_admitted(|| self.submit_step(target, step, windows, &command_id))
+            .await?;
         let queries = list_queries(&*self.engine.state(&self.ledger).await?, known);
         let have_ended = |state: &State| !queries.iter().any(|id| state.is_pending(*id));
         let state = self.engine.wait_until(&self.ledger, &have_ended, pending()).await?;
         for id in &queries {
             let Some(run) = state.find_run(*id) else { continue };
             if let Some(answer) = run.answer() {
-                turn.count_answer(answer).await;
+                permit.count_answer(answer).await;
             }
             if run.answer().is_none_or(|answer| answer.summary.reason.is_some()) {
                 self.omissions().kafka = Some(Skip::because(format!("the query {id} failed")));

@@ -41,12 +41,12 @@ impl FirstLook {
     ) -> Result<(), Skip> {
         let Self { engine, ledger, .. } = self;
         // Planning may ask the source how its lines name the scope.
-        let turn = self.wait_for_turn(&logs.source, Lane::Analyses).await?;
-        turn.check_source().await?;
+        let permit = self.acquire_lane(&logs.source, Lane::Analyses).await?;
+        permit.check_source().await?;
         let actor = system_actor();
         let searches =
             engine.plan_log_checks(&actor, ledger, &logs.stream, playbooks, metric_check).await?;
-        drop(turn);
+        drop(permit);
         self.run_checks(logs, &searches).await
     }
 
@@ -57,8 +57,8 @@ impl FirstLook {
         window: Window,
     ) -> Result<Vec<PlannedCheck>, Skip> {
         let Self { engine, ledger, .. } = self;
-        let turn = self.wait_for_turn(&target.source, Lane::Analyses).await?;
-        turn.check_source().await?;
+        let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
+        permit.check_source().await?;
         let (state, actor, command_id) =
             (engine.state(ledger).await?, system_actor(), ids::command());
         let source =
@@ -76,8 +76,8 @@ impl FirstLook {
 
     async fn run_checks(&self, target: &Target, plan: &[PlannedCheck]) -> Result<(), Skip> {
         for planned in plan {
-            let turn = self.wait_for_turn(&target.source, Lane::Analyses).await?;
-            let (id, _) = self.run_query(&turn, || self.submit_check(target, planned)).await?;
+            let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
+            let (id, _) = self.run_query(&permit, || self.submit_check(target, planned)).await?;
             let title = Event::AttributeSet {
                 item: Some(id.into()),
                 attribute: Attribute::Title,

@@ -34,8 +34,8 @@ impl FirstLook {
             lookup.search.labels.entry(label.clone()).or_insert_with(|| value.clone());
         }
         lookup.search.add_configured_places();
-        let turn = self.wait_for_turn(&lookup.search.source, Lane::Scopes).await?;
-        turn.check_source().await?;
+        let permit = self.acquire_lane(&lookup.search.source, Lane::Scopes).await?;
+        permit.check_source().await?;
         let (earlier, measured) = (state.scope(), lookup.measure(&ids::SYSTEM.into()).await?);
         let derive = |latest: &State| {
             // What a person has chosen in the meantime stays.

@@ -37,8 +37,8 @@ impl FirstLook {
         let lookup = self.engine.prepare_scope_lookup(&self.ledger, &state, windows);
         let Some(mut lookup) = lookup.filter(|_| !calls.is_empty()) else { return Ok(false) };
         lookup.search.traced_calls = calls;
-        let turn = self.wait_for_turn(&lookup.search.source, Lane::Scopes).await?;
-        turn.check_source().await?;
+        let permit = self.acquire_lane(&lookup.search.source, Lane::Scopes).await?;
+        permit.check_source().await?;
         let measured = lookup.measure(&ids::SYSTEM.into()).await?;
         if measured.members.iter().all(|member| earlier.contains(member)) {
             return Ok(false);

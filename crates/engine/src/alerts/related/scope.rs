@@ -1,13 +1,17 @@
 //! Tells whether an incident that began at about the same time lies in another's scope.
 
-use crate::incidents::alert_facts::Whereabouts;
+use crate::incidents::alert_facts::IncidentLocation;
 use evidence::telemetry::Roles;
 use ledger::rules::scope::Extent;
 use scan::changes::AlertLocation;
 
 /// One of the two scopes must hold the other incident's alert, so a database and its caller list each
 /// other. Two callers of one database do not.
-pub(super) fn shares_scope(own: &Whereabouts, other: &Whereabouts, roles: &Roles) -> bool {
+pub(super) fn shares_scope(
+    own: &IncidentLocation,
+    other: &IncidentLocation,
+    roles: &Roles,
+) -> bool {
     let [own_alert, other_alert] =
         [own, other].map(|incident| AlertLocation::read(&incident.labels, roles));
     if !own_alert.shares_environment(&other_alert) || other_alert.contradicts(&own.scope) {

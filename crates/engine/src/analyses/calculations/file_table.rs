@@ -1,7 +1,7 @@
 //! Reads a file as a table for calculations.
 
 use crate::Engine;
-use crate::analyses::calculations::Turn;
+use crate::analyses::calculations::LanePermit;
 use crate::files::StoredFile;
 use crate::parsing::scan_blob;
 use api::error::ApiError;
@@ -15,13 +15,13 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         id: EvidenceId,
-        turn: Turn,
+        permit: LanePermit,
     ) -> Result<Result<InputTable, CalculationError>, ApiError> {
         let file = StoredFile::find(state, id)?;
         let (analysis, options) =
             (self.analyze_file(ledger, state, id).await?, file.build_options(state));
         scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
-            let _turn = turn;
+            let _permit = permit;
             read_file(id, &analysis, blob, &options)
         })
         .await
@@ -33,13 +33,13 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         id: EvidenceId,
-        turn: Turn,
+        permit: LanePermit,
     ) -> Result<Option<InputTable>, ApiError> {
         let file = StoredFile::find(state, id)?;
         let analysis = self.analyze_file(ledger, state, id).await?;
         let options = file.build_options(state);
         scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
-            let _turn = turn;
+            let _permit = permit;
             read_legacy_file(id, &analysis, blob, &options)
         })
         .await

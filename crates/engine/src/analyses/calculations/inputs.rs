@@ -1,6 +1,6 @@
 //! Reads stored evidence as tables, and fetches the rest of a search that is only a page.
 
-use super::lane::{Lane, Turn};
+use super::lane::{Lane, LanePermit};
 use super::{FAILED, explain};
 use crate::Engine;
 use crate::files::StoredFile;
@@ -66,11 +66,11 @@ impl Engine {
         &self,
         (ledger, state): (&LedgerId, &State),
         ids: &[EvidenceId],
-        turn: &Turn,
+        permit: &LanePermit,
     ) -> Result<Vec<InputTable>, ApiError> {
         let mut tables = Vec::new();
         for &id in ids {
-            tables.push(self.read_table((ledger, state), id, turn).await?);
+            tables.push(self.read_table((ledger, state), id, permit).await?);
         }
         Ok(tables)
     }
@@ -79,7 +79,7 @@ impl Engine {
         &self,
         (ledger, state): (&LedgerId, &State),
         id: EvidenceId,
-        turn: &Turn,
+        permit: &LanePermit,
     ) -> Result<InputTable, ApiError> {
         let unusable = |why: &str| refuse_input(id, why);
         let record = check_usable(state, id)?;
@@ -89,13 +89,13 @@ impl Engine {
                 let Parsable { record, blob } =
                     Parsable::find(state, id).ok_or_else(|| unusable("was redacted"))?;
                 let summary = summary.clone();
-                let turn = turn.clone();
+                let permit = permit.clone();
                 let payload = match self.load_view(ledger, state, id).await {
                     Err(ApiError::Missing) => return Err(unusable("was redacted")),
                     loaded => loaded?,
                 };
                 let read = move |bytes: &[u8]| {
-                    let _turn = turn;
+                    let _permit = permit;
                     let parsed = parse_measurement(&record, bytes);
                     let (query, mut reading) = parsed.ok_or(CalculationError::NoTable(id))?;
                     if let Data::Lines { lines, .. } = &mut reading.data {
@@ -108,7 +108,7 @@ impl Engine {
                 parse_blob(self.bodies.as_ref(), ledger, blob, read).await?
             }
             _ if StoredFile::find(state, id).is_ok() => {
-                self.read_file_table(ledger, state, id, turn.clone()).await?
+                self.read_file_table(ledger, state, id, permit.clone()).await?
             }
             _ => Err(CalculationError::NoTable(id)),
         };

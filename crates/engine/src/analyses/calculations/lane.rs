@@ -25,9 +25,9 @@ pub(super) enum Lane {
     Large,
 }
 
-/// A turn in a lane. Blocking threads share it, because they outlive a cancelled request.
+/// A permit in a lane. Blocking threads share it, because they outlive a cancelled request.
 #[derive(Clone)]
-pub(crate) struct Turn {
+pub(crate) struct LanePermit {
     _permit: Arc<dyn Send + Sync>,
 }
 
@@ -39,15 +39,15 @@ impl Lane {
         }
     }
 
-    /// Call it within `hold_memory`, so that large inputs are read in this turn instead of waiting
+    /// Call it within `hold_memory`, so that large inputs are read under this permit instead of waiting
     /// for it to end.
     #[expect(clippy::disallowed_methods, reason = "the limit rations real processor time")]
-    pub async fn wait(self, ledger: &LedgerId) -> Result<Turn, ApiError> {
+    pub async fn wait(self, ledger: &LedgerId) -> Result<LanePermit, ApiError> {
         let permit = tokio::time::timeout(MAX_WAIT, self.reserve(ledger)).await.map_err(|_| {
             let why = format!("other work kept it waiting for {} seconds", MAX_WAIT.as_secs());
             Refusal::new(RefusalKind::Conflict, FAILED, why, "Try again. Nothing was recorded.")
         })?;
-        Ok(Turn { _permit: permit? })
+        Ok(LanePermit { _permit: permit? })
     }
 
     async fn reserve(self, ledger: &LedgerId) -> Result<Arc<dyn Send + Sync>, ApiError> {
@@ -58,14 +58,14 @@ impl Lane {
     }
 }
 
-impl Turn {
+impl LanePermit {
     pub(super) async fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let turn = self.clone();
+        let permit = self.clone();
         let task = spawn_blocking(move || {
-            let _turn = turn;
+            let _permit = permit;
             work()
         });
         task.await.map_err(failed)

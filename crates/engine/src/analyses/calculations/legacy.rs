@@ -1,7 +1,7 @@
 //! Reads evidence again as release 0.4.0 did, for SQL that uses the column names of that release.
 
 use super::inputs::SMALL_INPUT_BYTES;
-use super::lane::Turn;
+use super::lane::LanePermit;
 use crate::Engine;
 use crate::files::StoredFile;
 use crate::parsing::{LimitedBlob, parse_blob};
@@ -27,14 +27,15 @@ impl Engine {
         mut database: Database,
         column: &UnknownColumn,
         restored: &mut Vec<EvidenceId>,
-        turn: &Turn,
+        permit: &LanePermit,
     ) -> Result<Result<Database, CalculationError>, ApiError> {
         for id in database.list_inputs() {
             if !restored.contains(&id)
-                && let Some(table) = self.restore_column(incident, id, column.clone(), turn).await?
+                && let Some(table) =
+                    self.restore_column(incident, id, column.clone(), permit).await?
             {
                 restored.push(id);
-                match turn.run_blocking(move || database.load(table).map(|()| database)).await? {
+                match permit.run_blocking(move || database.load(table).map(|()| database)).await? {
                     Ok(loaded) => database = loaded,
                     Err(error) => return Ok(Err(error)),
                 }
@@ -49,16 +50,16 @@ impl Engine {
         (ledger, state): (&LedgerId, &State),
         id: EvidenceId,
         column: UnknownColumn,
-        turn: &Turn,
+        permit: &LanePermit,
     ) -> Result<Option<InputTable>, ApiError> {
         let legacy = if StoredFile::find(state, id).is_ok() {
-            self.read_legacy_file_table(ledger, state, id, turn.clone()).await?
+            self.read_legacy_file_table(ledger, state, id, permit.clone()).await?
         } else {
-            self.read_legacy_reply_table(ledger, state, id, turn.clone()).await?
+            self.read_legacy_reply_table(ledger, state, id, permit.clone()).await?
         };
         let Some(legacy) = legacy else { return Ok(None) };
-        let current = self.read_table((ledger, state), id, turn).await?;
-        turn.run_blocking(move || column.restore(current, legacy)).await
+        let current = self.read_table((ledger, state), id, permit).await?;
+        permit.run_blocking(move || column.restore(current, legacy)).await
     }
 
     async fn read_legacy_reply_table(
@@ -66,14 +67,14 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         id: EvidenceId,
-        turn: Turn,
+        permit: LanePermit,
     ) -> Result<Option<InputTable>, ApiError> {
         let reply = state.evidence.get(&id).filter(|record| record.is_tool_reply());
         let Some((record, blob)) = reply.cloned().zip(LimitedBlob::find(state, id)) else {
             return Ok(None);
         };
         let read = move |bytes: &[u8]| {
-            let _turn = turn;
+            let _permit = permit;
             read_legacy_reply(id, &record.run()?.query, record.summary()?, bytes)
         };
         parse_blob(self.bodies.as_ref(), ledger, blob, read).await

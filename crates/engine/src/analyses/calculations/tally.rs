@@ -162,7 +162,7 @@ impl Engine {
         episodes: Vec<Window>,
         analyze: impl FnOnce(Signals) -> Result<T, E> + Send + 'static,
     ) -> Result<Result<T, E>, ApiError> {
-        let turn = self.choose_lane(ledger, state, &[id]).await.wait(ledger).await?;
+        let permit = self.choose_lane(ledger, state, &[id]).await.wait(ledger).await?;
         if let Some(summary) = check_usable(state, id)?.summary().cloned() {
             let parse = move |record: &Evidence, body: &[u8]| {
                 let (query, reading) = parse_measurement(record, body)?;
@@ -171,14 +171,15 @@ impl Engine {
             if let Some(signals) =
                 parse_evidence(self.bodies.as_ref(), ledger, state, id, parse).await?
             {
-                return turn.run_blocking(move || analyze(signals)).await;
+                return permit.run_blocking(move || analyze(signals)).await;
             }
         }
-        let table = self.read_table((ledger, state), id, &turn).await?;
-        turn.run_blocking(move || {
-            analyze(table.to_signals(&episodes).ok_or(TallyError::NotOverTime)?)
-        })
-        .await
+        let table = self.read_table((ledger, state), id, &permit).await?;
+        permit
+            .run_blocking(move || {
+                analyze(table.to_signals(&episodes).ok_or(TallyError::NotOverTime)?)
+            })
+            .await
     }
 }
 

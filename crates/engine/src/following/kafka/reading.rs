@@ -2,7 +2,7 @@
 
 use super::MetricStream;
 use crate::following::AlertFollower;
-use crate::following::course::BASELINE_SECS;
+use crate::following::history::BASELINE_SECS;
 use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
 use crate::parsing::compute;
 use crate::queries::peek::Reader;

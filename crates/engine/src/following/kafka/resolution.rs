@@ -43,12 +43,13 @@ impl AlertFollower {
         if !self.may_query_unasked(&stream.source).await {
             return Ok(());
         }
-        let loan = self.find_loan(&state, &stream.source);
-        let sponsor = loan.and(state.find_rule_sponsor()).unwrap_or(&resolution.by);
+        let delegation = self.find_delegation(&state, &stream.source);
+        let sponsor = delegation.and(state.find_rule_sponsor()).unwrap_or(&resolution.by);
         self.host.authorize_source(sponsor, &stream.source).await?;
         let start = Topic::Leaders.find_start(find_onset(&state), resolution.at);
-        let [from, to] = [start, resolution.at]
-            .map(|at| loan.map_or(at, |lent| at.clamp(lent.start, lent.end)).rfc3339());
+        let [from, to] = [start, resolution.at].map(|at| {
+            delegation.map_or(at, |delegated| at.clamp(delegated.start, delegated.end)).rfc3339()
+        });
         let form = LeadershipQueryForm {
             stream: stream.key,
             what: "overview".to_owned(),

@@ -61,7 +61,10 @@ pub(super) fn translate(
             let zone = context.zone.as_ref().map(|zone| zone.name.as_str());
             clauses.insert(
                 0,
-                kql::translate(text, kql::Scope { zone, time_field: &time_field, parent: None })?,
+                kql::translate(
+                    text,
+                    kql::KqlSettings { zone, time_field: &time_field, parent: None },
+                )?,
             );
             notes.insert(0, format!("The KQL was translated to Query DSL: {text}"));
             String::new()

@@ -15,7 +15,7 @@ use serde_json::{Map, Value, json};
 
 /// The settings that an expression is translated with.
 #[derive(Clone, Copy)]
-pub(super) struct Scope<'a> {
+pub(super) struct KqlSettings<'a> {
     /// The time zone of dates without an offset. `None` means UTC.
     pub zone: Option<&'a str>,
     /// The only field known to hold dates.
@@ -29,8 +29,8 @@ pub(super) struct Scope<'a> {
 /// # Errors
 /// Why the text cannot be translated.
 pub fn translate_kql(text: &str, time_field: &str) -> std::result::Result<Value, String> {
-    let scope = Scope { zone: None, time_field, parent: None };
-    parser::parse(text).and_then(|expr| scope.emit(&expr)).map_err(|Untranslatable(reason)| {
+    let settings = KqlSettings { zone: None, time_field, parent: None };
+    parser::parse(text).and_then(|expr| settings.emit(&expr)).map_err(|Untranslatable(reason)| {
         // The caller ends the last sentence.
         match find_kql_hint(text) {
             Some(hint) => format!("{reason}. {}", hint.trim_end_matches('.')),
@@ -64,14 +64,14 @@ pub fn build_kql_search(
     Ok(QuerySpec::dsl(index, text, time_field))
 }
 
-pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {
-    let query = parser::parse(text).and_then(|expr| scope.emit(&expr));
+pub(super) fn translate(text: &str, settings: KqlSettings<'_>) -> Result<Value> {
+    let query = parser::parse(text).and_then(|expr| settings.emit(&expr));
     query.map_err(|Untranslatable(reason)| {
         format!("the KQL cannot be translated ({reason}): {text:.500}").into()
     })
 }
 
-impl Scope<'_> {
+impl KqlSettings<'_> {
     fn emit(self, expr: &Expr) -> Result<Value> {
         let emit_all = |operands: &[Expr]| {
             operands.iter().map(|operand| self.emit(operand)).collect::<Result<Vec<_>>>()
@@ -95,7 +95,7 @@ impl Scope<'_> {
                         format!("a nested path is longer than {MAX_FIELD_BYTES} bytes").into()
                     );
                 }
-                let query = Scope { parent: Some(&path), ..self }.emit(query)?;
+                let query = KqlSettings { parent: Some(&path), ..self }.emit(query)?;
                 Ok(json!({ "nested": { "path": path, "query": query, "score_mode": "none" } }))
             }
         }

@@ -17,7 +17,8 @@ async fn list_names(fixture: &Fixture, of: EvidenceId, topics: &str) -> Vec<Stri
     let store = TestStore(&fixture.blobs, &fixture.ledger, &fixture.state);
     let loader = Loader::new(&store);
     let readings = loader.list_readings().await;
-    let sets = loader.list_sets(analysis.census.unwrap(), analysis.snapshot.at, &readings).await;
+    let sets =
+        loader.list_sets(analysis.partition_set.unwrap(), analysis.snapshot.at, &readings).await;
     let populations = analysis.name_populations(&fixture.state, &sets).into_iter();
     populations.map(|one| if one.is_shown { format!("[{}]", one.name) } else { one.name }).collect()
 }

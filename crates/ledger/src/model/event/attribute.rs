@@ -176,8 +176,8 @@ pub enum Attribute {
     /// The [`MetricDescription`](evidence::query::MetricDescription) of a query, from the time when it
     /// was asked.
     MetricDescription,
-    /// The [`LoanEnds`](crate::rules::alert::LoanEnds) of restricted sources.
-    LoanEnds,
+    /// The [`DelegationEnds`](crate::rules::alert::DelegationEnds) of restricted sources.
+    DelegationEnds,
     /// `true` on a query of a [simulated](crate::model::simulated) source.
     Simulated,
     /// The [`DrillRecord`](crate::model::drill::DrillRecord) of an incident that is an exercise.
@@ -265,7 +265,7 @@ impl Attribute {
             Self::StandIn => "stand-in",
             Self::StreamRequest => "request for a stream",
             Self::DeclinedStreamRequest => "declined request for a stream",
-            Self::LoanEnds => "end of lent access",
+            Self::DelegationEnds => "end of delegated access",
             Self::Drill => "record of a drill",
             Self::CoordinatorActive => "activity of the coordinator",
             Self::Invitations => "list of invitations",
@@ -321,7 +321,7 @@ impl Attribute {
             | Self::StreamRequest
             | Self::DeclinedStreamRequest
             | Self::CoordinatorActive
-            | Self::LoanEnds
+            | Self::DelegationEnds
             | Self::Drill
             | Self::Invitations
             | Self::AgentOwner
@@ -423,7 +423,7 @@ impl Attribute {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
-            || matches!(self, Self::StandIn | Self::CoordinatorActive | Self::LoanEnds)
+            || matches!(self, Self::StandIn | Self::CoordinatorActive | Self::DelegationEnds)
             || matches!(self, Self::StoredVersion | Self::AgentAmendment | Self::AgentRecovery)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::MetricDescription)

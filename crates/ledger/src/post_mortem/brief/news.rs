@@ -198,7 +198,7 @@ fn list_hypotheses(state: &State) -> Vec<Item> {
             .chain([&hypothesis.noted])
             .chain(&hypothesis.proposed)
             .chain(hypothesis.cause.as_ref().map(|(stamp, _)| stamp))
-            .chain(find_elimination(state, hypothesis).map(|lapse| lapse.stamp))
+            .chain(find_elimination(state, hypothesis).map(|invalidation| invalidation.stamp))
             .chain(find_reopening(state, hypothesis).map(|reopening| &reopening.stamp))
             .max_by_key(|stamp| stamp.seq)?;
         let label = summary.label(state).to_lowercase();

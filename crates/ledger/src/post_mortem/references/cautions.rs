@@ -14,7 +14,7 @@ use crate::text::{Prose, citations, escape_markdown, single_line};
 
 /// Which cautions a text may have.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Scope {
+pub(super) struct CautionOptions {
     /// The list of retracted claims needs no warnings, and names no people.
     pub lists_retractions: bool,
     /// Whether the text already says that it depends on a retracted claim.
@@ -37,9 +37,9 @@ impl Rewriter<'_> {
         &self,
         ids: &[AnyId],
         is_in_sentence: bool,
-        scope: Scope,
+        options: CautionOptions,
     ) -> Vec<String> {
-        self.list_cautions_beside(ids, ids, is_in_sentence, scope)
+        self.list_cautions_beside(ids, ids, is_in_sentence, options)
     }
 
     /// Like [`Self::list_cautions`], for `ids` that are replaced by the citations `printed`. Typed
@@ -49,7 +49,7 @@ impl Rewriter<'_> {
         ids: &[AnyId],
         printed: &[AnyId],
         is_in_sentence: bool,
-        scope: Scope,
+        options: CautionOptions,
     ) -> Vec<String> {
         // A finding that rests on an agent's evidence gets the caution even if that evidence is not
         // among the printed citations.
@@ -63,35 +63,35 @@ impl Rewriter<'_> {
         };
         let marks_numbers = printed.iter().any(is_reported) && !ids.iter().any(is_by_agent);
         let supplied = if marks_numbers { printed } else { ids };
-        let mut cautions = self.describe_supplies(supplied, is_in_sentence, scope);
+        let mut cautions = self.describe_supplies(supplied, is_in_sentence, options);
         if let Some(mark) = ids.iter().find_map(|id| mark_dispute(self.state, *id))
-            && !scope.lists_retractions
+            && !options.lists_retractions
         {
             let names_item = is_in_sentence && ids.len() == 1;
             cautions.push(if names_item { mark } else { DISPUTED_BASIS }.to_owned());
         }
-        if !scope.lists_retractions && !scope.is_cleared {
+        if !options.lists_retractions && !options.is_cleared {
             // An ID in a sentence is printed, so the renderer marks it if it is retracted.
             let mut unmarked = ids.to_vec();
             unmarked.retain(|id| !(is_in_sentence && self.is_retracted(*id)));
-            cautions.extend(self.describe_retracted_support(&unmarked, scope));
+            cautions.extend(self.describe_retracted_support(&unmarked, options));
         }
         cautions
     }
 
     /// An ID that starts a row must stay alone in its cell, so its cautions join the row's text.
-    pub(super) fn caution_row(&self, id: AnyId, cells: &mut [Prose], scope: Scope) {
+    pub(super) fn caution_row(&self, id: AnyId, cells: &mut [Prose], options: CautionOptions) {
         let mut cautions = Vec::from_iter(mark_dispute(self.state, id).map(str::to_owned));
         // Other rows cite their evidence, and have the caution there.
         if matches!(id, AnyId::EvidenceId(_)) {
-            cautions.extend(self.describe_supplies(&[id], true, scope));
+            cautions.extend(self.describe_supplies(&[id], true, options));
         }
         let is_warned = |Prose(cell): &Prose| {
             cell.contains(DEPENDENCY_FLAG)
                 || citations(cell).iter().any(|(cited, _)| self.is_affected(*cited))
         };
-        if !scope.lists_retractions && self.is_affected(id) && !cells.iter().any(is_warned) {
-            cautions.extend(self.describe_retracted_support(&[id], scope));
+        if !options.lists_retractions && self.is_affected(id) && !cells.iter().any(is_warned) {
+            cautions.extend(self.describe_retracted_support(&[id], options));
         }
         let Some(Prose(text)) = cells.iter_mut().max_by_key(|cell| cell.0.len()) else { return };
         for caution in cautions {
@@ -119,8 +119,8 @@ impl Rewriter<'_> {
         })
     }
 
-    pub(super) fn needs_caution(&self, id: AnyId, scope: Scope) -> bool {
-        !self.list_cautions(&[id], false, scope).is_empty()
+    pub(super) fn needs_caution(&self, id: AnyId, options: CautionOptions) -> bool {
+        !self.list_cautions(&[id], false, options).is_empty()
     }
 
     pub(super) fn is_retracted(&self, id: AnyId) -> bool {
@@ -133,13 +133,13 @@ impl Rewriter<'_> {
 
     /// Names the retracted claims, so that the warning cannot be taken to be about the sentence
     /// before it, which may be an action that was never withdrawn.
-    fn describe_retracted_support(&self, ids: &[AnyId], scope: Scope) -> Option<String> {
+    fn describe_retracted_support(&self, ids: &[AnyId], options: CautionOptions) -> Option<String> {
         let (mut names, mut has_other_support) = (Vec::new(), false);
         for &id in ids {
             let claims = match self.retracted.impact.for_item(id) {
                 // The renderer marks a retracted ID.
                 None if self.is_retracted(id) && !self.keeps(id) => vec![id],
-                Some(warning) if !scope.is_flagged => {
+                Some(warning) if !options.is_flagged => {
                     has_other_support |= warning.lost < warning.supports;
                     warning.list_claims()
                 }
@@ -154,7 +154,7 @@ impl Rewriter<'_> {
                 }
             }
         }
-        if scope.is_past_belief && !names.is_empty() {
+        if options.is_past_belief && !names.is_empty() {
             return Some(PAST_BELIEF.to_owned());
         }
         let extent = if has_other_support { "in part " } else { "" };
@@ -181,9 +181,9 @@ impl Rewriter<'_> {
         &self,
         ids: &[AnyId],
         is_in_sentence: bool,
-        scope: Scope,
+        options: CautionOptions,
     ) -> Vec<String> {
-        if self.profile == Profile::Customer || scope.shows_supplier {
+        if self.profile == Profile::Customer || options.shows_supplier {
             return Vec::new();
         }
         let anonymous = Names::default();
@@ -197,7 +197,7 @@ impl Rewriter<'_> {
                 continue;
             }
             sourcing.is_direct &= is_in_sentence || self.keeps(id);
-            let may_name = !scope.lists_retractions && !self.is_retracted(id);
+            let may_name = !options.lists_retractions && !self.is_retracted(id);
             let text = if self.has_numbers() {
                 self.mark_briefly(id, &sourcing).to_owned()
             } else if self.listed.is_some() {

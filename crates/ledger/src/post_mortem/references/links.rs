@@ -4,7 +4,7 @@
 //! its IDs follow the link.
 
 use super::Rewriter;
-use super::cautions::Scope;
+use super::cautions::CautionOptions;
 use crate::id::AnyId;
 use crate::text::scan::scan;
 use crate::text::tokens::{Element, Token, tokenize};
@@ -41,12 +41,16 @@ fn is_link_end(token: &Token) -> bool {
 
 impl Rewriter<'_> {
     /// No renderer marks an ID in a label, so these cautions treat every item as unlisted.
-    pub(super) fn list_label_cautions(&self, ids: &[AnyId], scope: Scope) -> Vec<String> {
+    pub(super) fn list_label_cautions(
+        &self,
+        ids: &[AnyId],
+        options: CautionOptions,
+    ) -> Vec<String> {
         if ids.is_empty() || self.state.predates_editor() {
             return Vec::new();
         }
         let listed = BTreeSet::new();
         let rewriter = Rewriter { listed: Some(&listed), ..*self };
-        rewriter.list_cautions(ids, false, Scope { shows_supplier: true, ..scope })
+        rewriter.list_cautions(ids, false, CautionOptions { shows_supplier: true, ..options })
     }
 }

@@ -1,7 +1,7 @@
 //! Handles the IDs that are part of a sentence. The internal version lists their items, so that each
 //! ID links to a row. For another audience, the author is asked to reword the sentence.
 
-use super::cautions::Scope;
+use super::cautions::CautionOptions;
 use super::{Rewriter, choose_evidence, find_text};
 use crate::id::AnyId;
 use crate::model::event::Profile;
@@ -60,9 +60,12 @@ impl Rewriter<'_> {
             let text = single_line(&find_text(state, id).unwrap_or_default());
             let mut text = Prose(cite_remaining(state, &text, choose_evidence(state, id)));
             // The renderer marks the ID of a retracted item, so its row needs no other warning.
-            let scope = Scope { lists_retractions: self.is_retracted(id), ..Scope::default() };
-            self.rewrite_text(&mut text, scope);
-            self.caution_row(id, std::slice::from_mut(&mut text), scope);
+            let options = CautionOptions {
+                lists_retractions: self.is_retracted(id),
+                ..CautionOptions::default()
+            };
+            self.rewrite_text(&mut text, options);
+            self.caution_row(id, std::slice::from_mut(&mut text), options);
             pending.extend(list_named(state, &text));
             rows.insert(id, [id.to_string(), id.name_kind().to_owned(), text.0]);
         }

@@ -13,7 +13,7 @@
 //! No number is written into the text here. A renderer prints the position of the evidence in
 //! [`Report::references`], which is in order of first mention.
 
-use super::cautions::Scope;
+use super::cautions::CautionOptions;
 use super::{Retracted, Rewriter, build_reference};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
@@ -109,20 +109,25 @@ fn list_mentions(report: &Report, state: &State) -> Vec<AnyId> {
 
 impl Rewriter<'_> {
     fn rewrite_section(&self, section: &mut ReportSection) {
-        let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
+        let options = CautionOptions {
+            lists_retractions: section.anchor == RETRACTIONS,
+            ..CautionOptions::default()
+        };
         let has_typed_text = section
             .key
             .as_ref()
             .is_some_and(|key| self.state.read_section_edits(key).text.is_some());
         for content in &mut section.content {
-            let scope = Scope { is_typed: has_typed_text && !content.is_table(), ..scope };
+            let options =
+                CautionOptions { is_typed: has_typed_text && !content.is_table(), ..options };
             match content {
-                Content::Block(block) => self.rewrite_block(block, scope),
+                Content::Block(block) => self.rewrite_block(block, options),
                 Content::Steps(steps) => steps.iter_mut().for_each(|step| self.rewrite_step(step)),
                 Content::Retracted(claim) => self.rewrite_retracted(claim),
-                _ => {
-                    content.texts_mut().into_iter().for_each(|text| self.rewrite_text(text, scope))
-                }
+                _ => content
+                    .texts_mut()
+                    .into_iter()
+                    .for_each(|text| self.rewrite_text(text, options)),
             }
         }
     }
@@ -136,10 +141,14 @@ impl Rewriter<'_> {
         // A step with the tag "Depends on a retracted claim" needs no second warning. The constant
         // is that text with Markdown around it.
         let is_flagged = step.tags.iter().any(|tag| DEPENDENCY_FLAG.contains(&tag.text));
-        let scope = Scope { is_flagged, shows_supplier: shown.len() == 1, ..Scope::default() };
-        self.rewrite_text(&mut step.text, scope);
+        let options = CautionOptions {
+            is_flagged,
+            shows_supplier: shown.len() == 1,
+            ..CautionOptions::default()
+        };
+        self.rewrite_text(&mut step.text, options);
         if let Some(reasoning) = &mut step.reasoning {
-            self.rewrite_text(reasoning, Scope { shows_supplier: false, ..scope });
+            self.rewrite_text(reasoning, CautionOptions { shows_supplier: false, ..options });
         }
         step.retracted.iter_mut().for_each(|claim| self.rewrite_retracted(claim));
     }
@@ -147,8 +156,8 @@ impl Rewriter<'_> {
     /// The claim is struck through, so its text needs no warning. `lists_retractions` turns the
     /// warnings off, as it does in the section that lists the retracted claims.
     fn rewrite_retracted(&self, claim: &mut RetractedClaim) {
-        let scope = Scope { lists_retractions: true, ..Scope::default() };
-        self.rewrite_text(&mut claim.text, scope);
-        self.rewrite_text(&mut claim.reason, scope);
+        let options = CautionOptions { lists_retractions: true, ..CautionOptions::default() };
+        self.rewrite_text(&mut claim.text, options);
+        self.rewrite_text(&mut claim.reason, options);
     }
 }

@@ -107,7 +107,7 @@ fn is_unprinted(event: &Event, profile: Profile) -> bool {
             | Attribute::StandIn
             | Attribute::StreamRequest
             | Attribute::DeclinedStreamRequest
-            | Attribute::LoanEnds
+            | Attribute::DelegationEnds
             | Attribute::Drill
             | Attribute::CoordinatorActive => true,
             Attribute::CustomerTitle | Attribute::CustomerText => profile != Profile::Customer,

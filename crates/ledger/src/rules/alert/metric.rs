@@ -124,14 +124,14 @@ impl State {
     }
 
     /// The account whose access Inquest uses to measure the action automatically. Within the
-    /// [lending period](Self::find_loan), that is the incident's opener or the stream's
+    /// [delegation period](Self::find_delegation), that is the incident's opener or the stream's
     /// owner. Beyond it, it is whoever last set the action's time or windows.
     pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
-        let lender = self.find_lender(action)?;
+        let delegator = self.find_delegator(action)?;
         let (before, after) = requested_windows(action)?;
         let covers = |period: Window| period.start <= before.start && after.end <= period.end;
-        if self.find_loan(&self.choose_metric(action)?.source).is_some_and(covers) {
-            return Some(lender);
+        if self.find_delegation(&self.choose_metric(action)?.source).is_some_and(covers) {
+            return Some(delegator);
         }
         // The result borrows from the state, and not from the argument.
         let action = self.actions.get(&action.id)?;
@@ -147,7 +147,7 @@ impl State {
     /// For the alert's metric, this is the sponsor of its rule. For any other metric, it
     /// is the stream's owner, who must have chosen the metric or recorded the action as done after the
     /// choice. Otherwise a coordinator could query through Inquest.
-    fn find_lender(&self, action: &Action) -> Option<&ActorId> {
+    fn find_delegator(&self, action: &Action) -> Option<&ActorId> {
         let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let done = action.done.as_ref().filter(|_| !self.is_retracted(action.id))?;
         let effect =

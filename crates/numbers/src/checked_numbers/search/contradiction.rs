@@ -14,7 +14,7 @@
 mod topic;
 
 use super::candidate::{Candidate, Doubt};
-use super::scope::{Scope, Unrated};
+use super::context::{SearchContext, Unrated};
 use super::statistics::Statistic;
 use crate::checked_numbers::index::{Column, Kind, NameId};
 use api::numbers::Origin;
@@ -43,8 +43,8 @@ struct Fit {
 }
 
 /// The values that fit the sentence best.
-struct Meant<'s, 'a> {
-    scope: &'s Scope<'a>,
+struct BestFit<'s, 'a> {
+    context: &'s SearchContext<'a>,
     fit: Fit,
     lowest: Candidate<'a>,
     highest: Candidate<'a>,
@@ -52,11 +52,11 @@ struct Meant<'s, 'a> {
 }
 
 /// The value that contradicts a number which the evidence does not have.
-pub(super) fn find(wanted: &Measurement, scopes: &[Scope<'_>]) -> Option<Origin> {
-    if !states_level(wanted) || !scopes.iter().any(covers_clocks) {
+pub(super) fn find(wanted: &Measurement, contexts: &[SearchContext<'_>]) -> Option<Origin> {
+    if !states_level(wanted) || !contexts.iter().any(covers_clocks) {
         return None;
     }
-    let Meant { scope, lowest, highest, is_one_series, .. } = find_meant(scopes)?;
+    let BestFit { context, lowest, highest, is_one_series, .. } = find_meant(contexts)?;
     let is_one_value = measure(&lowest) == measure(&highest);
     let is_placed = states_time(wanted) || wanted.wording.role.is_some();
     // A count without a time may be the sum or the increase of a series.
@@ -82,9 +82,9 @@ pub(super) fn find(wanted: &Measurement, scopes: &[Scope<'_>]) -> Option<Origin>
         return None;
     };
     let is_contradicted = is_determined
-        && has_same_extent(scope, &other)
-        && has_same_time(scope, &other)
-        && topic::is_same(scope, &other, is_placed);
+        && has_same_extent(context, &other)
+        && has_same_time(context, &other)
+        && topic::is_same(context, &other, is_placed);
     is_contradicted.then(|| other.to_origin(wanted))
 }
 
@@ -114,24 +114,24 @@ fn is_whole(candidate: &Candidate<'_>) -> bool {
     candidate.column.kind == Kind::Total || candidate.statistic == Some(Statistic::Sum)
 }
 
-fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
-    let mut best: Option<Meant<'s, 'a>> = None;
-    for scope in scopes {
-        scope.visit_unrated(None, &(0.0..f64::INFINITY), &mut |value, rate| {
-            if !has_known_unit(scope.wanted, &value)
-                || best.as_ref().is_some_and(|meant| !meant.may_change_with(scope, &value))
+fn find_meant<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Option<BestFit<'s, 'a>> {
+    let mut best: Option<BestFit<'s, 'a>> = None;
+    for context in contexts {
+        context.visit_unrated(None, &(0.0..f64::INFINITY), &mut |value, rate| {
+            if !has_known_unit(context.wanted, &value)
+                || best.as_ref().is_some_and(|meant| !meant.may_change_with(context, &value))
             {
                 return;
             }
             let candidate = rate();
-            if !may_be_meant(scope, &candidate) {
+            if !may_be_meant(context, &candidate) {
                 return;
             }
             let fit = Fit {
                 is_cited: candidate.is_cited,
-                shared_words: (candidate.own_words | scope.own_mask(scope.index.query))
+                shared_words: (candidate.own_words | context.own_mask(context.index.query))
                     .count_ones(),
-                is_at_stated_time: states_time(scope.wanted) && candidate.is_at_own_time,
+                is_at_stated_time: states_time(context.wanted) && candidate.is_at_own_time,
                 is_whole: is_whole(&candidate),
             };
             match &mut best {
@@ -141,7 +141,7 @@ fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
                     let (lowest, highest) = (candidate, candidate);
                     // Lines are often only some of the events, so their range says nothing.
                     let is_one_series = candidate.column.kind != Kind::Text;
-                    best = Some(Meant { scope, fit, lowest, highest, is_one_series });
+                    best = Some(BestFit { context, fit, lowest, highest, is_one_series });
                 }
             }
         });
@@ -149,19 +149,19 @@ fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
     best
 }
 
-impl<'a> Meant<'_, 'a> {
+impl<'a> BestFit<'_, 'a> {
     /// Whether `other` could change the set of best-fitting values, and so is worth rating. Most
     /// values fit no better, and lie within the known range.
-    fn may_change_with(&self, scope: &Scope<'_>, other: &Unrated<'_>) -> bool {
+    fn may_change_with(&self, context: &SearchContext<'_>, other: &Unrated<'_>) -> bool {
         let Some(value) = other.stored else { return true };
-        let shared_words = scope.own_mask(value.row)
-            | scope.own_mask(other.column.name)
-            | scope.own_mask(scope.index.query);
-        let times = scope.wanted.clocks.first().zip(value.at);
+        let shared_words = context.own_mask(value.row)
+            | context.own_mask(other.column.name)
+            | context.own_mask(context.index.query);
+        let times = context.wanted.clocks.first().zip(value.at);
         let best_fit = Fit {
-            is_cited: !scope.pins.is_empty() || scope.lines.contains(&value.line),
+            is_cited: !context.pins.is_empty() || context.lines.contains(&value.line),
             shared_words: shared_words.count_ones(),
-            is_at_stated_time: states_time(scope.wanted)
+            is_at_stated_time: states_time(context.wanted)
                 && times.is_some_and(|(own, at)| own.contains(at)),
             is_whole: other.column.kind == Kind::Total,
         };
@@ -185,8 +185,8 @@ impl<'a> Meant<'_, 'a> {
     }
 }
 
-fn may_be_meant(scope: &Scope<'_>, candidate: &Candidate<'_>) -> bool {
-    let wanted = scope.wanted;
+fn may_be_meant(context: &SearchContext<'_>, candidate: &Candidate<'_>) -> bool {
+    let wanted = context.wanted;
     let column = candidate.column;
     let is_stated = match candidate.statistic {
         Some(Statistic::Sum) => wanted.wording.says(&SUM_WORDS),
@@ -198,7 +198,7 @@ fn may_be_meant(scope: &Scope<'_>, candidate: &Candidate<'_>) -> bool {
         || wanted.is_timed
         || (wanted.wording.role.is_some() && column.name != NameId::EMPTY);
     let is_identified = column.kind != Kind::Text
-        || scope.own_mask(column.name) != 0
+        || context.own_mask(column.name) != 0
         || (is_pointed_at && wanted.quantity.unit != Unit::PLAIN);
     // Only its name makes a plain value a percentage, and a cited value has no doubt under any name.
     let is_unit_unchecked = candidate.is_cited
@@ -226,30 +226,30 @@ fn has_known_unit(wanted: &Measurement, candidate: &Unrated<'_>) -> bool {
 
 /// Whether the value covers the same series or rows as the sentence. One series or row says nothing
 /// about several, and a total nothing about a part.
-fn has_same_extent(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
-    let wording = &scope.wanted.wording;
+fn has_same_extent(context: &SearchContext<'_>, other: &Candidate<'_>) -> bool {
+    let wording = &context.wanted.wording;
     if is_whole(other) {
-        let described = other.own_words | scope.mask(scope.index.query);
-        let mut names = scope.index.names.list_ids();
+        let described = other.own_words | context.mask(context.index.query);
+        let mut names = context.index.names.list_ids();
         let names_part =
-            names.any(|name| scope.mask(name) & wording.clause_words & !described != 0);
-        return !names_part && !scope.index.has_open_total;
+            names.any(|name| context.mask(name) & wording.clause_words & !described != 0);
+        return !names_part && !context.index.has_open_total;
     }
     let is_of_group = wording.says(&SUM_WORDS) || wording.says(&GROUP_WORDS);
     let has_siblings = match other.column.kind {
-        Kind::Samples => scope.list_series().count() > 1,
+        Kind::Samples => context.list_series().count() > 1,
         _ => other.column.values.len() > 1 && wording.role.is_none(),
     };
     !is_of_group || !has_siblings
 }
 
-fn covers_clocks(scope: &Scope<'_>) -> bool {
-    scope.wanted.clocks.iter().all(|clock| scope.covers(clock.secs))
+fn covers_clocks(context: &SearchContext<'_>) -> bool {
+    context.wanted.clocks.iter().all(|clock| context.covers(clock.secs))
 }
 
-fn has_same_time(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
-    let wanted @ Measurement { wording, clocks, period, .. } = scope.wanted;
-    if !covers_clocks(scope) {
+fn has_same_time(context: &SearchContext<'_>, other: &Candidate<'_>) -> bool {
+    let wanted @ Measurement { wording, clocks, period, .. } = context.wanted;
+    if !covers_clocks(context) {
         return false;
     }
     if states_time(wanted) {
@@ -263,7 +263,7 @@ fn has_same_time(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
     match period {
         // A count over the whole window says nothing about a shorter period.
         Some(period) if other.column.kind != Kind::Samples => {
-            scope.index.covered.is_some_and(|covered| covered.secs() <= period.end - period.start)
+            context.index.covered.is_some_and(|covered| covered.secs() <= period.end - period.start)
         }
         Some(_) => wanted.is_period_own,
         None if is_of_part && wording.role.is_some_and(Role::is_average) => {

@@ -8,7 +8,7 @@
 //! but its name suggests no time, so a match there needs a citation.
 
 use super::CONVERSION_ERROR;
-use super::scope::Scope;
+use super::context::SearchContext;
 use crate::checked_numbers::index::{Column, Kind, NameId};
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
@@ -30,8 +30,8 @@ pub(super) struct Conversion {
 }
 
 impl Conversion {
-    pub fn find(scope: &Scope<'_>, column: &Column) -> Self {
-        let Scope { wanted, index, .. } = scope;
+    pub fn find(context: &SearchContext<'_>, column: &Column) -> Self {
+        let SearchContext { wanted, index, .. } = context;
         // A series has no name of its own once PromQL has calculated with it, so the query counts
         // too.
         let is_queried = column.kind == Kind::Samples
@@ -42,10 +42,10 @@ impl Conversion {
         let names = [index.names.text(column.name), query];
         let is_rescaled = || names.iter().any(|name| has_literal_factor(name));
 
-        let mut factors = list_factors(scope, column, is_rescaled);
+        let mut factors = list_factors(context, column, is_rescaled);
         // The constant may belong to another part of the query than these values.
         if is_queried && expression.is_none() && !index.expressions.is_empty() {
-            factors.extend(list_factors(scope, column, || false));
+            factors.extend(list_factors(context, column, || false));
         }
         factors.sort_by(f64::total_cmp);
         factors.dedup();
@@ -65,16 +65,20 @@ impl Conversion {
 }
 
 /// `is_rescaled` says whether the query multiplies or divides the values by a constant.
-fn list_factors(scope: &Scope<'_>, column: &Column, is_rescaled: impl Fn() -> bool) -> Vec<f64> {
+fn list_factors(
+    context: &SearchContext<'_>,
+    column: &Column,
+    is_rescaled: impl Fn() -> bool,
+) -> Vec<f64> {
     use Dimension::{Count, Factor, Percentage, Plain, Rate, Size, Time};
-    let wanted = scope.wanted;
+    let wanted = context.wanted;
     let (unit, stored) = (wanted.quantity.unit, column.unit);
     // People write MB for MiB, so both readings are tried.
     let list_size_factors = |from: Unit| {
         [unit].into_iter().chain(unit.to_binary()).filter_map(move |to| from.factor_to(to))
     };
     let is_per_step =
-        (f64::from(scope.index.step_secs) * unit.scale - 1.0).abs() < CONVERSION_ERROR;
+        (f64::from(context.index.step_secs) * unit.scale - 1.0).abs() < CONVERSION_ERROR;
     let may_be_dotted = wanted.wording.is_count
         && wanted.wording.role.is_none()
         && wanted.text.split_once('.').is_some_and(|(whole, rest)| whole != "0" && rest.len() == 3)

@@ -8,11 +8,11 @@
 
 mod averages;
 mod comparisons;
-mod stretches;
+mod intervals;
 mod totals;
 
+use super::context::{SearchContext, has_more};
 use super::conversion::Conversion;
-use super::scope::{Scope, has_more};
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value, join};
 use api::numbers::Origin;
@@ -26,63 +26,63 @@ const MAX_COMBINED: usize = 12;
 const REST_WORDS: [&str; 6] = ["availability", "availabl", "succeed", "succes", "rest", "remain"];
 
 /// The calculations on the evidence that give the number.
-pub(super) fn list(wanted: &Measurement, scopes: &[Scope<'_>]) -> Vec<Origin> {
+pub(super) fn list(wanted: &Measurement, contexts: &[SearchContext<'_>]) -> Vec<Origin> {
     let role = wanted.wording.exact_role();
     let mut found = Vec::new();
     if role.is_none() || wanted.quantity.unit == Unit::FACTOR {
-        found.extend(comparisons::list(wanted, scopes));
+        found.extend(comparisons::list(wanted, contexts));
     }
-    for scope in scopes {
-        found.extend(totals::list(scope));
-        for column in list_meant(scope) {
-            found.extend(find_rest(scope, column));
+    for context in contexts {
+        found.extend(totals::list(context));
+        for column in list_meant(context) {
+            found.extend(find_rest(context, column));
             if !matches!(role, Some(Role::Highest | Role::Lowest)) {
-                found.extend(averages::find(scope, column));
+                found.extend(averages::find(context, column));
             }
         }
         if role.is_none() {
-            found.extend(stretches::find(scope));
+            found.extend(intervals::find(context));
         }
     }
     found
 }
 
 /// The first measured columns, without the series that fit the sentence worse than others.
-fn list_meant<'a>(scope: &Scope<'a>) -> Vec<&'a Column> {
+fn list_meant<'a>(context: &SearchContext<'a>) -> Vec<&'a Column> {
     /// Each one's values are read again, so this bounds the work.
     const MAX_COLUMNS: usize = 200;
     let is_meant = |column: &&Column| match column.kind {
         Kind::Samples => {
-            let own = scope.own_mask(column.name);
-            !scope.series_masks.iter().any(|other| has_more(*other, own))
+            let own = context.own_mask(column.name);
+            !context.series_masks.iter().any(|other| has_more(*other, own))
         }
         kind => kind.is_measured(),
     };
-    scope.index.columns.iter().filter(is_meant).take(MAX_COLUMNS).collect()
+    context.index.columns.iter().filter(is_meant).take(MAX_COLUMNS).collect()
 }
 
 /// The values of a column, without the rows that the sentence rules out by naming another.
-fn list_meant_rows(scope: &Scope<'_>, column: &Column) -> Vec<Value> {
-    let siblings = scope.spelling().list_masks(column.values.iter().map(|value| value.row));
-    let is_meant = |value: &&Value| !scope.spelling().rules_out(value.row, &siblings);
+fn list_meant_rows(context: &SearchContext<'_>, column: &Column) -> Vec<Value> {
+    let siblings = context.spelling().list_masks(column.values.iter().map(|value| value.row));
+    let is_meant = |value: &&Value| !context.spelling().rules_out(value.row, &siblings);
     column.values.iter().filter(is_meant).copied().collect()
 }
 
-fn name_column(scope: &Scope<'_>, column: &Column) -> String {
-    match scope.index.names.text(column.name) {
+fn name_column(context: &SearchContext<'_>, column: &Column) -> String {
+    match context.index.names.text(column.name) {
         "" => "the result".to_owned(),
         name => name.to_owned(),
     }
 }
 
-fn name_cell(scope: &Scope<'_>, column: &Column, value: &Value) -> String {
-    join([value.row, column.name].map(|name| scope.index.names.text(name)))
+fn name_cell(context: &SearchContext<'_>, column: &Column, value: &Value) -> String {
+    join([value.row, column.name].map(|name| context.index.names.text(name)))
 }
 
 /// What to multiply a column's values by to get the measurement's unit, unless that is a mere
 /// guess.
-fn list_factors(scope: &Scope<'_>, column: &Column) -> Vec<f64> {
-    let conversion = Conversion::find(scope, column);
+fn list_factors(context: &SearchContext<'_>, column: &Column) -> Vec<f64> {
+    let conversion = Conversion::find(context, column);
     if conversion.is_likely { conversion.factors } else { Vec::new() }
 }
 
@@ -99,15 +99,15 @@ fn find_middle(column: &Column) -> f64 {
 }
 
 /// What the lowest or highest share of a column leaves of 100%.
-fn find_rest(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
-    let wanted = scope.wanted;
+fn find_rest(context: &SearchContext<'_>, column: &Column) -> Option<Origin> {
+    let wanted = context.wanted;
     if wanted.quantity.unit != Unit::PERCENT || !wanted.wording.says(&REST_WORDS) {
         return None;
     }
-    let factors = list_factors(scope, column);
+    let factors = list_factors(context, column);
     let mut shares =
         factors.iter().flat_map(|factor| [column.lowest * factor, column.highest * factor]);
     let share = shares.find(|share| wanted.matches(100.0 - share))?;
     let how = format!("100% − {}", wanted.format(share));
-    Some(describe_value(wanted, scope.index.evidence, how, 100.0 - share))
+    Some(describe_value(wanted, context.index.evidence, how, 100.0 - share))
 }

@@ -13,8 +13,8 @@ mod role;
 mod time;
 
 use super::candidate::{Candidate, Doubt};
+use super::context::{SearchContext, has_more};
 use super::conversion::Conversion;
-use super::scope::{Scope, has_more};
 use super::statistics::Derived;
 use crate::checked_numbers::index::{Column, Kind, NameId, Value, WordMask};
 use analysis_base::framework::series_citations::Pin;
@@ -54,7 +54,7 @@ const MAX_BROWSED_ROWS: usize = 100;
 const QUERY_WORDS: [&str; 6] = ["last", "query", "rang", "step", "threshold", "window"];
 
 pub(super) struct Rater<'s, 'a> {
-    scope: &'s Scope<'a>,
+    context: &'s SearchContext<'a>,
     column: &'a Column,
     conversion: &'s Conversion,
     time: TimeCheck<'s, 'a>,
@@ -86,28 +86,32 @@ struct RatedRow {
 }
 
 impl<'s, 'a> Rater<'s, 'a> {
-    pub fn new(scope: &'s Scope<'a>, column: &'a Column, conversion: &'s Conversion) -> Self {
+    pub fn new(
+        context: &'s SearchContext<'a>,
+        column: &'a Column,
+        conversion: &'s Conversion,
+    ) -> Self {
         // In `137 of 619 failed`, the last word describes the part, so it names no column for 619.
         let is_other_column_named = column.kind == Kind::Cells
-            && scope.wanted.wording.word_before != "of"
-            && scope.has_better_column(column);
+            && context.wanted.wording.word_before != "of"
+            && context.has_better_column(column);
         let siblings = match column.kind {
-            Kind::Samples => Cow::Borrowed(&scope.series_masks),
+            Kind::Samples => Cow::Borrowed(&context.series_masks),
             Kind::Cells | Kind::Text => {
-                Cow::Owned(scope.list_own_masks(column.values.iter().map(|value| value.row)))
+                Cow::Owned(context.list_own_masks(column.values.iter().map(|value| value.row)))
             }
             _ => Cow::default(),
         };
         let has_cited_row = column.kind == Kind::Cells
             && column.values.len() > MAX_BROWSED_ROWS
-            && !scope.lines.is_empty()
-            && column.values.iter().any(|value| scope.lines.contains(&value.line));
+            && !context.lines.is_empty()
+            && column.values.iter().any(|value| context.lines.contains(&value.line));
         Self {
-            scope,
+            context,
             column,
             conversion,
-            time: TimeCheck::new(scope, column),
-            role: RoleCheck::new(scope, column),
+            time: TimeCheck::new(context, column),
+            role: RoleCheck::new(context, column),
             siblings,
             is_other_column_named,
             has_cited_row,
@@ -118,7 +122,7 @@ impl<'s, 'a> Rater<'s, 'a> {
 
     /// Rates a stored value. `factor` converts it to the measurement's unit.
     pub fn rate_value(&self, value: Value, factor: f64) -> Candidate<'a> {
-        let mut candidate = self.rate_names(value, factor, self.scope.mask(value.row));
+        let mut candidate = self.rate_names(value, factor, self.context.mask(value.row));
         if self.is_prominent(value) {
             candidate.relevance += weight::PROMINENT;
         }
@@ -148,8 +152,8 @@ impl<'s, 'a> Rater<'s, 'a> {
 
     /// Rates by names, unit and citations.
     fn rate_names(&self, value: Value, factor: f64, row_mask: WordMask) -> Candidate<'a> {
-        let scope = self.scope;
-        let shared_words = row_mask | scope.mask(self.column.name) | scope.query_words;
+        let context = self.context;
+        let shared_words = row_mask | context.mask(self.column.name) | context.query_words;
         let count = |mask: WordMask| mask.count_ones().cast_signed();
         let row = self.rate_row(value.row, row_mask);
         let is_cited = self.is_cited(value);
@@ -157,7 +161,7 @@ impl<'s, 'a> Rater<'s, 'a> {
         // misread subject causes no warning.
         let is_unrelated = row.is_other_named || !self.conversion.is_likely;
         // A bound may be true of another series by far, so that does not contradict it.
-        let is_exact = scope.wanted.wording.bound.is_none();
+        let is_exact = context.wanted.wording.bound.is_none();
         let doubt = if is_cited {
             Doubt::None
         } else if is_exact && (row.is_ruled_out || self.has_wrong_unit()) {
@@ -168,18 +172,18 @@ impl<'s, 'a> Rater<'s, 'a> {
             Doubt::None
         };
         Candidate {
-            index: scope.index,
+            index: context.index,
             column: self.column,
             value,
             statistic: None,
             factor,
-            relevance: weight::OWN_WORD * count(shared_words & scope.own_words)
-                + weight::OTHER_WORD * count(shared_words & !scope.own_words)
+            relevance: weight::OWN_WORD * count(shared_words & context.own_words)
+                + weight::OTHER_WORD * count(shared_words & !context.own_words)
                 + weight::SAME_UNIT * i32::from(self.has_same_unit())
                 + weight::CITED * i32::from(is_cited),
             doubt,
             is_cited,
-            own_words: shared_words & scope.own_words,
+            own_words: shared_words & context.own_words,
             is_other_named: (row.is_other_named || row.is_about_other) && !is_cited,
             is_unrelated: is_unrelated && !is_cited,
             is_at_own_time: false,
@@ -195,7 +199,7 @@ impl<'s, 'a> Rater<'s, 'a> {
             return last;
         }
         let is_other_named = self.is_other_named(name, mask);
-        let is_about_other = self.scope.is_about_other(name, self.column.name);
+        let is_about_other = self.context.is_about_other(name, self.column.name);
         let is_suspect = is_about_other
             || match self.column.kind {
                 Kind::Samples => true,
@@ -211,8 +215,8 @@ impl<'s, 'a> Rater<'s, 'a> {
 
     /// Whether the sentence is about another series, row, column or line.
     fn is_other_named(&self, row: NameId, row_mask: WordMask) -> bool {
-        let of_row = row_mask & self.scope.own_words;
-        let of_column = self.scope.own_mask(self.column.name);
+        let of_row = row_mask & self.context.own_words;
+        let of_column = self.context.own_mask(self.column.name);
         let fits_better = |sibling: &WordMask| match self.column.kind {
             Kind::Samples => has_more(*sibling, of_column),
             // One shared word can be chance. So another line fits better only if it shares at least
@@ -228,40 +232,41 @@ impl<'s, 'a> Rater<'s, 'a> {
 
     /// Whether it is the total of a table, and the sentence is about one of the rows.
     fn is_total_of_named_row(&self) -> bool {
-        let Self { scope, column, .. } = self;
-        let counts = scope
+        let Self { context, column, .. } = self;
+        let counts = context
             .index
             .columns
             .iter()
             .filter(|other| other.kind == Kind::Cells && other.values.len() > 1);
         let rows = counts.flat_map(|other| &other.values).map(|cell| cell.row);
         column.kind == Kind::Total
-            && scope.wanted.wording.word_before != "of"
-            && scope.spelling().rules_out(NameId::EMPTY, &scope.spelling().list_masks(rows))
+            && context.wanted.wording.word_before != "of"
+            && context.spelling().rules_out(NameId::EMPTY, &context.spelling().list_masks(rows))
     }
 
     /// Whether the sentence says `db-3` or `p95`, and the value is of `db-1` or `p99`. The query
     /// counts only for the stems that the row and the column lack.
     fn is_renumbered(&self, row: NameId) -> bool {
-        let own = self.scope.stems(row).merge(self.scope.stems(self.column.name));
-        let of_query = self.scope.stems(self.scope.index.query).without(own);
+        let own = self.context.stems(row).merge(self.context.stems(self.column.name));
+        let of_query = self.context.stems(self.context.index.query).without(own);
         own.is_renumbered() || of_query.is_renumbered()
     }
 
     /// Whether the sentence spells out another series, row or percentile that the evidence has.
     fn is_ruled_out(&self, row: NameId) -> bool {
-        let Self { scope, column, .. } = self;
+        let Self { context, column, .. } = self;
         if column.kind == Kind::Samples {
-            return scope.rules_out_series(column);
+            return context.rules_out_series(column);
         }
         let is_other_percentile =
-            self.is_other_column_named && scope.stems(column.name).is_renumbered();
-        let list = || scope.spelling().list_masks(column.values.iter().map(|value| value.row));
-        is_other_percentile || scope.spelling().rules_out(row, self.spelled_rows.get_or_init(list))
+            self.is_other_column_named && context.stems(column.name).is_renumbered();
+        let list = || context.spelling().list_masks(column.values.iter().map(|value| value.row));
+        is_other_percentile
+            || context.spelling().rules_out(row, self.spelled_rows.get_or_init(list))
     }
 
     fn has_same_unit(&self) -> bool {
-        match self.scope.wanted.quantity.unit.dimension {
+        match self.context.wanted.quantity.unit.dimension {
             Dimension::Plain => {
                 matches!(self.column.unit.dimension, Dimension::Plain | Dimension::Count)
             }
@@ -274,11 +279,11 @@ impl<'s, 'a> Rater<'s, 'a> {
         !self.conversion.is_likely
             && matches!(self.column.kind, Kind::Cells | Kind::Text)
             && self.column.name != NameId::EMPTY
-            && self.scope.measures_same_dimension()
+            && self.context.measures_same_dimension()
     }
 
     fn is_cited(&self, value: Value) -> bool {
-        let Scope { index, lines, pins, .. } = self.scope;
+        let SearchContext { index, lines, pins, .. } = self.context;
         let is_pinned = |pin: &&Pin| {
             let secs = value.at.map(|at| at.secs().rem_euclid(SECS_PER_DAY));
             (pin.secs.is_none() || pin.secs == secs)
@@ -302,12 +307,12 @@ impl<'s, 'a> Rater<'s, 'a> {
     /// In a comparison with the episodes, each number of `3 of 9` has its own column. `None` leaves
     /// the value to the usual check.
     fn check_episode_count(&self) -> Option<Doubt> {
-        let Measurement { quantity, wording, .. } = self.scope.wanted;
+        let Measurement { quantity, wording, .. } = self.context.wanted;
         let is_count = matches!(quantity.unit.dimension, Dimension::Plain | Dimension::Count);
-        if !self.scope.index.is_tally || self.column.kind != Kind::Cells || !is_count {
+        if !self.context.index.is_tally || self.column.kind != Kind::Cells || !is_count {
             return None;
         }
-        let column = self.scope.index.names.text(self.column.name);
+        let column = self.context.index.names.text(self.column.name);
         if wording.word_after != "of" {
             return (wording.word_before == "of" && column == "episodes").then_some(Doubt::None);
         }
@@ -327,7 +332,7 @@ impl<'s, 'a> Rater<'s, 'a> {
     /// Doubts the values that nearly any evidence has, such as its step, its number of rows or a
     /// single digit, unless the sentence shows that they are meant.
     fn check_meaning(&self, candidate: &Candidate<'_>) -> Doubt {
-        let wanted @ Measurement { quantity, wording, .. } = self.scope.wanted;
+        let wanted @ Measurement { quantity, wording, .. } = self.context.wanted;
         let is_digit = !wanted.has_several_digits()
             && quantity.multiple == 1.0
             && quantity.unit == Unit::PLAIN;
@@ -340,7 +345,7 @@ impl<'s, 'a> Rater<'s, 'a> {
             // A sample is a level, and not the size of a change.
             Kind::Samples if wording.is_change() => Doubt::Unproven,
             _ if candidate.is_cited || candidate.is_at_own_time => Doubt::None,
-            Kind::Size if self.scope.own_mask(self.column.name) == 0 => Doubt::Uncited,
+            Kind::Size if self.context.own_mask(self.column.name) == 0 => Doubt::Uncited,
             _ if is_digit && candidate.own_words == 0 => Doubt::Uncited,
             _ => Doubt::None,
         }

@@ -4,7 +4,7 @@
 //! the values of its siblings. For example, `web-2 had 41` rules out a 41 of `web-1`, if the
 //! evidence has a series of `web-2` too.
 
-use super::scope::has_more;
+use super::context::has_more;
 use crate::checked_numbers::index::{Index, NameId};
 use analysis_base::framework::series_citations::split_name;
 use claims::names::{find_name, read_value};

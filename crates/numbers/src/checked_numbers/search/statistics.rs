@@ -7,7 +7,7 @@
 //! mean of all, 40, which is unproven.
 
 use super::candidate::Doubt;
-use super::scope::{Scope, Subset};
+use super::context::{SearchContext, Subset};
 use crate::checked_numbers::index::{Column, Kind, NameId, Value, WordMask};
 use claims::measurement::Measurement;
 use claims::unit::Unit;
@@ -60,8 +60,8 @@ impl Statistic {
     }
 
     /// The doubt of this statistic of a column. `None` if the sentence gives no reason to try it.
-    fn find_doubt(self, scope: &Scope<'_>, column: &Column) -> Option<Doubt> {
-        let wanted = scope.wanted;
+    fn find_doubt(self, context: &SearchContext<'_>, column: &Column) -> Option<Doubt> {
+        let wanted = context.wanted;
         let kind = column.kind;
         if self.has_role(wanted) {
             return if kind.is_measured() { Some(Doubt::None) } else { None };
@@ -69,7 +69,7 @@ impl Statistic {
         if wanted.wording.exact_role().is_some() || !matches!(kind, Kind::Samples | Kind::Cells) {
             return None;
         }
-        let is_mentioned = scope.statistics.contains(&self);
+        let is_mentioned = context.statistics.contains(&self);
         let is_bare = wanted.quantity.unit == Unit::PLAIN;
         match self {
             Self::Change if !is_mentioned => None,
@@ -125,14 +125,15 @@ struct Members {
     values: Vec<f64>,
 }
 
-pub(super) fn list(scope: &Scope<'_>, column: &Column) -> Vec<Derived> {
-    let wanted = scope.wanted;
-    let with_doubt = |statistic: Statistic| Some((statistic, statistic.find_doubt(scope, column)?));
+pub(super) fn list(context: &SearchContext<'_>, column: &Column) -> Vec<Derived> {
+    let wanted = context.wanted;
+    let with_doubt =
+        |statistic: Statistic| Some((statistic, statistic.find_doubt(context, column)?));
     let tried: Vec<_> = Statistic::ALL.into_iter().filter_map(with_doubt).collect();
     if tried.is_empty() {
         return Vec::new();
     }
-    let subsets = group_values(scope, column);
+    let subsets = group_values(context, column);
     let mut all = Vec::new();
     for (subset, Members { row, values }) in &subsets {
         let in_period = subsets.get(&Subset { is_in_period: true, ..*subset });
@@ -154,7 +155,7 @@ pub(super) fn list(scope: &Scope<'_>, column: &Column) -> Vec<Derived> {
 
 /// Each value is in up to four subsets: of all rows or of those named like its own, and at any time
 /// or in the period.
-fn group_values(scope: &Scope<'_>, column: &Column) -> BTreeMap<Subset, Members> {
+fn group_values(context: &SearchContext<'_>, column: &Column) -> BTreeMap<Subset, Members> {
     let mut subsets = BTreeMap::new();
     for value in &column.values {
         let mut add_to = |subset: Subset| {
@@ -165,11 +166,11 @@ fn group_values(scope: &Scope<'_>, column: &Column) -> BTreeMap<Subset, Members>
             }
             members.values.push(value.value);
         };
-        let own = scope.own_mask(value.row);
+        let own = context.own_mask(value.row);
         let masks: &[WordMask] = if own == 0 { &[0] } else { &[0, own] };
         for &words in masks {
             add_to(Subset { words, is_in_period: false });
-            if scope.is_in_period(value) {
+            if context.is_in_period(value) {
                 add_to(Subset { words, is_in_period: true });
             }
         }

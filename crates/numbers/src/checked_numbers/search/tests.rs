@@ -10,7 +10,7 @@ fn rate(text: &str, index: Arc<Index>) -> (i32, Doubt) {
     let wanted = measure(text);
     let indexes = [index];
     let mut ratings = Vec::new();
-    Search::new(&wanted, &indexes, &[], &[]).scopes[0].visit(&wanted.range, &mut |candidate| {
+    Search::new(&wanted, &indexes, &[], &[]).contexts[0].visit(&wanted.range, &mut |candidate| {
         ratings.push((candidate.relevance, candidate.doubt));
     });
     assert_eq!(ratings.len(), 1, "{text}");
@@ -22,7 +22,7 @@ fn list_implied(text: &str, index: Arc<Index>) -> Vec<f64> {
     let wanted = measure(text);
     let indexes = [index];
     let search = Search::new(&wanted, &indexes, &[], &[]);
-    implied::list(&wanted, &search.scopes).iter().map(|origin| origin.value).collect()
+    implied::list(&wanted, &search.contexts).iter().map(|origin| origin.value).collect()
 }
 
 #[test]

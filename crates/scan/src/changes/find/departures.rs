@@ -9,7 +9,7 @@
 //! now. That is one departure, of `mq-2` alone: "4 at its peak, then 3, normally 1".
 
 mod check;
-mod course;
+mod history;
 mod total;
 
 use super::key::to_key;
@@ -24,11 +24,11 @@ use crate::changes::interpret::clusters::keep_cluster_labels;
 use crate::changes::interpret::listing::{Listing, SizedMetric};
 use api::changes::MetricShift;
 use check::Check;
-use course::{Course, Spell, Subject};
 use evidence::query::promql::has_matcher_on;
 use evidence::telemetry::shorten_instance;
 use evidence::time::Micros;
 use file_readers::input::text::join_names;
+use history::{History, Interval, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 use total::Total;
 
@@ -51,30 +51,30 @@ pub(in crate::changes) struct HealthSearch<'a> {
 }
 
 /// The abnormal series of one signal in one cluster.
-type Courses = BTreeMap<Subject, Course>;
+type Histories = BTreeMap<Subject, History>;
 
 /// What the source returned for one check.
 struct Signal<'a> {
     check: &'a Check<'a>,
-    clusters: BTreeMap<Labels, Courses>,
+    clusters: BTreeMap<Labels, Histories>,
     /// Whether it has more abnormal series than these.
     is_cut_off: bool,
 }
 
 impl Signal<'_> {
-    fn list_courses(&self) -> Vec<&Course> {
+    fn list_histories(&self) -> Vec<&History> {
         self.clusters.values().flat_map(BTreeMap::values).collect()
     }
 }
 
 /// What was found about one signal in one cluster.
 struct Finding<'a> {
-    /// What is new. It has one spell without a name if the source computed the total.
-    spells: Vec<Spell<'a>>,
+    /// What is new. It has one interval without a name if the source computed the total.
+    intervals: Vec<Interval<'a>>,
     query: String,
     /// The worst value of the figure.
     peak: f64,
-    /// Its value at the end of the spells.
+    /// Its value at the end of the intervals.
     last: f64,
     /// `None` if the signal usually had its normal value.
     baseline: Option<f64>,
@@ -116,11 +116,11 @@ impl HealthSearch<'_> {
             } else if signal.is_cut_off {
                 departures.extend(self.find_in_totals(signal, &totals));
             } else {
-                departures.extend(signal.clusters.iter().filter_map(|(cluster, courses)| {
+                departures.extend(signal.clusters.iter().filter_map(|(cluster, histories)| {
                     let finding = if check.normal.expect == Expectation::OneMember {
-                        self.find_vacancy(check, cluster, courses)
+                        self.find_vacancy(check, cluster, histories)
                     } else {
-                        self.find_departure(check, cluster, courses, None)
+                        self.find_departure(check, cluster, histories, None)
                     };
                     self.describe(check, cluster, finding?)
                 }));
@@ -136,7 +136,7 @@ impl HealthSearch<'_> {
             .filter(|signal| signal.is_cut_off)
             .filter(|signal| signal.check.normal.expect != Expectation::OneMember)
             .map(|signal| {
-                signal.check.write_totals(self.matchers, &signal.list_courses(), self.grid)
+                signal.check.write_totals(self.matchers, &signal.list_histories(), self.grid)
             })
             .collect();
         let fetch = |range| Self::fetch(client, &parts, range, MAX_FURTHER_QUERIES);
@@ -145,19 +145,20 @@ impl HealthSearch<'_> {
         answers.into_iter().flatten().flatten().collect()
     }
 
-    /// Judges the total of each cluster as the course of a single subject that has no name.
+    /// Judges the total of each cluster as the history of a single subject that has no name.
     fn find_in_totals(&self, signal: &Signal<'_>, totals: &[Series]) -> Vec<Departure> {
-        let (check, examples) = (signal.check, signal.list_courses());
-        let mut clusters: BTreeMap<&Labels, Courses> = BTreeMap::new();
+        let (check, examples) = (signal.check, signal.list_histories());
+        let mut clusters: BTreeMap<&Labels, Histories> = BTreeMap::new();
         for Series { labels, points, .. } in check.pick(totals) {
-            let course = clusters.entry(labels).or_default().entry(Subject::default()).or_default();
-            course.add(points);
+            let history =
+                clusters.entry(labels).or_default().entry(Subject::default()).or_default();
+            history.add(points);
             if let Some(example) = examples.iter().find(|example| example.cluster == *labels) {
-                course.service.clone_from(&example.service);
+                history.service.clone_from(&example.service);
             }
         }
-        let find = |(cluster, courses): (&Labels, Courses)| {
-            let finding = self.find_departure(check, cluster, &courses, Some(&examples))?;
+        let find = |(cluster, histories): (&Labels, Histories)| {
+            let finding = self.find_departure(check, cluster, &histories, Some(&examples))?;
             self.describe(check, cluster, finding)
         };
         clusters.into_iter().filter_map(find).collect()
@@ -187,8 +188,8 @@ impl HealthSearch<'_> {
         &self,
         check: &Check<'_>,
         series: impl Iterator<Item = &'s Series>,
-    ) -> BTreeMap<Labels, Courses> {
-        let mut clusters: BTreeMap<Labels, Courses> = BTreeMap::new();
+    ) -> BTreeMap<Labels, Histories> {
+        let mut clusters: BTreeMap<Labels, Histories> = BTreeMap::new();
         for Series { labels, points, .. } in series {
             let mut cluster = keep_cluster_labels(labels);
             cluster.retain(|label, _| !SITE_LABELS.contains(&label.as_str()));
@@ -197,47 +198,50 @@ impl HealthSearch<'_> {
                 member: identity.instance.value.to_owned(),
                 object: check.normal.name_object(labels),
             };
-            let course = clusters.entry(cluster.clone()).or_default().entry(subject).or_default();
-            course.cluster = cluster;
-            identity.instance.name.clone_into(&mut course.member_label);
-            course.service = identity.service;
-            course.labels.clone_from(labels);
-            course.add(points);
+            let history = clusters.entry(cluster.clone()).or_default().entry(subject).or_default();
+            history.cluster = cluster;
+            identity.instance.name.clone_into(&mut history.member_label);
+            history.service = identity.service;
+            history.labels.clone_from(labels);
+            history.add(points);
         }
         clusters
     }
 
-    /// With `examples` of the series, `courses` has only the total that the source computed of them.
+    /// With `examples` of the series, `histories` has only the total that the source computed of them.
     fn find_departure<'c>(
         &self,
         check: &Check<'_>,
         cluster: &Labels,
-        courses: &'c Courses,
-        examples: Option<&[&Course]>,
+        histories: &'c Histories,
+        examples: Option<&[&History]>,
     ) -> Option<Finding<'c>> {
         let (normal, grid) = (check.normal, self.grid);
         let figure = match normal.figure {
             Figure::Count if examples.is_some() => Figure::Sum,
             figure => figure,
         };
-        let mut spells = self.list_new_spells(normal, figure, courses);
-        let seen = find_end(&spells, grid)?;
+        let mut intervals = self.list_new_intervals(normal, figure, histories);
+        let seen = find_end(&intervals, grid)?;
         // The time before the window counts only from the beginning of what is new.
-        let began = spells.iter().map(|spell| spell.began.unwrap_or(grid.recent.start)).min()?;
-        let new: BTreeSet<&Subject> = spells.iter().map(|spell| spell.subject).collect();
+        let began =
+            intervals.iter().map(|interval| interval.began.unwrap_or(grid.recent.start)).min()?;
+        let new: BTreeSet<&Subject> = intervals.iter().map(|interval| interval.subject).collect();
         let counted =
-            courses.iter().filter(|(subject, _)| normal.is_total() || new.contains(subject));
+            histories.iter().filter(|(subject, _)| normal.is_total() || new.contains(subject));
         let total = Total::new(figure, counted.clone());
-        let end = spells.iter().map(|spell| spell.seen).max()?;
+        let end = intervals.iter().map(|interval| interval.seen).max()?;
         let peak = total.find_peak(&(began.clamp(grid.recent.start, grid.start)..=end))?;
         if normal.ignore_below.is_some_and(|least| peak.value < least) {
             return None;
         }
-        spells.retain(|spell| spell.seen >= seen || spell.course.values.contains_key(&peak.at));
-        let counted: Vec<&Course> = counted.map(|(_, course)| course).collect();
+        intervals.retain(|interval| {
+            interval.seen >= seen || interval.history.values.contains_key(&peak.at)
+        });
+        let counted: Vec<&History> = counted.map(|(_, history)| history).collect();
         let selected = examples.unwrap_or(&counted);
         Some(Finding {
-            spells,
+            intervals,
             query: check.write_figure(self.matchers, cluster, selected, examples.is_some(), grid),
             peak: peak.value,
             last: total.get(seen.max(peak.at))?,
@@ -246,16 +250,16 @@ impl HealthSearch<'_> {
     }
 
     /// Leaves out what was routine in the baseline, unless it has grown well beyond that.
-    fn list_new_spells<'c>(
+    fn list_new_intervals<'c>(
         &self,
         normal: &Normal,
         figure: Figure,
-        courses: &'c Courses,
-    ) -> Vec<Spell<'c>> {
+        histories: &'c Histories,
+    ) -> Vec<Interval<'c>> {
         let grid = self.grid;
-        let routine: Vec<_> = courses.iter().filter(|(_, old)| old.is_routine(grid)).collect();
+        let routine: Vec<_> = histories.iter().filter(|(_, old)| old.is_routine(grid)).collect();
         let is_count = normal.is_total() && normal.expect != Expectation::NoIncrease;
-        let find = |(subject, course): (&'c Subject, &'c Course)| {
+        let find = |(subject, history): (&'c Subject, &'c History)| {
             // An object or a cluster-wide count that was already abnormal is no news when another
             // member takes it over.
             let can_move = normal.is_cluster_wide() || !subject.object.is_empty();
@@ -267,22 +271,24 @@ impl HealthSearch<'_> {
             if limit.is_some() && !matches!(figure, Figure::Sum | Figure::Highest) {
                 return None;
             }
-            course.find_spell(subject, limit, grid)
+            history.find_interval(subject, limit, grid)
         };
-        let spells = courses.iter().filter_map(find);
-        spells.filter(|spell| figure != Figure::Percentile || spell.is_recent(grid)).collect()
+        let intervals = histories.iter().filter_map(find);
+        intervals
+            .filter(|interval| figure != Figure::Percentile || interval.is_recent(grid))
+            .collect()
     }
 
-    /// Finds a role that a member held and that none holds now. Here, the courses are those of the holders.
+    /// Finds a role that a member held and that none holds now. Here, the histories are those of the holders.
     fn find_vacancy<'c>(
         &self,
         check: &Check<'_>,
         cluster: &Labels,
-        courses: &'c Courses,
+        histories: &'c Histories,
     ) -> Option<Finding<'c>> {
-        let (subject, course) = courses.iter().max_by_key(|(_, course)| course.find_last())?;
+        let (subject, history) = histories.iter().max_by_key(|(_, history)| history.find_last())?;
         // The role may have moved to a member that the filter leaves out.
-        if has_matcher_on(&format!("up{{{}}}", self.matchers), &course.member_label) {
+        if has_matcher_on(&format!("up{{{}}}", self.matchers), &history.member_label) {
             return None;
         }
         // If the whole cluster has no samples, the role is unknown rather than vacant.
@@ -291,9 +297,9 @@ impl HealthSearch<'_> {
                 && cluster.iter().all(|(label, value)| labels.get(label) == Some(value))
         });
         let ends = of_cluster.filter_map(|(_, raw)| raw.recent.last());
-        let spell = course.find_absence(subject, ends.map(|(at, _)| *at).max()?, self.grid)?;
+        let interval = history.find_absence(subject, ends.map(|(at, _)| *at).max()?, self.grid)?;
         let query = check.write_figure(self.matchers, cluster, &[], true, self.grid);
-        Some(Finding { spells: vec![spell], query, peak: 0.0, last: 0.0, baseline: None })
+        Some(Finding { intervals: vec![interval], query, peak: 0.0, last: 0.0, baseline: None })
     }
 
     fn describe(
@@ -302,16 +308,17 @@ impl HealthSearch<'_> {
         cluster: &Labels,
         finding: Finding<'_>,
     ) -> Option<Departure> {
-        let Finding { spells, query, peak, last, baseline } = finding;
+        let Finding { intervals, query, peak, last, baseline } = finding;
         let normal = check.normal;
-        let members = name_members(&spells);
-        let mut objects = list_distinct(spells.iter().map(|spell| spell.subject.object.as_str()));
+        let members = name_members(&intervals);
+        let mut objects =
+            list_distinct(intervals.iter().map(|interval| interval.subject.object.as_str()));
         // Only the first few are named, and an internal topic tells a responder least.
         objects.sort_by_key(|object| object.starts_with('_'));
-        let seen = find_end(&spells, self.grid)?;
-        let continues = spells.iter().any(|spell| spell.continues(self.grid));
-        let began = spells.iter().map(|spell| spell.began).min()?;
-        let latest = spells.iter().filter_map(|spell| spell.began).max();
+        let seen = find_end(&intervals, self.grid)?;
+        let continues = intervals.iter().any(|interval| interval.continues(self.grid));
+        let began = intervals.iter().map(|interval| interval.began).min()?;
+        let latest = intervals.iter().filter_map(|interval| interval.began).max();
         let spread = latest.filter(|latest| began < Some(latest - TOGETHER_SECS));
         let places = [&objects, &members].into_iter().filter(|names| !names.is_empty());
         let places: Vec<String> = places.map(|names| join_names(names)).collect();
@@ -326,7 +333,7 @@ impl HealthSearch<'_> {
             } else {
                 "the whole cluster".to_owned()
             },
-            series: spells.len(),
+            series: intervals.len(),
             before: baseline,
             after: Some(peak),
             before_text: baseline
@@ -359,7 +366,7 @@ impl HealthSearch<'_> {
         Some(Departure {
             concern: normal.concern,
             statement,
-            service: spells.first()?.course.service.clone(),
+            service: intervals.first()?.history.service.clone(),
             members,
             objects,
             shift,
@@ -371,17 +378,17 @@ impl HealthSearch<'_> {
     }
 }
 
-/// The last time that shows all the spells that ended last. Members are scraped at different moments,
+/// The last time that shows all the intervals that ended last. Members are scraped at different moments,
 /// so they can recover a step apart.
-fn find_end(spells: &[Spell<'_>], grid: Grid) -> Option<i64> {
-    let ends = spells.iter().map(|spell| spell.seen);
+fn find_end(intervals: &[Interval<'_>], grid: Grid) -> Option<i64> {
+    let ends = intervals.iter().map(|interval| interval.seen);
     let last = ends.clone().max()?;
     ends.filter(|end| end + grid.recent.step >= last).min()
 }
 
 /// Leaves out the domain and the port, unless only they tell the members apart.
-fn name_members(spells: &[Spell<'_>]) -> Vec<String> {
-    let full = list_distinct(spells.iter().map(|spell| spell.subject.member.as_str()));
+fn name_members(intervals: &[Interval<'_>]) -> Vec<String> {
+    let full = list_distinct(intervals.iter().map(|interval| interval.subject.member.as_str()));
     let short = list_distinct(full.iter().map(|member| shorten_instance(member)));
     if short.len() == full.len() { short } else { full }
 }

@@ -7,7 +7,7 @@
 //! restart of `db`, which was over by 10:02:00, and no loss.
 
 use super::events::Merged;
-use super::scrapes::{Scrapes, Stay};
+use super::scrapes::{AddressPeriod, Scrapes};
 use super::search::Search;
 use super::titles::{Untitled, Variant};
 use crate::changes::fetch::client::Client;
@@ -30,14 +30,14 @@ pub(super) fn follow_instances(
     let instances = BTreeSet::from_iter(found.iter().filter_map(|merged| merged.target.clone()));
     let Some(scrapes) = Scrapes::load(client, search, &instances) else { return };
     for instance in &instances {
-        let stays = scrapes.list_stays(instance);
+        let address_periods = scrapes.list_address_periods(instance);
         let is_own = |merged: &mut Merged| merged.target.as_ref() == Some(instance);
         let mut own = Vec::from_iter(found.extract_if(.., is_own));
-        for (old, new) in stays.iter().zip(stays.iter().skip(1)) {
+        for (old, new) in address_periods.iter().zip(address_periods.iter().skip(1)) {
             Replacement { old, new, search }.rewrite(&mut own);
         }
         for Merged { change, .. } in &mut own {
-            add_end(change, &stays);
+            add_end(change, &address_periods);
         }
         found.append(&mut own);
     }
@@ -45,8 +45,8 @@ pub(super) fn follow_instances(
 
 /// Two pods of the same name, one after the other.
 struct Replacement<'a> {
-    old: &'a Stay,
-    new: &'a Stay,
+    old: &'a AddressPeriod,
+    new: &'a AddressPeriod,
     search: &'a Search<'a>,
 }
 
@@ -89,9 +89,9 @@ impl Replacement<'_> {
 }
 
 /// An instance that answered again was not lost, but down until then.
-fn add_end(change: &mut Untitled, stays: &[Stay]) {
+fn add_end(change: &mut Untitled, address_periods: &[AddressPeriod]) {
     let began = change.event.at;
-    let mut answers = stays.iter().flat_map(|stay| &stay.answers);
+    let mut answers = address_periods.iter().flat_map(|address_period| &address_period.answers);
     if matches!(change.event.kind, EventKind::TargetDown | EventKind::TargetVanished)
         && let Some(&back) = answers.find(|at| **at >= began)
         && back > began

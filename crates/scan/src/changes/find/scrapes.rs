@@ -21,13 +21,13 @@ pub(super) struct StableInstance {
 }
 
 /// The time that an instance spent at one address.
-pub(super) struct Stay {
+pub(super) struct AddressPeriod {
     pub first_scraped: Micros,
     /// The steps at which all of its ports answered, in order.
     pub answers: Vec<Micros>,
 }
 
-impl Stay {
+impl AddressPeriod {
     fn read(all: &[&Series]) -> Option<Self> {
         let ports = BTreeSet::from_iter(all.iter().map(|series| series.labels.get("instance")));
         let mut steps: BTreeMap<Micros, BTreeSet<Option<&String>>> = BTreeMap::new();
@@ -74,7 +74,7 @@ impl<'a> Scrapes<'a> {
 
     /// Lists the stays in order. There are none if two addresses answered side by side, because the
     /// name then belongs to several pods, such as those of two namespaces.
-    pub fn list_stays(&self, instance: &StableInstance) -> Vec<Stay> {
+    pub fn list_address_periods(&self, instance: &StableInstance) -> Vec<AddressPeriod> {
         let mut by_host: BTreeMap<Option<&str>, Vec<&Series>> = BTreeMap::new();
         for series in &self.series {
             if series.labels.get(&instance.label) == Some(&instance.name)
@@ -84,8 +84,13 @@ impl<'a> Scrapes<'a> {
                 by_host.entry(host).or_default().push(series);
             }
         }
-        let mut stays = Vec::from_iter(by_host.values().filter_map(|all| Stay::read(all)));
-        stays.sort_by_key(|stay| stay.first_scraped);
-        if stays.iter().flat_map(|stay| &stay.answers).is_sorted() { stays } else { Vec::new() }
+        let mut address_periods =
+            Vec::from_iter(by_host.values().filter_map(|all| AddressPeriod::read(all)));
+        address_periods.sort_by_key(|address_period| address_period.first_scraped);
+        if address_periods.iter().flat_map(|address_period| &address_period.answers).is_sorted() {
+            address_periods
+        } else {
+            Vec::new()
+        }
     }
 }

@@ -1,8 +1,8 @@
 //! Turns the log lines that give a flag or setting a value into changes, and keeps the one-off ones.
 //!
 //! The lines of one service and setting are taken in the order of time. Those with the same values
-//! that follow closely on different instances are one *occasion*. A setting is left out, and counted,
-//! if its occasions are many or evenly spaced. A line that only states a value is dropped if that is the value before, or
+//! that follow closely on different instances are one *occurrence*. A setting is left out, and counted,
+//! if its occurrences are many or evenly spaced. A line that only states a value is dropped if that is the value before, or
 //! if its program is starting. So is any line of an instance that is known to replay its settings.
 //!
 //! For example, `mail-01` and `mail-02` log `Flag beta updated: 5 -> 50` a second apart, which is one
@@ -26,10 +26,10 @@ const HOSTLESS_SPREAD_SECS: i64 = 60;
 /// One instance may log a change twice, from two components.
 const REPEAT_SECS: i64 = 2;
 /// A setting that changes more often than this is tuned by a program, as an adaptive limit is.
-const MAX_OCCASIONS: usize = 5;
+const MAX_OCCURRENCES: usize = 5;
 /// People ramp a flag up in steps, which may be as small as a tenth, and then roll it back.
-const MAX_FLAG_OCCASIONS: usize = 15;
-/// Occasions are periodic if the longest pause between them is at most this times the shortest.
+const MAX_FLAG_OCCURRENCES: usize = 15;
+/// Occurrences are periodic if the longest pause between them is at most this times the shortest.
 const MAX_PERIOD_RATIO: f64 = 1.2;
 /// A program that states this many settings within `LISTING_SECS` is listing them as it starts.
 const MIN_LISTED_SETTINGS: usize = 3;
@@ -65,7 +65,7 @@ struct Statements {
 }
 
 /// The lines in which the instances of a service logged one change.
-struct Occasion<'a> {
+struct Occurrence<'a> {
     first: &'a Logged,
     /// When each host first logged the change.
     hosts: BTreeMap<&'a str, Micros>,
@@ -147,25 +147,25 @@ fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<Stri
     let mut events = Vec::new();
     let mut frequent = 0;
     for lines in settings.values() {
-        let occasions = list_occasions(lines);
+        let occurrences = list_occurrences(lines);
         let is_flag = lines.iter().any(|line| line.assignment.is_flag());
-        let limit = if is_flag { MAX_FLAG_OCCASIONS } else { MAX_OCCASIONS };
-        if occasions.len() > limit || is_periodic(&occasions) {
+        let limit = if is_flag { MAX_FLAG_OCCURRENCES } else { MAX_OCCURRENCES };
+        if occurrences.len() > limit || is_periodic(&occurrences) {
             frequent += 1;
             continue;
         }
-        for (position, occasion) in occasions.iter().enumerate() {
-            let first = occasion.first;
-            // Compares with the previous occasion, or with the second if this is the first. When
+        for (position, occurrence) in occurrences.iter().enumerate() {
+            let first = occurrence.first;
+            // Compares with the previous occurrence, or with the second if this is the first. When
             // two lines merely state the same value, neither shows a change.
-            let previous = occasions.get(position.checked_sub(1).unwrap_or(1));
+            let previous = occurrences.get(position.checked_sub(1).unwrap_or(1));
             let is_repeated = previous
                 .is_some_and(|other| other.first.assignment.has_same_value(&first.assignment));
             let is_listed_again = first.is_in_list && is_repeated && position > 0;
             if first.assignment.is_change && !is_listed_again
                 || !(is_repeated || is_at_startup(first, logged, instances))
             {
-                events.push(occasion.to_event(instances));
+                events.push(occurrence.to_event(instances));
             }
         }
     }
@@ -176,35 +176,35 @@ fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<Stri
     events
 }
 
-fn list_occasions<'a>(lines: &[&'a Logged]) -> Vec<Occasion<'a>> {
-    let mut occasions: Vec<Occasion<'a>> = Vec::new();
+fn list_occurrences<'a>(lines: &[&'a Logged]) -> Vec<Occurrence<'a>> {
+    let mut occurrences: Vec<Occurrence<'a>> = Vec::new();
     for &line in lines {
-        let includes = |occasion: &&mut Occasion<'a>| {
-            let end = match occasion.hosts.get(line.origin.host.as_str()) {
+        let includes = |occurrence: &&mut Occurrence<'a>| {
+            let end = match occurrence.hosts.get(line.origin.host.as_str()) {
                 Some(at) if line.origin.host.is_empty() => at.plus_secs(HOSTLESS_SPREAD_SECS),
                 Some(at) => at.plus_secs(REPEAT_SECS),
-                None => occasion.first.origin.at.plus_secs(SPREAD_SECS),
+                None => occurrence.first.origin.at.plus_secs(SPREAD_SECS),
             };
-            occasion.first.assignment == line.assignment && line.origin.at <= end
+            occurrence.first.assignment == line.assignment && line.origin.at <= end
         };
-        match occasions.iter_mut().rfind(includes) {
-            Some(occasion) => {
-                occasion.hosts.entry(&line.origin.host).or_insert(line.origin.at);
+        match occurrences.iter_mut().rfind(includes) {
+            Some(occurrence) => {
+                occurrence.hosts.entry(&line.origin.host).or_insert(line.origin.at);
             }
             None => {
                 let hosts = [(line.origin.host.as_str(), line.origin.at)].into();
-                occasions.push(Occasion { first: line, hosts });
+                occurrences.push(Occurrence { first: line, hosts });
             }
         }
     }
-    occasions
+    occurrences
 }
 
-/// Whether at least three occasions have the same values and even pauses. A rollout on a schedule is
+/// Whether at least three occurrences have the same values and even pauses. A rollout on a schedule is
 /// evenly spaced too, but its values differ.
-fn is_periodic(occasions: &[Occasion<'_>]) -> bool {
+fn is_periodic(occurrences: &[Occurrence<'_>]) -> bool {
     let mut pauses = Vec::new();
-    for (earlier, later) in occasions.iter().zip(occasions.iter().skip(1)) {
+    for (earlier, later) in occurrences.iter().zip(occurrences.iter().skip(1)) {
         if earlier.first.assignment != later.first.assignment {
             return false;
         }
@@ -237,7 +237,7 @@ fn is_at_startup(line: &Logged, logged: &[Logged], instances: &[Instance]) -> bo
         || own.filter_map(|instance| instance.deployed).any(|at| is_within(at, STARTUP_SECS))
 }
 
-impl Occasion<'_> {
+impl Occurrence<'_> {
     fn to_event(&self, instances: &[Instance]) -> Event {
         let Logged { title, origin: Origin { line, at, service, .. }, .. } = self.first;
         Event {

@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn a_title_that_names_no_instances_stays_whole() {
+    fn a_title_that_names_no_instances_address_periods_whole() {
         let title = "Setting retry.when on error, on timeout → never";
         let event = Event { kind: EventKind::Setting, title: title.into(), ..Event::default() };
         assert_eq!(list_titles(&event), [title]);

@@ -1,11 +1,11 @@
 //! Estimates when the series behind an alert left its normal level.
 //!
 //! This module chooses the normal level, and decides whether the change is clear.
-//! [`evidence::reading::onset`] dates it. It also finds a healthy time to compare with: the latest stretch
+//! [`evidence::reading::onset`] dates it. It also finds a healthy time to compare with: the latest interval
 //! before the onset in which the series was normal, and no more alerts fired than usual.
 //!
 //! For example, a latency is normal from 13:10 and rises at 14:00. Three other alerts fired from 13:52
-//! to 13:56. The stretch after them is too short, so the healthy time is 13:40 to 13:50.
+//! to 13:56. The interval after them is too short, so the healthy time is 13:40 to 13:50.
 
 use evidence::query::promql::Threshold;
 use evidence::reading::onset::{Levels, MIN_RECOVERY_SECS, Sample};
@@ -259,7 +259,7 @@ fn list_troubled_times(before: &[Sample], firing: &Series) -> Vec<Micros> {
     troubled.map(|sample| sample.at).collect()
 }
 
-/// The latest calm stretch that is long enough, or else the longest.
+/// The latest calm interval that is long enough, or else the longest.
 fn find_healthy_time(
     before: &[Sample],
     levels: Levels,
@@ -270,17 +270,17 @@ fn find_healthy_time(
         levels.to_progress(sample.value) > levels.noise.max(UNHEALTHY_SHARE)
             || troubled.iter().any(|at| (*at..=at.plus_secs(SETTLING_SECS)).contains(&sample.at))
     };
-    let windows = before.split(is_unhealthy).filter_map(|stretch| {
-        let end = stretch.last()?.at.plus_secs(-margin_secs);
-        let start = stretch.first()?.at.max(end.plus_secs(-MAX_HEALTHY_SECS));
+    let windows = before.split(is_unhealthy).filter_map(|interval| {
+        let end = interval.last()?.at.plus_secs(-margin_secs);
+        let start = interval.first()?.at.max(end.plus_secs(-MAX_HEALTHY_SECS));
         (start.plus_secs(MIN_HEALTHY_SECS) <= end).then_some(Window { start, end })
     });
     windows.max_by_key(|window| window.secs().min(MAX_HEALTHY_SECS / 2))
 }
 
 fn find_recovery(later: &[Sample], levels: Levels) -> Option<Micros> {
-    later.split(|sample| levels.is_changed(sample.value)).find_map(|stretch| {
-        let (start, end) = (stretch.first()?.at, stretch.last()?.at);
+    later.split(|sample| levels.is_changed(sample.value)).find_map(|interval| {
+        let (start, end) = (interval.first()?.at, interval.last()?.at);
         (start.plus_secs(MIN_RECOVERY_SECS) <= end).then_some(start)
     })
 }

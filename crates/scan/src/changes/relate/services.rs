@@ -1,6 +1,6 @@
 //! Makes one row per service from the signals, changes and log patterns of all scans.
 //!
-//! 1. `hosts` replaces the name of a host with that of its service, and `course` notes what has ended.
+//! 1. `hosts` replaces the name of a host with that of its service, and `ending` notes what has ended.
 //!    After a recovery, `relapse` notes when each signal moved again.
 //! 2. `row` gathers what is known about each service, including what its callers saw.
 //! 3. `rank` gives each row its state and its place.
@@ -11,8 +11,8 @@
 //! 0%, seen by web".
 
 mod charts;
-mod course;
 mod edges;
+mod ending;
 mod headline;
 mod hosts;
 mod rank;
@@ -65,7 +65,7 @@ pub(super) fn complete_signals(findings: &mut Findings, times: Times) {
             shift.began = relapse::find_return(shift, times.start()).or(shift.began);
         }
     }
-    course::add_courses(&mut findings.signals, &findings.events, times.windows.baseline.end);
+    ending::add_endings(&mut findings.signals, &findings.events, times.windows.baseline.end);
 }
 
 pub(super) fn describe_rows<'a>(findings: &Findings, rows: &'a Rows<'a>) -> ServicesView {

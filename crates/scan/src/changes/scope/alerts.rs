@@ -3,7 +3,7 @@
 //! Lists of alerts and incidents are too long to measure a scope for each entry. They use the part that
 //! a scope starts with, and so know nothing of calls.
 
-use super::census::list_namespace_hints;
+use super::target_list::list_namespace_hints;
 use super::{MAX_SERVICES_OF_TEAM, MAX_TARGETS_READ_WHOLE};
 use crate::changes::fetch::labels::{Labels, find_first};
 use analysis_base::framework::places::find_stage;

@@ -3,8 +3,8 @@
 //! A call shows on the caller's side, in a label that the catalog knows as a callee or in a trace. It can
 //! also show on the callee's side, where a database or a queue lists its clients.
 
-use super::census::{is_namespace_hint, list_namespace_hints};
-use super::{MAX_MEMBERS, Surveyor};
+use super::target_list::{is_namespace_hint, list_namespace_hints};
+use super::{MAX_MEMBERS, ScopeFinder};
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
 use crate::changes::fetch::promql::{join_matchers, join_with_or, select, write_label};
 use crate::changes::fetch::series::Series;
@@ -41,7 +41,7 @@ pub(super) struct Call {
     pub callee: Member,
 }
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     pub(super) fn follow_calls(&mut self, listing: &Listing) {
         let mut calls = self.list_traced_calls();
         let mut asked: Vec<Member> = Vec::new();
@@ -61,12 +61,12 @@ impl Surveyor<'_> {
     }
 
     fn add_callee(&mut self, Call { caller, callee }: Call) {
-        let is_usable = self.census.is_of_own_stage(&callee) && !callee.name().is_empty();
+        let is_usable = self.target_list.is_of_own_stage(&callee) && !callee.name().is_empty();
         if !is_usable || self.scope.contains(&callee) {
             return;
         }
         if self.scope.members.len() < MAX_MEMBERS {
-            let member = self.census.widen(&callee, MAX_SERVICES_OF_SYSTEM);
+            let member = self.target_list.widen(&callee, MAX_SERVICES_OF_SYSTEM);
             self.scope.add_member(member.with_link(Link::CalledBy(caller)));
         } else {
             self.is_incomplete = true;
@@ -79,8 +79,8 @@ impl Surveyor<'_> {
         let mut calls = Vec::new();
         for (name, caller) in &self.search.traced_calls {
             let is_inside = |part: &Member| self.scope.contains(part) && !self.is_ingress(part);
-            if self.census.resolve(caller, &own).is_some_and(is_inside)
-                && let Some(callee) = self.census.resolve(name, &own)
+            if self.target_list.resolve(caller, &own).is_some_and(is_inside)
+                && let Some(callee) = self.target_list.resolve(name, &own)
             {
                 calls.push(Call { caller: caller.clone(), callee: callee.clone() });
             }
@@ -93,7 +93,7 @@ impl Surveyor<'_> {
         let mut scope = self.scope.clone();
         scope.members = members.to_vec();
         if let Some(contents) = &mut scope.contents {
-            let targets = members.iter().flat_map(|member| self.census.list_in(member));
+            let targets = members.iter().flat_map(|member| self.target_list.list_in(member));
             contents.service_values = targets.filter_map(|one| one.part.service.clone()).collect();
             contents.backend_filter.clear();
         }
@@ -122,7 +122,7 @@ impl Surveyor<'_> {
         let matchers = self.select_members(of);
         let mut all = self.query_metrics(listing, &names, &matchers, kept);
         all.retain(|series| {
-            let part = self.census.locate(&series.labels);
+            let part = self.target_list.locate(&series.labels);
             of.iter().any(|member| member.contains(&part))
         });
         all
@@ -137,7 +137,10 @@ impl Surveyor<'_> {
         kept: impl IntoIterator<Item = &'a str>,
     ) -> Vec<Series> {
         let mut kept = BTreeSet::from_iter(kept.into_iter().map(write_label));
-        kept.extend([self.census.namespace_label.clone(), self.census.service_label.clone()]);
+        kept.extend([
+            self.target_list.namespace_label.clone(),
+            self.target_list.service_label.clone(),
+        ]);
         let kept = Vec::from_iter(kept).join(", ");
         let group = |selector: &str| format!("count by (__name__, {kept}) ({selector})");
         let texts = listing.write_for_all(names, matchers, &group);
@@ -149,7 +152,7 @@ impl Surveyor<'_> {
         let labels = &series.labels;
         let metric = listing.describe(&series.name);
         let entry = metric.find_entry(labels);
-        let own_namespace = labels.get(&self.census.namespace_label).map(String::as_str);
+        let own_namespace = labels.get(&self.target_list.namespace_label).map(String::as_str);
         let stated = self.find_called_namespace(listing, series);
         let likely = Vec::from_iter(stated.as_deref().into_iter().chain(own_namespace));
         let prefixes = BTreeSet::from_iter(stated.clone());
@@ -157,9 +160,9 @@ impl Surveyor<'_> {
             // Normalizing alone would only take the namespace from a DNS name.
             let extracted = Some(peer.strip_namespace(&prefixes))
                 .filter(|name| *name != normalize_service(peer.value));
-            self.census
+            self.target_list
                 .resolve(peer.value, &likely)
-                .or_else(|| self.census.resolve(extracted.as_deref()?, &likely))
+                .or_else(|| self.target_list.resolve(extracted.as_deref()?, &likely))
         })?;
         // A service of that name in another namespace is another team's, or another stage's.
         let namespaces = stated.as_deref().zip(callee.namespace.as_deref());
@@ -179,7 +182,8 @@ impl Surveyor<'_> {
         let metric = listing.describe(&series.name);
         let entry = metric.find_entry(&series.labels);
         let peers = entry.list_peers(&entry.callee, &series.labels);
-        let known = self.census.targets.iter().filter_map(|target| target.part.namespace.as_ref());
+        let known =
+            self.target_list.targets.iter().filter_map(|target| target.part.namespace.as_ref());
         peers.first()?.find_namespace(known).map(str::to_owned)
     }
 
@@ -198,7 +202,7 @@ impl Surveyor<'_> {
     }
 
     fn describe_call(&self, caller: &Labels, callee: Member) -> Call {
-        Call { caller: self.census.locate(caller).name().to_owned(), callee }
+        Call { caller: self.target_list.locate(caller).name().to_owned(), callee }
     }
 
     /// A client of remote procedures names only their interface. It calls the one service that serves it.
@@ -215,8 +219,8 @@ impl Surveyor<'_> {
         let servers = self.query_metrics(listing, &names, &matchers, [label]);
         let resolve = |client: &Labels| {
             let serving = servers.iter().filter(|one| one.labels.get(label) == client.get(label));
-            let mut parts = (serving.map(|server| self.census.locate(&server.labels)))
-                .filter(|part| self.census.is_of_own_stage(part));
+            let mut parts = (serving.map(|server| self.target_list.locate(&server.labels)))
+                .filter(|part| self.target_list.is_of_own_stage(part));
             let first = parts.next()?;
             parts.all(|part| part == first).then(|| self.describe_call(client, first))
         };
@@ -235,7 +239,7 @@ impl Surveyor<'_> {
             }
         }
         for call in &mut calls {
-            if let Some(client) = self.census.resolve(&call.caller, &[]) {
+            if let Some(client) = self.target_list.resolve(&call.caller, &[]) {
                 client.name().clone_into(&mut call.caller);
             }
         }
@@ -244,7 +248,7 @@ impl Surveyor<'_> {
 
     /// The names and addresses of these members, without those that another team has too, such as `api`.
     fn list_distinct_names(&self, members: &[Member]) -> Vec<String> {
-        let (inside, outside): (Vec<_>, Vec<_>) = (self.census.list_own_stage())
+        let (inside, outside): (Vec<_>, Vec<_>) = (self.target_list.list_own_stage())
             .partition(|target| members.iter().any(|member| member.contains(&target.part)));
         let taken = BTreeSet::from_iter(outside.iter().flat_map(|target| &target.names));
         let names = BTreeSet::from_iter(inside.iter().flat_map(|target| &target.names));
@@ -263,7 +267,8 @@ impl Surveyor<'_> {
     }
 
     fn query_clients(&mut self, alternatives: &[String]) -> Vec<Call> {
-        let kept = format!("{}, {}", self.census.write_locating_labels(), CLIENT_LABELS.join(", "));
+        let kept =
+            format!("{}, {}", self.target_list.write_locating_labels(), CLIENT_LABELS.join(", "));
         let group = |selector: String| format!("count by ({kept}) ({selector})");
         let of_any = alternatives.iter().map(|matchers| group(format!("{{{matchers}}}")));
         let all =
@@ -278,7 +283,7 @@ impl Surveyor<'_> {
             });
         let read = |series: &Series| {
             let (_, client) = find_first(&series.labels, CLIENT_LABELS)?;
-            let callee = self.census.locate(&series.labels);
+            let callee = self.target_list.locate(&series.labels);
             // An alert about a client repeats its label, but comes from no server.
             callee.service.is_some().then(|| Call { caller: client.to_owned(), callee })
         };

@@ -1,7 +1,7 @@
 //! Names the services and machines in a scope, by which its log lines and traces are selected.
 
-use super::Surveyor;
-use super::census::{Target, is_observer};
+use super::ScopeFinder;
+use super::target_list::{Target, is_observer};
 use crate::changes::fetch::promql::{join_matchers, select};
 use crate::changes::fetch::series::Series;
 use evidence::query::promql::quote;
@@ -14,7 +14,7 @@ const MAX_NAMES: usize = 150;
 /// More names would make every query of the scan too long.
 const MAX_EXCLUDED_WORKLOADS: usize = 30;
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     pub(super) fn measure_contents(&mut self) {
         let mut contents = self.scope.contents.clone().unwrap_or_default();
         contents.service_values = self.list_service_values();
@@ -46,20 +46,20 @@ impl Surveyor<'_> {
         self.scope.contents = Some(contents);
     }
 
-    /// The census only approximates these, because the kubelet's series lie in other namespaces than its own.
+    /// The target list only approximates these, because the kubelet's series lie in other namespaces than its own.
     fn list_service_values(&mut self) -> BTreeSet<String> {
         let mut whole = self.scope.members.clone();
         whole.retain(|member| member.service.is_none());
         if whole.is_empty() || whole.len() == self.scope.members.len() {
             return BTreeSet::new();
         }
-        let label = self.census.service_label.clone();
+        let label = self.target_list.service_label.clone();
         let text = format!("count by ({label}) ({{{}}})", self.select_members(&whole));
         if let Some(all) = self.query_any_metric(&text) {
             let read = |series: &Series| series.labels.get(&label).cloned().unwrap_or_default();
             return all.iter().map(read).collect();
         }
-        let parts = self.census.targets.iter().map(|target| &target.part);
+        let parts = self.target_list.targets.iter().map(|target| &target.part);
         let reports_inside =
             |part: &&Member| is_observer(part) || whole.iter().any(|member| member.contains(part));
         parts.filter(reports_inside).filter_map(|part| part.service.clone()).collect()
@@ -69,7 +69,7 @@ impl Surveyor<'_> {
     /// the neighbours of a single service, such as the other teams' databases.
     fn exclude_other_workloads(&self) -> String {
         let (mut own, mut others) = (BTreeSet::new(), BTreeSet::new());
-        for Target { part, workload, .. } in &self.census.targets {
+        for Target { part, workload, .. } in &self.target_list.targets {
             if self.scope.members.iter().any(|member| member.namespace == part.namespace) {
                 let side = if self.scope.contains(part) { &mut own } else { &mut others };
                 side.extend(workload.as_deref());
@@ -93,7 +93,7 @@ impl Surveyor<'_> {
         let selected = (!self.scope.label_filter.is_empty())
             .then(|| self.query_values("instance", &select("up", &self.scope.write_matchers())));
         let mut jobs = BTreeSet::new();
-        for Target { labels, part, names, .. } in &self.census.targets {
+        for Target { labels, part, names, .. } in &self.target_list.targets {
             let instance = labels.get("instance").map_or("", String::as_str);
             if self.scope.contains(part)
                 && selected.as_ref().is_none_or(|all| all.contains(instance))
@@ -109,7 +109,7 @@ impl Surveyor<'_> {
         let named = self.scope.members.iter().filter_map(|member| member.service.as_deref());
         contents.services.extend(named.map(normalize_service));
         if !jobs.is_empty() {
-            let everywhere = select("up", &match_values(&self.census.service_label, jobs));
+            let everywhere = select("up", &match_values(&self.target_list.service_label, jobs));
             let instances = self.query_values("instance", &everywhere);
             let hosts = instances.iter().filter_map(|instance| name_host(instance));
             contents.other_hosts = hosts.filter(|host| !contents.hosts.contains(host)).collect();
@@ -125,7 +125,7 @@ impl Surveyor<'_> {
             return Vec::new();
         }
         let calls = self.list_clients_in(&self.select_members(&alerting));
-        let name_client = |written: &str| match self.census.resolve(written, &[]) {
+        let name_client = |written: &str| match self.target_list.resolve(written, &[]) {
             Some(client) => Some(normalize_service(client.name())),
             None => parse_ip(written).is_none().then(|| normalize_service(written)),
         };

@@ -4,7 +4,7 @@
 //! each process and workload, so they miss a change that neither starts a process nor edits a Deployment.
 
 use super::fellow_clients::count_added_connections;
-use super::{MAX_SERVICES_OF_TEAM, Surveyor};
+use super::{MAX_SERVICES_OF_TEAM, ScopeFinder};
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{join_matchers, select};
 use evidence::telemetry::{LabelRole, normalize_service};
@@ -39,7 +39,7 @@ struct Occurrence {
     name: String,
 }
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     pub(super) fn list_neighbours(&mut self) -> Vec<Neighbour> {
         let since = self.search.windows.incident.start.plus_secs(-LEAD_IN_SECS);
         let mut neighbours = self.group_targets_outside(since);
@@ -72,7 +72,7 @@ impl Surveyor<'_> {
     /// A team's namespace is one neighbour. Every other service is a neighbour of its own.
     fn group_targets_outside(&self, since: Micros) -> Vec<Neighbour> {
         let mut namespaces: BTreeMap<Option<&str>, BTreeMap<Option<&str>, usize>> = BTreeMap::new();
-        for part in self.census.targets.iter().map(|target| &target.part) {
+        for part in self.target_list.targets.iter().map(|target| &target.part) {
             if !self.scope.contains(part) && !part.name().is_empty() {
                 let services = namespaces.entry(part.namespace.as_deref()).or_default();
                 *services.entry(part.service.as_deref()).or_default() += 1;
@@ -85,7 +85,7 @@ impl Surveyor<'_> {
             }
             for (service, targets) in services {
                 let member = Member::new(namespace, service);
-                let is_of_other_stage = !self.census.is_of_own_stage(&member);
+                let is_of_other_stage = !self.target_list.is_of_own_stage(&member);
                 neighbours.push(Neighbour {
                     member,
                     targets,
@@ -102,7 +102,7 @@ impl Surveyor<'_> {
     /// A client becomes a neighbour of its own, because the rest of its team has no tie to the incident.
     fn link_fellow_clients(&mut self, neighbours: &mut Vec<Neighbour>) {
         for client in self.list_fellow_clients() {
-            let targets = self.census.list_in(&client).count();
+            let targets = self.target_list.list_in(&client).count();
             let Some(team) = neighbours.iter_mut().find(|one| one.member.contains(&client)) else {
                 continue;
             };
@@ -117,7 +117,7 @@ impl Surveyor<'_> {
 
     fn list_changes(&mut self, since: Micros) -> Option<Vec<Occurrence>> {
         let (environment, by) =
-            (self.scope.write_environment(), self.census.write_locating_labels());
+            (self.scope.write_environment(), self.target_list.write_locating_labels());
         let starts = select("process_start_time_seconds", &environment);
         let generations = select("kube_deployment_status_observed_generation", &environment);
         let (end, since) = (self.search.windows.incident.end.secs(), since.secs());
@@ -138,7 +138,7 @@ impl Surveyor<'_> {
         let secs = self.search.windows.incident.end.secs() - since.secs();
         let by = format!(
             "alertname, {}, {}",
-            self.census.namespace_label,
+            self.target_list.namespace_label,
             LabelRole::Service.names().join(", ")
         );
         let text = format!("count by ({by}) ({firing} unless {firing} offset {secs}s)");
@@ -158,7 +158,7 @@ impl Surveyor<'_> {
         {
             let labels = &series.labels;
             // No namespace is small enough to stand for its service here.
-            let part = self.census.list_named(labels, 0).into_iter().next();
+            let part = self.target_list.list_named(labels, 0).into_iter().next();
             if let Some(part) = part.filter(|part| !self.scope.contains(part)) {
                 occurrences.push(Occurrence { name: name(labels, &part), part });
             }

@@ -2,10 +2,10 @@
 //!
 //! Teams choose the names of these labels, and some mark staging only in the name of a namespace.
 
-use super::census::{Census, Target, list_namespace_hints, query_targets};
 use super::condition::Condition;
 use super::rule_series::agree;
-use super::{ScopeSearch, Surveyor};
+use super::target_list::{Target, TargetList, list_namespace_hints, query_targets};
+use super::{ScopeFinder, ScopeSearch};
 use crate::changes::fetch::client::Client;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::is_identifier;
@@ -77,27 +77,27 @@ fn note_usage<'a>(place: &mut Place, targets: impl IntoIterator<Item = &'a Label
 /// They leave out no series, but the logs and traces of all stages may share a source.
 pub(super) fn settle_external_places(
     scope: &mut Scope,
-    census: &Census,
+    target_list: &TargetList,
     client: &mut Client<'_>,
     search: &ScopeSearch,
 ) {
     // Federation can bring the series of several places without their targets.
     for place in &mut scope.places {
-        place.is_external &= !census.is_on_rule_series(&place.label);
+        place.is_external &= !target_list.is_on_rule_series(&place.label);
     }
     for mut place in list_candidates(scope, &search.labels) {
         let label = &place.label;
         // A label of measurements may mean something else, as Envoy's `cluster_name` does.
-        if census.is_on_targets(label) || census.is_on_rule_series(label) {
+        if target_list.is_on_targets(label) || target_list.is_on_rule_series(label) {
             continue;
         }
         let text =
             format!(r#"count({{{label}!="", __name__!="ALERTS", __name__!="ALERTS_FOR_STATE"}})"#);
         let end = search.windows.incident.end.secs();
-        if !census.rule_series.is_empty()
+        if !target_list.rule_series.is_empty()
             || client.query_instant("", &text, end).is_some_and(|series| series.is_empty())
         {
-            place.is_external = !census.targets.is_empty();
+            place.is_external = !target_list.targets.is_empty();
             scope.places.push(place);
         }
     }
@@ -113,20 +113,24 @@ pub(super) fn remove_overruled_places(scope: &mut Scope, alert: &Labels) {
 }
 
 /// Adds the places that the alert's labels lack, as long as only one value is possible.
-pub(super) fn add_dropped_places(scope: &mut Scope, census: &mut Census, search: &ScopeSearch) {
+pub(super) fn add_dropped_places(
+    scope: &mut Scope,
+    target_list: &mut TargetList,
+    search: &ScopeSearch,
+) {
     while let Some(mut place) =
-        list_open_places(scope, census, search).iter().find_map(OpenPlace::settle)
+        list_open_places(scope, target_list, search).iter().find_map(OpenPlace::settle)
     {
-        note_usage(&mut place, census.targets.iter().map(|target| &target.labels));
+        note_usage(&mut place, target_list.targets.iter().map(|target| &target.labels));
         scope.places.push(place);
-        census.keep_within(&scope.places);
+        target_list.keep_within(&scope.places);
     }
 }
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     /// A label filter for the environments that the alert may be about, if a person has to choose.
     pub(super) fn suggest_environments(&self) -> Option<String> {
-        let open = list_open_places(&self.scope, &self.census, self.search);
+        let open = list_open_places(&self.scope, &self.target_list, self.search);
         let place = open.iter().find(|place| place.divides_stages && place.values.len() > 1)?;
         Some(match_values(&place.label, place.values.iter().map(String::as_str)))
     }
@@ -148,16 +152,20 @@ impl OpenPlace {
 }
 
 /// Clusters of the same stage stay together, unless the rule chooses among them.
-fn list_open_places(scope: &Scope, census: &Census, search: &ScopeSearch) -> Vec<OpenPlace> {
-    let suspects = list_suspects(scope, census, search);
+fn list_open_places(
+    scope: &Scope,
+    target_list: &TargetList,
+    search: &ScopeSearch,
+) -> Vec<OpenPlace> {
+    let suspects = list_suspects(scope, target_list, search);
     let own_stage = find_stage_of_places(scope);
     let mut labels =
-        BTreeSet::from_iter(census.targets.iter().flat_map(|target| target.labels.keys()));
+        BTreeSet::from_iter(target_list.targets.iter().flat_map(|target| target.labels.keys()));
     labels.retain(|label| suggests_place(label, "") || search.roles.names_place(label));
     labels.retain(|label| scope.places.iter().all(|place| place.label != **label));
     let mut open = Vec::new();
     for label in labels {
-        let all = BTreeSet::from_iter(census.targets.iter().map(|target| target.read(label)));
+        let all = BTreeSet::from_iter(target_list.targets.iter().map(|target| target.read(label)));
         let divides_stages = all
             .iter()
             .any(|value| find_other_stage(value) != own_stage && find_stage(value).is_some());
@@ -181,8 +189,12 @@ fn list_open_places(scope: &Scope, census: &Census, search: &ScopeSearch) -> Vec
 }
 
 /// The targets that the alert may be about. A clue that fits none of them is ignored.
-fn list_suspects<'a>(scope: &Scope, census: &'a Census, search: &ScopeSearch) -> Vec<&'a Target> {
-    let mut suspects = Vec::from_iter(&census.targets);
+fn list_suspects<'a>(
+    scope: &Scope,
+    target_list: &'a TargetList,
+    search: &ScopeSearch,
+) -> Vec<&'a Target> {
+    let mut suspects = Vec::from_iter(&target_list.targets);
     let mut narrow = |fits: &dyn Fn(&Target) -> bool| {
         if suspects.iter().any(|target| fits(target)) {
             suspects.retain(|target| fits(target));
@@ -201,14 +213,14 @@ fn list_suspects<'a>(scope: &Scope, census: &'a Census, search: &ScopeSearch) ->
     for condition in &search.rule_conditions {
         narrow(&|target| condition.accepts(target.read(&condition.label)));
     }
-    narrow(&|target| census.rule_series.iter().any(|series| agree(series, &target.labels)));
+    narrow(&|target| target_list.rule_series.iter().any(|series| agree(series, &target.labels)));
     suspects
 }
 
 /// The stage that the alert's namespace has in its name. `None` stands for production.
 pub(super) fn find_stage_of_namespace(
     scope: &Scope,
-    census: &Census,
+    target_list: &TargetList,
     search: &ScopeSearch,
 ) -> Option<&'static str> {
     let alert = &search.labels;
@@ -216,9 +228,11 @@ pub(super) fn find_stage_of_namespace(
     if let Some(namespace) = list_namespace_hints(alert).next().or(own) {
         return StagedName::parse(namespace).stage;
     }
-    let suspects = list_suspects(scope, census, search);
+    let suspects = list_suspects(scope, target_list, search);
     let stages = BTreeSet::from_iter(
-        suspects.iter().map(|target| StagedName::parse(target.read(&census.namespace_label)).stage),
+        suspects
+            .iter()
+            .map(|target| StagedName::parse(target.read(&target_list.namespace_label)).stage),
     );
     let only = stages.first().copied().filter(|_| stages.len() == 1);
     only.flatten().or_else(|| find_stage_of_places(scope))
@@ -230,8 +244,11 @@ fn find_stage_of_places(scope: &Scope) -> Option<&'static str> {
 
 /// The namespaces that are of another stage than the alert. Only a namespace that is named after another
 /// counts, as `books-test` beside `books`, because `load-test` may well be what overloads production.
-pub(super) fn list_other_stages(census: &Census, own_stage: Option<&str>) -> BTreeSet<String> {
-    let namespaces = census.list_namespaces();
+pub(super) fn list_other_stages(
+    target_list: &TargetList,
+    own_stage: Option<&str>,
+) -> BTreeSet<String> {
+    let namespaces = target_list.list_namespaces();
     let names = Vec::from_iter(namespaces.iter().map(|namespace| StagedName::parse(namespace)));
     let is_other = |name: &&StagedName<'_>| {
         let has_twin = names.iter().any(|twin| twin.stem == name.stem && twin.stage == own_stage);
@@ -266,18 +283,18 @@ impl<'a> StagedName<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::changes::scope::census::tests::take_census;
+    use crate::changes::scope::target_list::tests::fetch_target_list;
 
     #[test]
     fn a_namespace_of_another_stage_is_named_after_one_of_the_alerts_stage() {
-        let census = take_census(&[
+        let target_list = fetch_target_list(&[
             "namespace=books-prod",
             "namespace=books-staging",
             "namespace=load-test",
             "namespace=dev",
             "namespace=data",
         ]);
-        let list = |stage| Vec::from_iter(list_other_stages(&census, stage));
+        let list = |stage| Vec::from_iter(list_other_stages(&target_list, stage));
         assert_eq!(list(None), ["books-staging", "dev"]);
         assert_eq!(list(Some("staging")), ["books-prod", "dev"]);
     }

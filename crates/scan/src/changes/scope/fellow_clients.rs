@@ -4,7 +4,7 @@
 //! others. The database's count of its connections is what ties that deploy to the incident.
 
 use super::calls::CLIENT_LABELS;
-use super::{Surveyor, choose_edges};
+use super::{ScopeFinder, choose_edges};
 use crate::changes::fetch::promql::{select, tag};
 use crate::changes::fetch::series::{Series, round};
 use evidence::telemetry::CLIENT_CONNECTION_METRICS;
@@ -14,7 +14,7 @@ use std::cmp::Reverse;
 /// A pool opens and closes a few connections all the time.
 const MIN_ADDED_CONNECTIONS: i64 = 5;
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     /// Lists each service once, with its link. Those that have added most connections come first.
     pub(super) fn list_fellow_clients(&mut self) -> Vec<Member> {
         let mut clients = Vec::new();
@@ -39,19 +39,21 @@ impl Surveyor<'_> {
     /// `None` unless the name or address stands for a service outside the scope.
     fn resolve_client(&self, written: &str, server: &Member) -> Option<&Member> {
         let likely = Vec::from_iter(server.namespace.as_deref());
-        self.census.resolve(written, &likely).filter(|client| !self.scope.contains(client))
+        self.target_list.resolve(written, &likely).filter(|client| !self.scope.contains(client))
     }
 
     fn list_growing_clients(&mut self) -> Vec<Member> {
         let matchers = self.scope.write_matchers();
-        let kept = format!("{}, {}", self.census.write_locating_labels(), CLIENT_LABELS.join(", "));
+        let kept =
+            format!("{}, {}", self.target_list.write_locating_labels(), CLIENT_LABELS.join(", "));
         let add_up =
             |name: &&str| tag(&format!("sum by ({kept}) ({})", select(name, &matchers)), name);
         let text = Vec::from_iter(CLIENT_CONNECTION_METRICS.iter().map(add_up)).join(" or ");
         let mut all = self.query_labels(&text);
         // Two metrics may count the same connections, by host and by user.
-        let identify =
-            |series: &Series| format!("{} {}", series.name, self.census.locate(&series.labels));
+        let identify = |series: &Series| {
+            format!("{} {}", series.name, self.target_list.locate(&series.labels))
+        };
         all.sort_by_cached_key(identify);
         let servers = all.chunk_by(|left, right| identify(left) == identify(right));
         servers.filter_map(|of_server| self.compare_connections(of_server)).flatten().collect()
@@ -60,7 +62,7 @@ impl Surveyor<'_> {
     /// A client without a sample had no connection, but only if its server reported at that time.
     fn compare_connections(&self, of_server: &[Series]) -> Option<Vec<Member>> {
         let edges = choose_edges(self.search.windows);
-        let server = self.census.locate(&of_server.first()?.labels);
+        let server = self.target_list.locate(&of_server.first()?.labels);
         let mut tallies: Vec<Tally<'_>> = Vec::new();
         let mut has_baseline = false;
         for series in of_server {

@@ -5,9 +5,9 @@
 //! search takes the services whose failures rose by about as many.
 
 use super::calls::list_request_counters;
-use super::census::{is_namespace_hint, list_labels, list_namespace_hints};
 use super::rule_series::agree;
-use super::{MAX_SERVICES_OF_TEAM, Surveyor};
+use super::target_list::{is_namespace_hint, list_labels, list_namespace_hints};
+use super::{MAX_SERVICES_OF_TEAM, ScopeFinder};
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::is_named;
 use crate::changes::fetch::promql::{
@@ -35,11 +35,11 @@ struct Rise {
     destination: Option<String>,
 }
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     /// Whether the member or most of its services are named like a proxy.
     pub(super) fn is_ingress(&self, member: &Member) -> bool {
         // In a mesh, the job of every pod is named after its sidecar.
-        let targets = self.census.list_in(member);
+        let targets = self.target_list.list_in(member);
         let services = BTreeSet::from_iter(
             targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())),
         );
@@ -63,7 +63,7 @@ impl Surveyor<'_> {
             backends.first().filter(|first| backends.iter().all(|one| one == *first))
             && !self.scope.contains(only)
         {
-            let member = self.census.widen(only, MAX_SERVICES_OF_TEAM);
+            let member = self.target_list.widen(only, MAX_SERVICES_OF_TEAM);
             self.scope.add_member(member.with_link(Link::HasAlert));
             return;
         }
@@ -78,14 +78,14 @@ impl Surveyor<'_> {
             may_be_backend && !part.name().is_empty()
         });
         for rise in &mut others {
-            rise.part = self.census.widen(&rise.part, MAX_SERVICES_OF_TEAM);
+            rise.part = self.target_list.widen(&rise.part, MAX_SERVICES_OF_TEAM);
         }
         // An ingress that counts its failures by namespace leaves nothing to infer.
         let stated = Vec::from_iter(own.into_iter().filter_map(|rise| {
             Some(Rise { part: Member::new(Some(rise.destination.as_deref()?), None), ..rise })
         }));
         let mut rises = if stated.is_empty() { others } else { stated };
-        rises.retain(|rise| self.census.is_of_own_stage(&rise.part));
+        rises.retain(|rise| self.target_list.is_of_own_stage(&rise.part));
         let failing = choose_failing(rises, at_ingress);
         self.is_incomplete |= failing.is_empty();
         for member in failing {
@@ -100,7 +100,7 @@ impl Surveyor<'_> {
         let own = self.scope.write_matchers();
         let secs = SCRAPES_PER_RATE * find_scrape_interval(&mut self.client, "up", &own, edges);
         let environment = self.scope.write_environment();
-        let mut by = vec![self.census.write_locating_labels()];
+        let mut by = vec![self.target_list.write_locating_labels()];
         by.extend(listing.list_labels().filter(|label| is_namespace_hint(label)).map(write_label));
         let by = by.join(", ");
         let spell = |name: &str| listing.list_labels().find(|label| is_named(label, name));
@@ -132,7 +132,7 @@ impl Surveyor<'_> {
                 let per_second = series.max_value() - before.map_or(0.0, |(_, rate)| *rate);
                 let destination = list_namespace_hints(&series.labels).next().map(str::to_owned);
                 rises.push(Rise {
-                    part: self.census.locate(&series.labels),
+                    part: self.target_list.locate(&series.labels),
                     per_second,
                     destination,
                 });
@@ -151,7 +151,7 @@ impl Surveyor<'_> {
         // The filter applies to the other members too, so their own calls must pass it.
         let all = self.query_call_series(listing, &self.scope.members.clone());
         let (mut foreign, own): (Vec<&Series>, Vec<&Series>) = all.iter().partition(|series| {
-            let caller = self.census.locate(&series.labels);
+            let caller = self.target_list.locate(&series.labels);
             ingress.iter().any(|member| member.contains(&caller))
                 && self.calls_outside(listing, series)
         });
@@ -170,7 +170,7 @@ impl Surveyor<'_> {
                 series.labels.get(label).is_none_or(|value| kept.contains(value))
             };
             // A label that targets have would also select among the series of the other members.
-            let is_usable = is_identifier(label) && !self.census.is_on_targets(label);
+            let is_usable = is_identifier(label) && !self.target_list.is_on_targets(label);
             if is_usable && kept.len() <= MAX_LISTED_BACKENDS && !foreign.iter().all(passes) {
                 foreign.retain(passes);
                 matchers
@@ -183,7 +183,7 @@ impl Surveyor<'_> {
     /// A whole environment leaves out staging's namespaces. An ingress or an exporter in another namespace
     /// still reports on them, under a label such as `exported_namespace`.
     pub(super) fn leave_out_backends_of_other_stages(&mut self) {
-        let stages = BTreeSet::from_iter(self.census.other_stages.iter().map(String::as_str));
+        let stages = BTreeSet::from_iter(self.target_list.other_stages.iter().map(String::as_str));
         if stages.is_empty() || stages.len() > MAX_LISTED_BACKENDS {
             return;
         }

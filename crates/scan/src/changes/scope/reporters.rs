@@ -1,7 +1,7 @@
 //! Lists the processes that report a measurement, for an analysis that knows what this says about them.
 
-use super::census::write_grouping;
-use super::{Surveyor, choose_edges};
+use super::target_list::write_grouping;
+use super::{ScopeFinder, choose_edges};
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{join_matchers, select, tag};
 use crate::changes::fetch::series::Series;
@@ -41,7 +41,7 @@ impl<Kind> Reporter<Kind> {
     }
 }
 
-impl Surveyor<'_> {
+impl ScopeFinder<'_> {
     /// Reads the whole environment at a time before the fault, which may have ended some processes.
     pub fn list_reporters<Kind: Copy>(
         &mut self,
@@ -62,7 +62,7 @@ impl Surveyor<'_> {
         let all = self.client.query_instant("", &text, choose_edges(self.search.windows).start);
         let to_reporter = |Series { name, labels, .. }| {
             let kind = markers.iter().find(|marker| marker.measurement == name)?.kind;
-            Some(Reporter { kind, part: self.census.locate(&labels), labels })
+            Some(Reporter { kind, part: self.target_list.locate(&labels), labels })
         };
         all.into_iter().flatten().filter_map(to_reporter).collect()
     }

@@ -29,7 +29,7 @@ pub fn parse(text: &str, search: &TextSearch<'_>, field: Option<&str>) -> Result
         return Ok(None);
     }
     let mut parser = Parser { text, rest: &tokens };
-    let query = parser.read_clauses(Scope { search, field, depth: 0 })?;
+    let query = parser.read_clauses(FieldContext { search, field, depth: 0 })?;
     if parser.rest.is_empty() { Ok(query) } else { Err(refuse(text, "A \")\" has no \"(\".")) }
 }
 
@@ -40,7 +40,7 @@ fn refuse(text: &str, why: &str) -> Error {
 
 /// Where the values of a clause are searched.
 #[derive(Clone, Copy)]
-struct Scope<'a> {
+struct FieldContext<'a> {
     search: &'a TextSearch<'a>,
     /// The name or pattern of the fields, unless the request lists them in `fields`.
     field: Option<&'a str>,
@@ -54,19 +54,19 @@ struct Parser<'a> {
 
 impl<'a> Parser<'a> {
     /// Reads up to a closing parenthesis or the end.
-    fn read_clauses(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
-        if scope.depth > MAX_DEPTH {
+    fn read_clauses(&mut self, context: FieldContext<'_>) -> Result<Option<Query>> {
+        if context.depth > MAX_DEPTH {
             return Err(Error::unsupported(format!("more than [{MAX_DEPTH}] nested parentheses")));
         }
         let mut clauses = Vec::new();
         let mut is_first = true;
         while is_first || !matches!(self.rest, [] | [Token::Close, ..]) {
             if let Some(words) = self.take_adjacent_words() {
-                match scope.match_words(&words)? {
+                match context.match_words(&words)? {
                     Some(Query::Bool(Bool { clauses: each, .. })) => clauses.extend(each),
                     other => {
                         clauses.extend(
-                            other.map(|query| Clause { occur: scope.search.operator, query }),
+                            other.map(|query| Clause { occur: context.search.operator, query }),
                         );
                     }
                 }
@@ -74,9 +74,13 @@ impl<'a> Parser<'a> {
                 let conjunction =
                     if is_first { None } else { self.take_any(&[Token::And, Token::Or]) };
                 let modifier = self.take_any(&[Token::Plus, Token::Not]);
-                let occur =
-                    mark_clauses(clauses.last_mut(), conjunction, modifier, scope.search.operator);
-                clauses.extend(self.read_clause(scope)?.map(|query| Clause { occur, query }));
+                let occur = mark_clauses(
+                    clauses.last_mut(),
+                    conjunction,
+                    modifier,
+                    context.search.operator,
+                );
+                clauses.extend(self.read_clause(context)?.map(|query| Clause { occur, query }));
             }
             is_first = false;
         }
@@ -121,40 +125,42 @@ impl<'a> Parser<'a> {
         Some(next)
     }
 
-    fn read_clause(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
+    fn read_clause(&mut self, context: FieldContext<'_>) -> Result<Option<Query>> {
         let (field, rest) = match self.rest {
             [Token::Word(field), Token::Colon, rest @ ..] => (field.as_str(), rest),
             [Token::Star, Token::Colon, rest @ ..] => ("*", rest),
-            _ => return self.read_value(scope),
+            _ => return self.read_value(context),
         };
         self.rest = rest;
-        let search = if field == EXISTS { scope.search } else { &scope.search.aim_at(field)? };
-        self.read_value(Scope { search, field: Some(field), ..scope })
+        let search =
+            if field == EXISTS { context.search } else { &context.search.aim_at(field)? };
+        self.read_value(FieldContext { search, field: Some(field), ..context })
     }
 
-    fn read_value(&mut self, scope: Scope<'_>) -> Result<Option<Query>> {
+    fn read_value(&mut self, context: FieldContext<'_>) -> Result<Option<Query>> {
         let expect_value =
             || refuse(self.text, "Was expecting a word, a phrase, a range or \"(\".");
         let (token, rest) = self.rest.split_first().ok_or_else(expect_value)?;
         self.rest = rest;
         let query = match token {
             Token::Open => {
-                let group = self.read_clauses(Scope { depth: scope.depth + 1, ..scope })?;
+                let group =
+                    self.read_clauses(FieldContext { depth: context.depth + 1, ..context })?;
                 self.take_any(&[Token::Close])
                     .ok_or_else(|| refuse(self.text, "A \"(\" is not closed."))?;
                 group
             }
-            Token::Word(text) | Token::BareOperator(text) => scope.match_words(text)?,
-            Token::Quoted(text) if scope.field == Some(EXISTS) => scope.match_words(text)?,
-            _ if scope.field == Some(EXISTS) => {
+            Token::Word(text) | Token::BareOperator(text) => context.match_words(text)?,
+            Token::Quoted(text) if context.field == Some(EXISTS) => context.match_words(text)?,
+            _ if context.field == Some(EXISTS) => {
                 return Err(Error::unsupported("a pattern after [_exists_]"));
             }
-            Token::Quoted(text) => scope.search.match_phrase(text)?,
-            Token::Star => scope.match_anything()?,
-            Token::Prefix(prefix) => scope.search.match_prefix(prefix)?,
-            Token::Wildcard(pattern) => scope.match_wildcard(pattern)?,
-            Token::Regexp(pattern) => scope.match_regexp(pattern)?,
-            Token::Range((lower, upper)) => scope.match_range((
+            Token::Quoted(text) => context.search.match_phrase(text)?,
+            Token::Star => context.match_anything()?,
+            Token::Prefix(prefix) => context.search.match_prefix(prefix)?,
+            Token::Wildcard(pattern) => context.match_wildcard(pattern)?,
+            Token::Regexp(pattern) => context.match_regexp(pattern)?,
+            Token::Range((lower, upper)) => context.match_range((
                 lower.as_ref().map(String::as_str),
                 upper.as_ref().map(String::as_str),
             ))?,
@@ -198,7 +204,7 @@ fn mark_clauses(
     }
 }
 
-impl Scope<'_> {
+impl FieldContext<'_> {
     fn match_words(self, text: &str) -> Result<Option<Query>> {
         if self.field == Some(EXISTS) {
             return match_existing(text, self.search.context).map(Some);

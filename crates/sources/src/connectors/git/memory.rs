@@ -1,8 +1,8 @@
 //! The memory that git may use for queries, over all sources of this process.
 //!
 //! Git cannot say in advance what a command needs. A command therefore starts with a small
-//! allowance, and is repeated with the large one if that runs out. A `blame` of a long history pays
-//! for both runs, but with the large allowance every short one would wait behind large work.
+//! memory limit, and is repeated with the large one if that runs out. A `blame` of a long history pays
+//! for both runs, but with the large memory limit every short one would wait behind large work.
 
 use std::path::Path;
 use std::process::Command;
@@ -11,15 +11,15 @@ use tokio::sync::{AcquireError, Semaphore, SemaphorePermit};
 const SHELL: &str = "/bin/sh";
 
 /// A limit on the heap of one process, and the number of processes that may have it at once.
-pub(super) struct Allowance {
+pub(super) struct MemoryLimit {
     mib: u32,
     slots: Semaphore,
 }
 
-pub(super) static SMALL: Allowance = Allowance { mib: 32, slots: Semaphore::const_new(4) };
-pub(super) static LARGE: Allowance = Allowance { mib: 160, slots: Semaphore::const_new(1) };
+pub(super) static SMALL: MemoryLimit = MemoryLimit { mib: 32, slots: Semaphore::const_new(4) };
+pub(super) static LARGE: MemoryLimit = MemoryLimit { mib: 160, slots: Semaphore::const_new(1) };
 
-/// Mapped packs do not count towards an allowance, and the stack of each thread does.
+/// Mapped packs do not count towards an memory limit, and the stack of each thread does.
 pub(super) const SETTINGS: [&str; 4] = [
     "core.packedGitWindowSize=1m",
     "core.packedGitLimit=8m",
@@ -27,7 +27,7 @@ pub(super) const SETTINGS: [&str; 4] = [
     "grep.threads=1",
 ];
 
-/// A fetch has no allowance, because a repository that exceeded it could never be queried.
+/// A fetch has no memory limit, because a repository that exceeded it could never be queried.
 pub(super) const FETCH_SETTINGS: [&str; 7] = [
     "core.bigFileThreshold=16m",
     "core.packedGitWindowSize=8m",
@@ -38,7 +38,7 @@ pub(super) const FETCH_SETTINGS: [&str; 7] = [
     "pack.deltaCacheSize=16m",
 ];
 
-impl Allowance {
+impl MemoryLimit {
     /// Waits for a slot, and then for its share of the server's memory.
     pub async fn reserve(&self) -> Result<[SemaphorePermit<'_>; 2], AcquireError> {
         Ok([self.slots.acquire().await?, crate::memory::reserve(self.mib).await?])

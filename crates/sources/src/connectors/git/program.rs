@@ -4,7 +4,7 @@
 //! gets none of the user's or the system's, and a mirror has no checkout and no hooks. A
 //! repository's attributes can name a driver, but only configuration can define one.
 
-use super::memory::{self, Allowance};
+use super::memory::{self, MemoryLimit};
 use super::problem::{Cause, Problem};
 use crate::config::read_environment;
 use std::ffi::OsStr;
@@ -59,11 +59,11 @@ static PROGRAM: LazyLock<PathBuf> = LazyLock::new(|| {
 });
 
 /// Naming the repository keeps git from looking for one, and from reading its configuration.
-fn prepare(repository: &Path, allowance: Option<&Allowance>) -> std::process::Command {
+fn prepare(repository: &Path, memory_limit: Option<&MemoryLimit>) -> std::process::Command {
     let mut command = std::process::Command::new(&*PROGRAM);
     let mut limits = memory::FETCH_SETTINGS.as_slice();
-    if let Some(allowance) = allowance {
-        (command, limits) = (allowance.prepare(&PROGRAM), &memory::SETTINGS);
+    if let Some(memory_limit) = memory_limit {
+        (command, limits) = (memory_limit.prepare(&PROGRAM), &memory::SETTINGS);
     }
     // Ctrl+C then reaches only the server, which lets running queries finish.
     command.process_group(0);
@@ -134,12 +134,12 @@ impl Repository {
 
     async fn read_within(
         &self,
-        allowance: &Allowance,
+        memory_limit: &MemoryLimit,
         arguments: &[impl AsRef<OsStr>],
         input: &str,
     ) -> Result<Vec<u8>, Problem> {
-        let _turn = allowance.reserve().await.map_err(|error| Cause::Git.with(error))?;
-        let mut command = Command::from(prepare(&self.path, Some(allowance)));
+        let _permit = memory_limit.reserve().await.map_err(|error| Cause::Git.with(error))?;
+        let mut command = Command::from(prepare(&self.path, Some(memory_limit)));
         command.args(arguments).kill_on_drop(true);
         self.run(command, input).await
     }

@@ -115,7 +115,7 @@ impl Sources {
             reason("busy", format!("{source} is not accepting more queries"), "Try again shortly.")
         };
         let fetch = async {
-            let _ticket = target.wait_for_turn(entry).await.map_err(|_| unavailable())?;
+            let _ticket = target.acquire_permit(entry).await.map_err(|_| unavailable())?;
             let request = build_request(target, scope.window, label, selectors);
             let response = admit_in(SourceMode::Stressed, target.send(&request)).await;
             match response.refusal {

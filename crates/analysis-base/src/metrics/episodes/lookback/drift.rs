@@ -2,7 +2,7 @@
 //! seconds.
 //!
 //! The *excess* of a sample is how far it is above what was usual at its time of day, in the week
-//! before the drift. The drift is the last stretch in which most samples have a clear excess. Each
+//! before the drift. The drift is the last interval in which most samples have a clear excess. Each
 //! depends on the other, so the two are estimated in turn. Counting samples, instead of fitting a
 //! line, treats a climb, a step and the sawtooth of restarts alike.
 //!
@@ -68,7 +68,7 @@ impl Approach {
         for _ in 0..MAX_ROUNDS {
             let excess = self.measure_excess(clear)?;
             let height = self.find_last_level(&excess).filter(|height| *height > 0.0)?;
-            let next = find_last_stretch(&excess, CLEAR_SHARE * height)?;
+            let next = find_last_interval(&excess, CLEAR_SHARE * height)?;
             if std::mem::replace(&mut clear, next) == next {
                 break;
             }
@@ -87,7 +87,7 @@ impl Approach {
         // The steeper the rise, the shorter its foot can be. A step has none.
         let foot = select(&excess, clear - 2 * (halfway.secs - clear), clear);
         let noise = percentile(&mut list_values(select_reference(&excess, usual_until)), 75.0)?;
-        Some(find_last_stretch(foot, noise.max(FAINT_SHARE * height)).unwrap_or(clear))
+        Some(find_last_interval(foot, noise.max(FAINT_SHARE * height)).unwrap_or(clear))
     }
 
     /// `None` if too little is known, as with less than a day of earlier data to show the daily cycle.
@@ -151,7 +151,7 @@ fn select_reference(samples: &[Sample], end: i64) -> &[Sample] {
 }
 
 /// The time since which the samples above `edge` outnumber the others by most.
-fn find_last_stretch(samples: &[Sample], edge: f64) -> Option<i64> {
+fn find_last_interval(samples: &[Sample], edge: f64) -> Option<i64> {
     let (mut lead, mut best_lead, mut calm_secs) = (0, 0, 0);
     let mut start = None;
     for sample in samples.iter().rev() {

@@ -5,7 +5,7 @@
 use super::{FULL_SECS, HOUR_SECS, STEP_SECS, span_secs};
 use crate::metrics::episodes::query::{Limits, Part, tag};
 use crate::metrics::episodes::ranges::measure_range;
-use crate::metrics::episodes::scope::{Scope, add_labels, write_names, write_selector};
+use crate::metrics::episodes::scope::{WorkloadSelector, add_labels, write_names, write_selector};
 use crate::metrics::episodes::survey::{RuleMetric, tests_absence};
 use crate::metrics::recovery::fill_absent_errors;
 use evidence::import::paste::FiringAlert;
@@ -69,7 +69,7 @@ impl LookbackRule {
         recovery: Option<Direction>,
     ) -> Option<Self> {
         let own_labels = collect_labels(own_labels);
-        let matchers = Scope::new(&own_labels).list_matchers();
+        let matchers = WorkloadSelector::new(&own_labels).list_matchers();
         let measured = RuleMetric::of_condition(condition, &own_labels)?;
         let mut metric = parse(&measured.text).ok()?;
         remove_forecasts(&mut metric);
@@ -81,7 +81,8 @@ impl LookbackRule {
         let mut labels = collect_labels(&alert.labels);
         let name = labels.remove("alertname").and_then(|mut names| names.pop_first());
         let own_names = Vec::from_iter(own_labels.into_keys());
-        let mut of_alerts = Scope::of_alerts(&labels, &own_names).list_lenient_matchers();
+        let mut of_alerts =
+            WorkloadSelector::of_alerts(&labels, &own_names).list_lenient_matchers();
         let name = name.as_ref().unwrap_or(&alert.name);
         of_alerts.insert(0, Matcher::new(MatchOp::Equal, "alertname", name));
         Some(Self {
@@ -103,7 +104,7 @@ impl LookbackRule {
     }
 
     /// Asks how many series the rule reads, and whether the source has a record of the alert.
-    pub fn write_census(&self) -> Query {
+    pub fn write_series_count(&self) -> Query {
         let counts = self.inputs.iter().map(|input| format!("(count({input}) or vector(0))"));
         let total = counts.reduce(|sum, next| format!("{sum} + {next}"));
         let inputs = tag(0, Part::Input(0), total.as_deref().unwrap_or("vector(0)"));
@@ -114,11 +115,11 @@ impl LookbackRule {
         Query { ask: spec, window: Window { start: at, end: at } }
     }
 
-    /// `None` if the census has no count, or if the source could not afford even an hour.
-    pub fn plan(self, census: &[Series], limits: Limits) -> Option<LookbackPlan> {
-        let inputs = census.iter().find(|series| Part::Input(0).is_of(0, series))?;
+    /// `None` if `counts` lacks the number of series, or if the source could not afford even an hour.
+    pub fn plan(self, counts: &[Series], limits: Limits) -> Option<LookbackPlan> {
+        let inputs = counts.iter().find(|series| Part::Input(0).is_of(0, series))?;
         let series_count: i64 = inputs.points.first()?.value.text().parse().ok()?;
-        let has_alerts = census.iter().any(|series| Part::Alerts.is_of(0, series));
+        let has_alerts = counts.iter().any(|series| Part::Alerts.is_of(0, series));
         let allowed_secs = FULL_SECS.min(limits.max_window_secs).min(limits.max_steps * STEP_SECS);
         let evaluations = MAX_SAMPLES / series_count.max(1);
         // A rule that waits or averages for a whole step cannot fire unseen between two steps.

@@ -99,8 +99,8 @@ impl LaneChart<'_> {
     /// The counts and the states for `app/web/src/hover.js`, each as `from|to|text;…` in percent.
     fn list_steps(&self, row: &Row<'_>) -> (String, String) {
         let axis = self.axis();
-        let counts = row.stretches.iter().map(|stretch| {
-            format!("{:.2}|{:.2}|{}", stretch.from, stretch.to, format_grouped(stretch.count))
+        let counts = row.intervals.iter().map(|interval| {
+            format!("{:.2}|{:.2}|{}", interval.from, interval.to, format_grouped(interval.count))
         });
         let states = row.lane.states.iter().map(|(period, status)| {
             let [from, to] = [period.start, period.end].map(|at| axis.x(at.millis()));
@@ -136,7 +136,7 @@ impl LaneChart<'_> {
 }
 
 fn describe(row: &Row<'_>) -> String {
-    let mut counts: Vec<u64> = row.stretches.iter().map(|stretch| stretch.count).collect();
+    let mut counts: Vec<u64> = row.intervals.iter().map(|interval| interval.count).collect();
     counts.dedup();
     let listed: Vec<String> =
         counts.iter().take(MAX_DESCRIBED).map(|led| format_grouped(*led)).collect();

@@ -50,7 +50,7 @@ impl LaneChart<'_> {
     ) -> LaneParts {
         let (mut rows, mut rest) = self.split_rows(limit);
         for row in rows.iter_mut().chain(&mut rest) {
-            row.move_stretches(self.axis(), drawn, axis);
+            row.move_intervals(self.axis(), drawn, axis);
         }
         let left = axis.x(drawn.start);
         let width = axis.x(drawn.end) - left;
@@ -93,13 +93,13 @@ impl LaneChart<'_> {
 
 impl Row<'_> {
     /// Converts positions on `own` to positions on `axis`, and keeps only the time `drawn`.
-    fn move_stretches(&mut self, own: TimeAxis, drawn: TimeAxis, axis: TimeAxis) {
+    fn move_intervals(&mut self, own: TimeAxis, drawn: TimeAxis, axis: TimeAxis) {
         let [left, right] = [own.start, own.end].map(|at| axis.x(at));
         let convert = |x: f64| left + x / 100.0 * (right - left);
-        self.stretches.retain_mut(|stretch| {
-            stretch.from = convert(stretch.from).max(axis.x(drawn.start));
-            stretch.to = convert(stretch.to).min(axis.x(drawn.end));
-            stretch.from < stretch.to
+        self.intervals.retain_mut(|interval| {
+            interval.from = convert(interval.from).max(axis.x(drawn.start));
+            interval.to = convert(interval.to).min(axis.x(drawn.end));
+            interval.from < interval.to
         });
     }
 }

@@ -1,6 +1,6 @@
 //! The shapes of a lane. They have no classes, so that they also work in a file.
 
-use super::{Row, Share, Stretch};
+use super::{Interval, Row, Share};
 use crate::inline::Tone;
 use crate::inline::axis::{TimeAxis, measure};
 use crate::inline::shapes::trace_rectangle;
@@ -29,10 +29,10 @@ pub(super) fn style_state(tone: Tone) -> (&'static str, f64) {
 }
 
 impl Row<'_> {
-    /// Draws the stretches with the stall strip below them.
+    /// Draws the intervals with the stall strip below them.
     pub(super) fn draw_shapes(&self, axis: TimeAxis, height: f64) -> Html {
         let mut fills: BTreeMap<Share, String> = BTreeMap::new();
-        for Stretch { from, to, share, .. } in &self.stretches {
+        for Interval { from, to, share, .. } in &self.intervals {
             fills.entry(*share).or_default().push_str(&trace_rectangle(*from, *to, 0.0, height));
         }
         let draw_fill = |(share, path): (Share, String)| {
@@ -53,32 +53,32 @@ impl Row<'_> {
         stretch_to_fit(&paths, height + STRIP_HEIGHT, height + STRIP_HEIGHT)
     }
 
-    /// Labels the stretches of a plot that is at least `width` pixels wide, the widest first. Between
-    /// failed scrapes, a label may reach over the gaps beside its stretch, but never over another count.
+    /// Labels the intervals of a plot that is at least `width` pixels wide, the widest first. Between
+    /// failed scrapes, a label may reach over the gaps beside its interval, but never over another count.
     pub(super) fn draw_counts(&self, width: f64, height: f64) -> Html {
-        let mut candidates: Vec<(&Stretch, f64, f64)> = Vec::new();
-        for run in self.stretches.chunk_by(|one, next| one.count == next.count) {
+        let mut candidates: Vec<(&Interval, f64, f64)> = Vec::new();
+        for run in self.intervals.chunk_by(|one, next| one.count == next.count) {
             let (Some(first), Some(last)) = (run.first(), run.last()) else { continue };
-            candidates.extend(run.iter().map(|stretch| (stretch, first.from, last.to)));
+            candidates.extend(run.iter().map(|interval| (interval, first.from, last.to)));
         }
-        let length = |stretch: &Stretch| stretch.to - stretch.from;
+        let length = |interval: &Interval| interval.to - interval.from;
         candidates.sort_by(|one, other| length(other.0).total_cmp(&length(one.0)));
         let (mut placed, mut labels) = (Vec::<(f64, f64, u64)>::new(), Html::default());
-        for (stretch, run_start, run_end) in candidates {
-            let text = format_grouped(stretch.count);
+        for (interval, run_start, run_end) in candidates {
+            let text = format_grouped(interval.count);
             let half = (measure(&text) / 2.0 + PADDING) / width * 100.0;
-            let x = stretch.from.midpoint(stretch.to).max(run_start + half).min(run_end - half);
+            let x = interval.from.midpoint(interval.to).max(run_start + half).min(run_end - half);
             let is_clear = |(other, other_half, count): &(f64, f64, u64)| {
-                let distance = if *count == stretch.count { REPEAT_DISTANCE } else { 0.0 };
+                let distance = if *count == interval.count { REPEAT_DISTANCE } else { 0.0 };
                 (x - other).abs() >= half + other_half + distance / width * 100.0
             };
             if run_end - run_start < 2.0 * half || !placed.iter().all(is_clear) {
                 continue;
             }
-            placed.push((x, half, stretch.count));
-            let (ink, halo) = match stretch.share {
-                _ if length(stretch) < 2.0 * half => ("text", "var(--surface)"),
-                Share::Double => ("on-solid", stretch.share.fill()),
+            placed.push((x, half, interval.count));
+            let (ink, halo) = match interval.share {
+                _ if length(interval) < 2.0 * half => ("text", "var(--surface)"),
+                Share::Double => ("on-solid", interval.share.fill()),
                 share => ("text", share.fill()),
             };
             labels += format_html!(
@@ -103,8 +103,8 @@ pub(super) fn draw_thin_lanes(rows: &[Row<'_>]) -> (Html, f64) {
     for (index, row) in rows.iter().enumerate() {
         let top = index as f64;
         let is_same =
-            |one: &Stretch, next: &Stretch| one.share == next.share && one.to >= next.from;
-        for run in row.stretches.chunk_by(is_same) {
+            |one: &Interval, next: &Interval| one.share == next.share && one.to >= next.from;
+        for run in row.intervals.chunk_by(is_same) {
             let (Some(first), Some(last)) = (run.first(), run.last()) else { continue };
             let shape = trace_rectangle(first.from, last.to, top, top + thickness);
             fills.entry(first.share.fill()).or_default().push_str(&shape);

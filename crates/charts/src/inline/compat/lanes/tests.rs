@@ -30,7 +30,7 @@ fn a_count_has_no_ratio_where_the_total_is_unknown() {
     let (times, led) = (list_times(2), [Some(119), Some(130)]);
     let chart = chart(&times, &[51.0, f64::NAN], vec![lane("a", &led)]);
     let shares: Vec<Share> =
-        chart.list_stretches(&chart.lanes[0]).iter().map(|one| one.share).collect();
+        chart.list_intervals(&chart.lanes[0]).iter().map(|one| one.share).collect();
     assert_eq!(shares, [Share::Double, Share::Unknown]);
     let at = |index: usize| LaneChart { cursor: Some(times[index]), ..chart.clone() }.to_html(8);
     assert!(at(0).contains("<b>119</b> <span>2.3×</span>"));
@@ -38,7 +38,7 @@ fn a_count_has_no_ratio_where_the_total_is_unknown() {
 }
 
 #[test]
-fn scattered_samples_are_labelled_although_no_stretch_fits_the_count() {
+fn scattered_samples_are_labelled_although_no_interval_fits_the_count() {
     let led: Vec<Option<u64>> = (0..200).map(|index| (index % 2 == 0).then_some(119)).collect();
     let svg = chart(&list_times(200), &[], vec![lane("a", &led)]).to_svg(8);
     assert!((5..30).contains(&svg.matches(">119<").count()), "{svg}");

@@ -4,7 +4,7 @@
 //! about `The flag of cart is at 100%`, and its number of threads nothing about `cart has 7 replicas`.
 
 use crate::checked_numbers::search::candidate::Candidate;
-use crate::checked_numbers::search::scope::Scope;
+use crate::checked_numbers::search::context::SearchContext;
 use claims::unit::Unit;
 
 /// Each list holds the words for one topic, in the normal form. A clause that mentions a topic can
@@ -37,13 +37,14 @@ const MATCH_WORDS: [&str; 6] = ["entri", "hit", "lin", "log", "logg", "match"];
 const SYNTAX_WORDS: [&str; 7] = ["by", "count", "max", "over", "rat", "servic", "sum"];
 
 /// `is_placed` says that the sentence also gives the value's time or role.
-pub(super) fn is_same(scope: &Scope<'_>, value: &Candidate<'_>, is_placed: bool) -> bool {
-    let (wording, index) = (&scope.wanted.wording, value.index);
+pub(super) fn is_same(context: &SearchContext<'_>, value: &Candidate<'_>, is_placed: bool) -> bool {
+    let (wording, index) = (&context.wanted.wording, value.index);
     let names = [index.query, value.column.name, value.value.row];
     let has_any = |words: &[&str]| {
         words.iter().any(|word| names.iter().any(|name| index.names.has_word(*name, word)))
     };
-    let shared: Vec<&str> = wording.select(value.own_words | scope.own_mask(index.query)).collect();
+    let shared: Vec<&str> =
+        wording.select(value.own_words | context.own_mask(index.query)).collect();
     let is_known = |word: &str| {
         shared.contains(&word)
             || TOPICS.iter().chain(&SYNONYMS).any(|words| words.contains(&word) && has_any(words))
@@ -53,12 +54,12 @@ pub(super) fn is_same(scope: &Scope<'_>, value: &Candidate<'_>, is_placed: bool)
     if wording.select(wording.clause_words).any(|word| is_topic(word) && !is_known(word)) {
         return false;
     }
-    let unit = scope.wanted.quantity.unit;
+    let unit = context.wanted.quantity.unit;
     if unit == Unit::PLAIN && wording.counted_words != 0 {
         return wording.select(wording.counted_words).all(is_known);
     }
     let mut known = wording
-        .select(scope.own_words)
+        .select(context.own_words)
         .filter(|word| is_known(word) && !SYNTAX_WORDS.contains(word));
     if is_placed {
         return known.next().is_some();
@@ -71,5 +72,5 @@ pub(super) fn is_same(scope: &Scope<'_>, value: &Candidate<'_>, is_placed: bool)
     // In `web-a stayed at 27 MiB`, the subject stands for its series.
     let is_level = unit != Unit::PERCENT && LEVEL_WORDS.contains(&wording.word_before.as_str());
     // `80% of the errors` is a part of them, and not their level.
-    wording.word_after != "of" && known.any(|word| is_level || !scope.is_subject(word))
+    wording.word_after != "of" && known.any(|word| is_level || !context.is_subject(word))
 }

@@ -9,7 +9,7 @@
 use super::{find_middle, is_near, list_factors, name_column};
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind};
-use crate::checked_numbers::search::scope::Scope;
+use crate::checked_numbers::search::context::SearchContext;
 use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::wording::{Role, Wording};
@@ -29,8 +29,8 @@ struct Average {
 }
 
 /// The average that is closest to the number, if it is close enough.
-pub(super) fn find(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
-    let wanted = scope.wanted;
+pub(super) fn find(context: &SearchContext<'_>, column: &Column) -> Option<Origin> {
+    let wanted = context.wanted;
     if !may_be_partial(wanted, column) {
         return None;
     }
@@ -39,7 +39,7 @@ pub(super) fn find(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
     let mut averages =
         if is_mean { list_means_of_ends(&wanted.wording, &values) } else { Vec::new() };
     averages.extend(list_levels(column, values, is_mean));
-    let factors = list_factors(scope, column);
+    let factors = list_factors(context, column);
     let converted = factors.iter().flat_map(|factor| {
         averages.iter().map(move |average| Average { value: average.value * factor, ..*average })
     });
@@ -49,8 +49,8 @@ pub(super) fn find(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
     if !is_near(wanted, value, MEAN_MARGIN) {
         return None;
     }
-    let how = format!("Average of {part} of {}", name_column(scope, column));
-    Some(describe_value(wanted, scope.index.evidence, how, value))
+    let how = format!("Average of {part} of {}", name_column(context, column));
+    Some(describe_value(wanted, context.index.evidence, how, value))
 }
 
 /// Whether the number may be the average of a part whose limits the sentence does not give.

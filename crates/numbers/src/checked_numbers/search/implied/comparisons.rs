@@ -11,7 +11,7 @@ use super::{
 };
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value};
-use crate::checked_numbers::search::scope::Scope;
+use crate::checked_numbers::search::context::SearchContext;
 use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
@@ -27,7 +27,7 @@ const SERIES_MARGIN: f64 = LEVEL_MARGIN / 2.0;
 /// One side of a comparison.
 #[derive(Clone)]
 struct Term<'s, 'a> {
-    scope: &'s Scope<'a>,
+    context: &'s SearchContext<'a>,
     column: &'a Column,
     name: String,
     value: f64,
@@ -51,16 +51,17 @@ enum Relation {
     Difference,
 }
 
-pub(super) fn list(wanted: &Measurement, scopes: &[Scope<'_>]) -> Vec<Origin> {
+pub(super) fn list(wanted: &Measurement, contexts: &[SearchContext<'_>]) -> Vec<Origin> {
     let relations = Relation::list_worded(wanted);
     if relations.is_empty() {
         return Vec::new();
     }
-    let mut groups = group_across_columns(scopes);
-    for scope in scopes {
-        groups
-            .extend(list_meant(scope).into_iter().filter_map(|column| group_column(scope, column)));
-        groups.extend(group_rows(scope));
+    let mut groups = group_across_columns(contexts);
+    for context in contexts {
+        groups.extend(
+            list_meant(context).into_iter().filter_map(|column| group_column(context, column)),
+        );
+        groups.extend(group_rows(context));
     }
     let find = |group: &Group<'_, '_>| {
         let pairs =
@@ -113,7 +114,7 @@ impl Relation {
             Self::Share => Vec::new(),
             Self::Change => vec![100.0 * gap / low.value, 100.0 * gap / high.value],
             Self::Difference => {
-                list_factors(high.scope, high.column).iter().map(|factor| gap * factor).collect()
+                list_factors(high.context, high.column).iter().map(|factor| gap * factor).collect()
             }
         };
         let result = results
@@ -122,13 +123,16 @@ impl Relation {
         let describe =
             |term: &Term<'_, '_>| format!("{} ({})", term.name, format_rounded(term.value));
         let how = format!("{} against {}", describe(high), describe(low));
-        Some(describe_value(wanted, high.scope.index.evidence, how, result))
+        Some(describe_value(wanted, high.context.index.evidence, how, result))
     }
 }
 
 /// The cells of a short column, or else the levels of a long one or a series.
-fn group_column<'s, 'a>(scope: &'s Scope<'a>, column: &'a Column) -> Option<Group<'s, 'a>> {
-    let Measurement { quantity, wording, .. } = scope.wanted;
+fn group_column<'s, 'a>(
+    context: &'s SearchContext<'a>,
+    column: &'a Column,
+) -> Option<Group<'s, 'a>> {
+    let Measurement { quantity, wording, .. } = context.wanted;
     // One row or level is not a part of another, so a share is not looked for here.
     let is_share =
         quantity.unit == Unit::PERCENT && !wording.is_comparison() && !wording.is_change();
@@ -136,22 +140,22 @@ fn group_column<'s, 'a>(scope: &'s Scope<'a>, column: &'a Column) -> Option<Grou
         _ if is_share => None,
         Kind::Cells if column.values.len() <= MAX_COMBINED => {
             let to_term = |cell: &Value| Term {
-                scope,
+                context,
                 column,
-                name: name_cell(scope, column, cell),
+                name: name_cell(context, column, cell),
                 value: cell.value,
             };
             Some(Group { terms: column.values.iter().map(to_term).collect(), margin: 0.0 })
         }
         Kind::Samples | Kind::Cells => {
-            Some(Group { terms: list_levels(scope, column), margin: LEVEL_MARGIN })
+            Some(Group { terms: list_levels(context, column), margin: LEVEL_MARGIN })
         }
         _ => None,
     }
 }
 
 /// The values that stand for a whole column, and those at the times that the sentence names.
-fn list_levels<'s, 'a>(scope: &'s Scope<'a>, column: &'a Column) -> Vec<Term<'s, 'a>> {
+fn list_levels<'s, 'a>(context: &'s SearchContext<'a>, column: &'a Column) -> Vec<Term<'s, 'a>> {
     let middle = find_middle(column);
     let (mut low, mut high): (Vec<f64>, Vec<f64>) =
         column.values.iter().map(|value| value.value).partition(|value| *value < middle);
@@ -163,27 +167,31 @@ fn list_levels<'s, 'a>(scope: &'s Scope<'a>, column: &'a Column) -> Vec<Term<'s,
         ("first", column.values.first().map(|value| value.value)),
         ("lowest", Some(column.lowest)),
     ];
-    for clock in &scope.wanted.clocks {
+    for clock in &context.wanted.clocks {
         let sample =
             column.values.iter().find(|value| value.at.is_some_and(|at| clock.contains(at)));
         levels.push(("stated time", sample.map(|sample| sample.value)));
     }
-    let name = name_column(scope, column);
+    let name = name_column(context, column);
     let to_term = |(level, value): (&str, Option<f64>)| {
-        Some(Term { scope, column, name: format!("{name}, {level}"), value: value? })
+        Some(Term { context, column, name: format!("{name}, {level}"), value: value? })
     };
     levels.into_iter().filter_map(to_term).collect()
 }
 
 /// The cells of each row of a small table that the sentence may mean.
-fn group_rows<'s, 'a>(scope: &'s Scope<'a>) -> Vec<Group<'s, 'a>> {
+fn group_rows<'s, 'a>(context: &'s SearchContext<'a>) -> Vec<Group<'s, 'a>> {
     let is_short =
         |column: &&Column| column.kind == Kind::Cells && column.values.len() <= MAX_COMBINED;
     let mut rows = BTreeMap::<_, Vec<Term<'s, 'a>>>::new();
-    for column in scope.index.columns.iter().filter(is_short).take(MAX_COMBINED) {
-        for cell in list_meant_rows(scope, column) {
-            let term =
-                Term { scope, column, name: name_cell(scope, column, &cell), value: cell.value };
+    for column in context.index.columns.iter().filter(is_short).take(MAX_COMBINED) {
+        for cell in list_meant_rows(context, column) {
+            let term = Term {
+                context,
+                column,
+                name: name_cell(context, column, &cell),
+                value: cell.value,
+            };
             rows.entry((cell.row, cell.line)).or_default().push(term);
         }
     }
@@ -191,21 +199,21 @@ fn group_rows<'s, 'a>(scope: &'s Scope<'a>) -> Vec<Group<'s, 'a>> {
 }
 
 /// The single values of several results, and each level of a few series.
-fn group_across_columns<'s, 'a>(scopes: &'s [Scope<'a>]) -> Vec<Group<'s, 'a>> {
-    let mut groups = Vec::from_iter(group_single_values(scopes));
-    groups.extend(group_series_by_level(scopes));
+fn group_across_columns<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Vec<Group<'s, 'a>> {
+    let mut groups = Vec::from_iter(group_single_values(contexts));
+    groups.extend(group_series_by_level(contexts));
     groups
 }
 
-fn group_single_values<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Group<'s, 'a>> {
+fn group_single_values<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Option<Group<'s, 'a>> {
     let mut terms = Vec::new();
-    for scope in scopes {
-        for column in &scope.index.columns {
+    for context in contexts {
+        for column in &context.index.columns {
             if matches!(column.kind, Kind::Total | Kind::Cells) && column.values.len() == 1 {
                 terms.push(Term {
-                    scope,
+                    context,
                     column,
-                    name: name_column(scope, column),
+                    name: name_column(context, column),
                     value: column.highest,
                 });
             }
@@ -215,20 +223,20 @@ fn group_single_values<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Group<'s, 'a>>
 }
 
 /// A group with the peak of each series, one with their raised levels, and so on.
-fn group_series_by_level<'s, 'a>(scopes: &'s [Scope<'a>]) -> Vec<Group<'s, 'a>> {
+fn group_series_by_level<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Vec<Group<'s, 'a>> {
     let mut series = Vec::new();
-    for scope in scopes {
-        let columns = match scope.list_series().count() {
-            ..=MAX_COMBINED => scope.list_series().collect(),
-            _ => list_meant(scope),
+    for context in contexts {
+        let columns = match context.list_series().count() {
+            ..=MAX_COMBINED => context.list_series().collect(),
+            _ => list_meant(context),
         };
-        series.extend(columns.into_iter().map(|column| (scope, column)));
+        series.extend(columns.into_iter().map(|column| (context, column)));
     }
     if !(2..=MAX_COMBINED).contains(&series.len()) {
         return Vec::new();
     }
     let levels: Vec<_> =
-        series.into_iter().map(|(scope, column)| list_levels(scope, column)).collect();
+        series.into_iter().map(|(context, column)| list_levels(context, column)).collect();
     let to_group = |position: usize| {
         let terms = levels.iter().filter_map(|levels| levels.get(position).cloned()).collect();
         Group { terms, margin: SERIES_MARGIN }

@@ -6,7 +6,7 @@
 use super::{MAX_COMBINED, list_factors, list_meant, list_meant_rows, name_cell, name_column};
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value};
-use crate::checked_numbers::search::scope::Scope;
+use crate::checked_numbers::search::context::SearchContext;
 use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::tokens::Clock;
@@ -18,17 +18,17 @@ use std::collections::BTreeMap;
 /// In a longer table over time, some consecutive rows add up to nearly any number.
 const MAX_RUN_ROWS: usize = 100;
 
-pub(super) fn list(scope: &Scope<'_>) -> Vec<Origin> {
-    let wanted = scope.wanted;
-    let mut found = Vec::from_iter(find_sum_of_series(scope));
+pub(super) fn list(context: &SearchContext<'_>) -> Vec<Origin> {
+    let wanted = context.wanted;
+    let mut found = Vec::from_iter(find_sum_of_series(context));
     if wanted.wording.exact_role().is_some() {
         return found;
     }
-    for column in list_meant(scope).into_iter().filter(|column| holds_counts(column)) {
+    for column in list_meant(context).into_iter().filter(|column| holds_counts(column)) {
         if wanted.quantity.unit == Unit::PLAIN {
-            found.extend(find_sum_of_rows(scope, column));
+            found.extend(find_sum_of_rows(context, column));
         } else if wanted.quantity.unit == Unit::PERCENT && wanted.lacks_operands() {
-            found.extend(find_share(scope, column));
+            found.extend(find_share(context, column));
         }
     }
     found
@@ -41,9 +41,9 @@ fn holds_counts(column: &Column) -> bool {
 
 /// Up to three rows of a small table, all its rows but one, or consecutive rows of a table over
 /// time.
-fn find_sum_of_rows(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
-    let wanted = scope.wanted;
-    let rows = list_meant_rows(scope, column);
+fn find_sum_of_rows(context: &SearchContext<'_>, column: &Column) -> Option<Origin> {
+    let wanted = context.wanted;
+    let rows = list_meant_rows(context, column);
     let values: Vec<f64> = rows.iter().map(|row| row.value).collect();
     let selections = list_selections(&values, wanted.wording.has_contrast);
     let is_sum = |terms: &&[f64]| wanted.matches(terms.iter().sum());
@@ -58,8 +58,8 @@ fn find_sum_of_rows(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
         }
         count => format!("{count} consecutive rows"),
     };
-    let how = format!("{how} of {}", name_column(scope, column));
-    Some(describe_value(wanted, scope.index.evidence, how, terms.iter().sum()))
+    let how = format!("{how} of {}", name_column(context, column));
+    Some(describe_value(wanted, context.index.evidence, how, terms.iter().sum()))
 }
 
 /// Each two and each three values of a short list. With `includes_rest`, also all values but one.
@@ -84,28 +84,29 @@ fn list_selections(values: &[f64], includes_rest: bool) -> Vec<Vec<f64>> {
 }
 
 /// A row's share of its column, or of all matches.
-fn find_share(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
+fn find_share(context: &SearchContext<'_>, column: &Column) -> Option<Origin> {
     if column.values.len() > MAX_COMBINED {
         return None;
     }
-    let totals = scope.index.columns.iter().filter(|other| other.kind == Kind::Total);
+    let totals = context.index.columns.iter().filter(|other| other.kind == Kind::Total);
     let sum: f64 = column.values.iter().map(|row| row.value).sum();
-    let rows = list_meant_rows(scope, column);
+    let rows = list_meant_rows(context, column);
     totals.map(|total| total.highest).chain([sum]).find_map(|whole| {
         let share = |row: &Value| 100.0 * row.value / whole;
-        let row = rows.iter().find(|row| row.value < whole && scope.wanted.matches(share(row)))?;
-        let how = format!("{} ÷ {}", name_cell(scope, column, row), format_rounded(whole));
-        Some(describe_value(scope.wanted, scope.index.evidence, how, share(row)))
+        let row =
+            rows.iter().find(|row| row.value < whole && context.wanted.matches(share(row)))?;
+        let how = format!("{} ÷ {}", name_cell(context, column, row), format_rounded(whole));
+        Some(describe_value(context.wanted, context.index.evidence, how, share(row)))
     })
 }
 
 /// The sum of all series that the sentence does not rule out.
-fn find_sum_of_series(scope: &Scope<'_>) -> Option<Origin> {
-    let wanted = scope.wanted;
+fn find_sum_of_series(context: &SearchContext<'_>) -> Option<Origin> {
+    let wanted = context.wanted;
     let is_bare = wanted.quantity.unit == Unit::PLAIN && wanted.wording.role.is_none();
     let is_total = wanted.wording.says(&SUM_WORDS) || wanted.wording.has_contrast;
     let series: Vec<&Column> =
-        scope.list_series().filter(|column| !scope.rules_out_series(column)).collect();
+        context.list_series().filter(|column| !context.rules_out_series(column)).collect();
     let [first, _, ..] = series.as_slice() else { return None };
     if !is_bare && !is_total {
         return None;
@@ -113,12 +114,12 @@ fn find_sum_of_series(scope: &Scope<'_>) -> Option<Origin> {
     let sums = list_sums(wanted, &series);
     // `8 times` counts events here.
     let factors =
-        if wanted.text.ends_with("times") { vec![1.0] } else { list_factors(scope, first) };
+        if wanted.text.ends_with("times") { vec![1.0] } else { list_factors(context, first) };
     let mut converted = factors.iter().flat_map(|factor| sums.iter().map(move |sum| sum * factor));
     let sum = converted.find(|sum| wanted.matches(*sum))?;
     Some(describe_value(
         wanted,
-        scope.index.evidence,
+        context.index.evidence,
         format!("Sum of {} series", series.len()),
         sum,
     ))

@@ -10,7 +10,7 @@
 
 use crate::checked_numbers::index::{Column, Kind, Value};
 use crate::checked_numbers::search::candidate::Doubt;
-use crate::checked_numbers::search::scope::{Extremes, Scope, Subset};
+use crate::checked_numbers::search::context::{Extremes, SearchContext, Subset};
 use claims::wording::Role;
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ const PEAK_WIDTH: usize = 2;
 const SUPERLATIVE_MARGIN: f64 = 0.15;
 
 pub(super) struct RoleCheck<'s, 'a> {
-    scope: &'s Scope<'a>,
+    context: &'s SearchContext<'a>,
     column: &'a Column,
     /// The role that the sentence states.
     role: Role,
@@ -34,36 +34,38 @@ pub(super) struct RoleCheck<'s, 'a> {
 
 impl<'s, 'a> RoleCheck<'s, 'a> {
     /// `None` unless the sentence states a role, and the column has measured values.
-    pub fn new(scope: &'s Scope<'a>, column: &'a Column) -> Option<Self> {
-        let wording = &scope.wanted.wording;
+    pub fn new(context: &'s SearchContext<'a>, column: &'a Column) -> Option<Self> {
+        let wording = &context.wanted.wording;
         let role = wording.role?;
         if !column.kind.is_measured() {
             return None;
         }
-        let is_in_name = |role: &Role| scope.index.names.has_word(column.name, role.word());
+        let is_in_name = |role: &Role| context.index.names.has_word(column.name, role.word());
         let has_other_role =
             Role::ALL.into_iter().find(is_in_name).is_some_and(|named| named != role);
         let is_stated = is_in_name(&role)
-            || (column.kind != Kind::Text && !has_other_role && is_computed_by_query(scope, role));
+            || (column.kind != Kind::Text
+                && !has_other_role
+                && is_computed_by_query(context, role));
         // The samples of an average still have a mean and a peak of their own.
         let is_about_samples = column.kind == Kind::Samples && wording.is_role_strict;
         let has_role = is_stated && !is_about_samples;
         let extremes =
-            if role.is_average() { BTreeMap::new() } else { list_extremes(scope, column) };
-        Some(Self { scope, column, role, has_role, has_other_role, extremes })
+            if role.is_average() { BTreeMap::new() } else { list_extremes(context, column) };
+        Some(Self { context, column, role, has_role, has_other_role, extremes })
     }
 
     pub fn check(&self, value: Value, is_cited: bool) -> Doubt {
-        let Self { scope, column, role, .. } = *self;
+        let Self { context, column, role, .. } = *self;
         let is_constant = column.values.len() > 1 && column.lowest == column.highest;
-        if is_constant || scope.index.names.has_word(value.row, role.word()) {
+        if is_constant || context.index.names.has_word(value.row, role.word()) {
             return Doubt::None;
         }
         if role.is_average() {
             return if self.has_role { Doubt::None } else { self.doubt_average() };
         }
         let is_at_named_time =
-            value.at.is_some_and(|at| scope.wanted.clocks.iter().any(|clock| clock.contains(at)));
+            value.at.is_some_and(|at| context.wanted.clocks.iter().any(|clock| clock.contains(at)));
         let is_singled_out = column.values.len() == 1 || is_cited || is_at_named_time;
         if self.has_role && is_singled_out {
             // Each value of a column named `max` is the highest of its own row or time.
@@ -82,7 +84,7 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
         if self.has_other_role && self.column.values.len() == 1 {
             return false;
         }
-        let subsets = list_subsets(self.scope, &value);
+        let subsets = list_subsets(self.context, &value);
         let mut extremes = subsets.iter().filter_map(|subset| self.extremes.get(subset));
         extremes.any(|extremes| self.pick(*extremes) == value.value)
     }
@@ -103,13 +105,13 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
 
     /// Whether the sentence may be about a part of the time that it does not state.
     fn may_mean_part(&self) -> bool {
-        let wanted = self.scope.wanted;
+        let wanted = self.context.wanted;
         wanted.wording.is_qualified || !wanted.clocks.is_empty()
     }
 
     /// The doubt about a single value that the sentence calls a mean or a median.
     fn doubt_average(&self) -> Doubt {
-        let wanted = self.scope.wanted;
+        let wanted = self.context.wanted;
         self.to_doubt(match self.column.kind {
             // The means of the parts of a series are tried later, so no sample need stand for them.
             Kind::Samples if self.role == Role::Mean => {
@@ -124,12 +126,12 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
 
     /// The doubt about a value that the sentence calls the highest or lowest, although it is not.
     fn doubt_extreme(&self, value: Value) -> Doubt {
-        let wanted = self.scope.wanted;
+        let wanted = self.context.wanted;
         let extreme = self.find_extreme_magnitude();
         let is_close = (value.value.abs() - extreme).abs() <= SUPERLATIVE_MARGIN * extreme;
         let is_firm = wanted.wording.is_role_strict || (wanted.wording.is_superlative && !is_close);
-        let has_period =
-            wanted.is_period_own && wanted.clocks.iter().all(|clock| self.scope.covers(clock.secs));
+        let has_period = wanted.is_period_own
+            && wanted.clocks.iter().all(|clock| self.context.covers(clock.secs));
         self.to_doubt(match self.column.kind {
             Kind::Samples if self.may_mean_part() && !has_period => {
                 is_firm && !self.is_local_extreme(value)
@@ -160,26 +162,26 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
 
     /// Whether a series that fits the sentence as well goes further than this one.
     fn is_outdone(&self) -> bool {
-        if self.column.kind != Kind::Samples || self.scope.wanted.period.is_some() {
+        if self.column.kind != Kind::Samples || self.context.wanted.period.is_some() {
             return false;
         }
-        let peers = self.scope.find_extremes_of_peers(self.column);
+        let peers = self.context.find_extremes_of_peers(self.column);
         peers.is_some_and(|peers| self.is_beyond(self.pick(peers), self.find_extreme_magnitude()))
     }
 }
 
 /// Whether the query returns means or medians, as `avg(…)` and `…_sum / …_count` do.
-fn is_computed_by_query(scope: &Scope<'_>, role: Role) -> bool {
-    let has_word = |word| scope.index.names.has_word(scope.index.query, word);
+fn is_computed_by_query(context: &SearchContext<'_>, role: Role) -> bool {
+    let has_word = |word| context.index.names.has_word(context.index.query, word);
     let divides_sum = role == Role::Mean && has_word("sum") && has_word("count");
     role.is_average() && (divides_sum || has_word(role.word()))
 }
 
-fn list_extremes(scope: &Scope<'_>, column: &Column) -> BTreeMap<Subset, Extremes> {
+fn list_extremes(context: &SearchContext<'_>, column: &Column) -> BTreeMap<Subset, Extremes> {
     let mut extremes = BTreeMap::new();
     for value in &column.values {
         let own = Extremes { lowest: value.value, highest: value.value };
-        for subset in list_subsets(scope, value) {
+        for subset in list_subsets(context, value) {
             extremes.entry(subset).or_insert(own).include(own);
         }
     }
@@ -188,11 +190,11 @@ fn list_extremes(scope: &Scope<'_>, column: &Column) -> BTreeMap<Subset, Extreme
 
 /// The subsets in which a value may be the extreme: its whole column, the rows named like its own,
 /// and those rows within the sentence's period (if the value is in that period).
-fn list_subsets(scope: &Scope<'_>, value: &Value) -> [Subset; 3] {
-    let words = scope.own_mask(value.row);
+fn list_subsets(context: &SearchContext<'_>, value: &Value) -> [Subset; 3] {
+    let words = context.own_mask(value.row);
     [
         Subset { words: 0, is_in_period: false },
         Subset { words, is_in_period: false },
-        Subset { words, is_in_period: scope.is_in_period(value) },
+        Subset { words, is_in_period: context.is_in_period(value) },
     ]
 }

@@ -9,12 +9,12 @@
 use super::weight;
 use crate::checked_numbers::index::{Column, Kind, NameId};
 use crate::checked_numbers::search::candidate::{Candidate, Doubt};
-use crate::checked_numbers::search::scope::Scope;
+use crate::checked_numbers::search::context::SearchContext;
 use claims::tokens::Clock;
 use evidence::time::Micros;
 
 pub(super) struct TimeCheck<'s, 'a> {
-    scope: &'s Scope<'a>,
+    context: &'s SearchContext<'a>,
     column: &'a Column,
     /// Whether a sample was taken at the very time that belongs to the measurement.
     has_own_time: bool,
@@ -23,10 +23,10 @@ pub(super) struct TimeCheck<'s, 'a> {
 }
 
 impl<'s, 'a> TimeCheck<'s, 'a> {
-    pub fn new(scope: &'s Scope<'a>, column: &'a Column) -> Self {
-        let mut check = Self { scope, column, has_own_time: false, has_near_time: false };
-        if scope.wanted.is_timed
-            && let Some(&own) = scope.wanted.clocks.first()
+    pub fn new(context: &'s SearchContext<'a>, column: &'a Column) -> Self {
+        let mut check = Self { context, column, has_own_time: false, has_near_time: false };
+        if context.wanted.is_timed
+            && let Some(&own) = context.wanted.clocks.first()
         {
             let times = || column.values.iter().filter_map(|value| value.at);
             check.has_own_time = column.kind == Kind::Samples && times().any(|at| own.contains(at));
@@ -36,7 +36,7 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
     }
 
     pub fn rate(&self, candidate: &mut Candidate<'_>) {
-        let wanted = self.scope.wanted;
+        let wanted = self.context.wanted;
         let Some(at) = candidate.value.at else { return };
         let Some((&own, others)) = wanted.clocks.split_first() else { return };
         candidate.is_at_own_time = own.contains(at);
@@ -50,7 +50,7 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
         } else if wanted.is_in_period(at.secs()) {
             candidate.relevance += weight::IN_PERIOD;
         }
-        if !is_near && self.scope.covers(own.secs) {
+        if !is_near && self.context.covers(own.secs) {
             candidate.doubt =
                 candidate.doubt.max(self.doubt_other_time(own, at, candidate.is_cited));
         }
@@ -65,13 +65,13 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
 
     /// Whether the sentence states another time for the number.
     fn is_excluded(&self, at: Micros) -> bool {
-        let stated = self.scope.wanted.stated_time.zip(self.scope.index.covered);
+        let stated = self.context.wanted.stated_time.zip(self.context.index.covered);
         stated.is_some_and(|(time, covered)| time.excludes(at, self.step_secs(), covered))
     }
 
     /// For a value that is not at the number's `own` time.
     fn doubt_other_time(&self, own: Clock, at: Micros, is_cited: bool) -> Doubt {
-        let wanted = self.scope.wanted;
+        let wanted = self.context.wanted;
         let step = self.step_secs();
         let is_far = self.is_far(own, at);
         let is_outside_period = wanted.is_period_own
@@ -99,6 +99,6 @@ impl<'s, 'a> TimeCheck<'s, 'a> {
 
     /// One second for evidence without a step.
     fn step_secs(&self) -> i64 {
-        i64::from(self.scope.index.step_secs).max(1)
+        i64::from(self.context.index.step_secs).max(1)
     }
 }

@@ -1,6 +1,6 @@
 //! Writes the queries that test a health signal against its normal value.
 
-use super::course::Course;
+use super::history::History;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{
     join_matchers, match_any, match_labels, remove_implied, select, tag, write_label,
@@ -56,20 +56,20 @@ impl<'a> Check<'a> {
     }
 
     /// Selects the figure of each cluster while it is abnormal. `examples` show which labels the series have.
-    pub fn write_totals(&self, filter: &str, examples: &[&Course], grid: Grid) -> String {
-        let clusters = examples.iter().flat_map(|course| course.cluster.keys());
+    pub fn write_totals(&self, filter: &str, examples: &[&History], grid: Grid) -> String {
+        let clusters = examples.iter().flat_map(|history| history.cluster.keys());
         let clusters: BTreeSet<&str> = clusters.map(String::as_str).collect();
         let subject = self.list_subject_labels(examples);
         tag(&self.combine(&self.write_test(filter, grid), &clusters, &subject), &self.tag)
     }
 
-    /// The query that returns the figure of the `counted` courses, or with `is_of_all` that of all
+    /// The query that returns the figure of the `counted` histories, or with `is_of_all` that of all
     /// series that have such labels.
     pub fn write_figure(
         &self,
         filter: &str,
         cluster: &Labels,
-        counted: &[&Course],
+        counted: &[&History],
         is_of_all: bool,
         grid: Grid,
     ) -> String {
@@ -79,7 +79,7 @@ impl<'a> Check<'a> {
         }
         let subject = self.list_subject_labels(counted);
         for label in subject.iter().filter(|_| !is_of_all) {
-            let values = counted.iter().map(|course| course.labels.get(*label));
+            let values = counted.iter().map(|history| history.labels.get(*label));
             let values = values.map(|value| value.map_or("", String::as_str)).collect();
             filter = join_matchers(&filter, &match_any(label, &values, ""));
         }
@@ -92,12 +92,12 @@ impl<'a> Check<'a> {
     }
 
     /// The labels that tell apart what the figure adds up or compares.
-    fn list_subject_labels<'s>(&'s self, courses: &[&'s Course]) -> Vec<&'s str> {
+    fn list_subject_labels<'s>(&'s self, histories: &[&'s History]) -> Vec<&'s str> {
         let mut labels: Vec<&str> = self.normal.object.iter().map(String::as_str).collect();
         if self.normal.figure != Figure::Count || labels.is_empty() {
-            labels.extend(courses.first().map(|course| course.member_label.as_str()));
+            labels.extend(histories.first().map(|history| history.member_label.as_str()));
         }
-        labels.retain(|label| courses.iter().any(|course| course.labels.contains_key(*label)));
+        labels.retain(|label| histories.iter().any(|history| history.labels.contains_key(*label)));
         labels
     }
 

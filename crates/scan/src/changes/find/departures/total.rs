@@ -1,6 +1,6 @@
-//! Combines the courses of a health signal into its figure over time.
+//! Combines the histories of a health signal into its figure over time.
 
-use super::course::{Course, Subject};
+use super::history::{History, Subject};
 use crate::changes::fetch::samples::Grid;
 use crate::changes::interpret::catalog::Figure;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,14 +21,14 @@ pub(super) struct Sample {
 impl Total {
     pub fn new<'a>(
         figure: Figure,
-        courses: impl Iterator<Item = (&'a Subject, &'a Course)>,
+        histories: impl Iterator<Item = (&'a Subject, &'a History)>,
     ) -> Self {
         let mut values: BTreeMap<i64, f64> = BTreeMap::new();
         let mut counted = BTreeSet::new();
-        for (subject, course) in courses {
+        for (subject, history) in histories {
             // Several members may report the same object.
             let name = if subject.object.is_empty() { &subject.member } else { &subject.object };
-            for (&at, &value) in &course.values {
+            for (&at, &value) in &history.values {
                 let known = values.get(&at).copied();
                 let combined = match figure {
                     Figure::Sum => known.unwrap_or(0.0) + value,

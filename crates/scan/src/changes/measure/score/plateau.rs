@@ -6,7 +6,7 @@
 use evidence::reading::onset::{Levels, Sample};
 use evidence::values::statistics::median;
 
-/// A shorter stretch can be the lag of a one-minute rate.
+/// A shorter interval can be the lag of a one-minute rate.
 const MIN_SECS: i64 = 90;
 /// On its way to half of the change, a steady climb has a median progress of a quarter.
 const MAX_PROGRESS: f64 = 0.15;
@@ -23,7 +23,7 @@ pub(super) fn measure(climb: &[Sample], levels: &Levels, after: f64) -> usize {
         {
             return None;
         }
-        // The end of the stretch may already be part of the main change.
+        // The end of the interval may already be part of the main change.
         let plateau = Levels::measure(earlier.get(..earlier.len().div_ceil(2))?, after)?;
         Some(plateau.find_transition(climb, earlier.len())?.start)
     };

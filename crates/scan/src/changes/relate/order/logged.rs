@@ -16,7 +16,7 @@ const MIN_LINES: u64 = 5;
 
 /// The time within which the first of the counted lines was logged.
 #[derive(Clone, Copy)]
-struct Beginning {
+struct StartRange {
     earliest: Micros,
     latest: Micros,
 }
@@ -54,23 +54,23 @@ pub(super) fn list<'a>(
 }
 
 /// `None` if neither the first line nor the trend dates the counted lines.
-fn find_beginning(lead: &PatternLead, scanned: Window) -> Option<Beginning> {
+fn find_beginning(lead: &PatternLead, scanned: Window) -> Option<StartRange> {
     let PatternRow { current, trend, .. } = &lead.pattern;
     let is_before_window = current.last.is_some_and(|last| last < scanned.start);
     let counted_from = lead.find_start(scanned);
     if let Some(first) = current.first.filter(|first| *first >= counted_from || is_before_window) {
-        return Some(Beginning { earliest: first, latest: first });
+        return Some(StartRange { earliest: first, latest: first });
     }
     let part = i64::try_from(trend.iter().position(|count| *count > 0)?).ok()?;
     let parts = i64::try_from(trend.len()).ok()?;
     let [earliest, end] =
         [part, part + 1].map(|part| scanned.start.plus_secs(scanned.secs() * part / parts));
-    Some(Beginning { earliest, latest: current.last.map_or(end, |last| last.min(end)) })
+    Some(StartRange { earliest, latest: current.last.map_or(end, |last| last.min(end)) })
 }
 
 fn describe(lead: &PatternLead, scanned: Window) -> Answer {
     let mut answer = quote_pattern(lead, scanned);
-    if let Some(Beginning { earliest, latest }) = find_beginning(lead, scanned) {
+    if let Some(StartRange { earliest, latest }) = find_beginning(lead, scanned) {
         answer.at = Some(latest);
         answer.is_sampled = earliest != latest || lead.pattern.current.is_estimate;
     }

@@ -490,7 +490,7 @@ fn an_instance_that_leaves_discovery_is_no_recovery() {
     };
     let has_ended = |signal: &Signal, events: &[Event]| {
         let mut signals = [since(0, ended(signal.clone()))];
-        course::add_courses(&mut signals, events, at(-120));
+        ending::add_endings(&mut signals, events, at(-120));
         signals[0].ended.is_some()
     };
     let lost = [event(TargetVanished, "web", 280)];

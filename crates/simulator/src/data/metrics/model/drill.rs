@@ -6,7 +6,7 @@
 use std::iter;
 use std::ops::Range;
 
-use super::totals::Stretches;
+use super::totals::Intervals;
 use super::{
     Assignment, Curve, Model, Placed, Role, TRAFFIC, Target, USUAL_BATCH_CORES,
     USUAL_CONSUMER_FETCHES_PER_SEC, USUAL_PRODUCE_PER_SEC,
@@ -40,9 +40,9 @@ pub struct DrillModel {
     turning_points: Vec<i64>,
     tallies: Vec<Tallies>,
     /// The produce requests to the publisher's topic.
-    hot_requests: Stretches,
+    hot_requests: Intervals,
     /// The produce requests to all other topics.
-    cold_requests: Stretches,
+    cold_requests: Intervals,
     cold_partitions: f64,
 }
 
@@ -83,10 +83,10 @@ impl DrillModel {
         Self {
             schedule: Schedule::new(drill.history_starts_at(), FINE_SECS),
             tallies: tallies.collect(),
-            hot_requests: Stretches::new(&turning_points, TRAFFIC, |at| {
+            hot_requests: Intervals::new(&turning_points, TRAFFIC, |at| {
                 publisher_per_sec(&drill, at)
             }),
-            cold_requests: Stretches::new(&turning_points, TRAFFIC, |_| HALF_OF_THE_TRAFFIC),
+            cold_requests: Intervals::new(&turning_points, TRAFFIC, |_| HALF_OF_THE_TRAFFIC),
             cold_partitions: f64::from(count_partitions() - HOT_TOPIC_PARTITIONS),
             turning_points,
             drill,
@@ -182,7 +182,7 @@ impl Model for DrillModel {
     }
 
     fn accumulate(&self, _: Schedule, noise_key: u64, per_sec: Curve<Self>) -> Curve<Self> {
-        let total = Stretches::new(&self.turning_points, noise_key, |at| per_sec(self, at));
+        let total = Intervals::new(&self.turning_points, noise_key, |at| per_sec(self, at));
         Box::new(move |_, at| total.sum_until(at))
     }
 

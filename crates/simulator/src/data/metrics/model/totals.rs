@@ -44,12 +44,12 @@ fn sum_scrapes(schedule: &Schedule, after: i64, until: i64, per_sec: impl Fn(i64
 ///
 /// The noise comes from a clock that runs a little fast and slow by turns. Since that clock never
 /// runs backwards, the total never falls.
-pub struct Stretches {
+pub struct Intervals {
     noise_key: u64,
-    stretches: Vec<Stretch>,
+    intervals: Vec<Interval>,
 }
 
-struct Stretch {
+struct Interval {
     start: i64,
     per_sec: f64,
     /// The uneven clock's reading at the start.
@@ -57,13 +57,13 @@ struct Stretch {
     total_at_start: f64,
 }
 
-impl Stretch {
+impl Interval {
     fn sum_until(&self, clock: f64) -> f64 {
         self.total_at_start + self.per_sec * (clock - self.clock_at_start)
     }
 }
 
-impl Stretches {
+impl Intervals {
     /// How often the clock changes its pace.
     const PACE_SECS: i64 = 30;
     /// How far the clock is ahead at most. A minute's rate thus varies by up to 2%.
@@ -71,25 +71,25 @@ impl Stretches {
 
     /// The total is zero at the first turning point. They must be in order.
     pub fn new(turning_points: &[i64], noise_key: u64, per_sec: impl Fn(i64) -> f64) -> Self {
-        let mut stretches: Vec<Stretch> = Vec::new();
+        let mut intervals: Vec<Interval> = Vec::new();
         for &start in turning_points {
             let clock_at_start = Self::read_clock(noise_key, start);
             let total_at_start =
-                stretches.last().map_or(0.0, |before| before.sum_until(clock_at_start));
-            stretches.push(Stretch {
+                intervals.last().map_or(0.0, |before| before.sum_until(clock_at_start));
+            intervals.push(Interval {
                 start,
                 per_sec: per_sec(start),
                 clock_at_start,
                 total_at_start,
             });
         }
-        Self { noise_key, stretches }
+        Self { noise_key, intervals }
     }
 
     pub fn sum_until(&self, at: i64) -> f64 {
-        let current = self.stretches.iter().rfind(|stretch| stretch.start <= at);
-        let stretch = current.or(self.stretches.first());
-        stretch.map_or(0.0, |stretch| stretch.sum_until(Self::read_clock(self.noise_key, at)))
+        let current = self.intervals.iter().rfind(|interval| interval.start <= at);
+        let interval = current.or(self.intervals.first());
+        interval.map_or(0.0, |interval| interval.sum_until(Self::read_clock(self.noise_key, at)))
     }
 
     fn read_clock(noise_key: u64, at: i64) -> f64 {

@@ -15,16 +15,16 @@ const SPACING: Duration = Duration::from_millis(40);
 
 /// The pace of each configured source.
 #[derive(Default)]
-pub(crate) struct ReadingPaces(Mutex<HashMap<String, Arc<Pace>>>);
+pub(crate) struct ReadingRateLimits(Mutex<HashMap<String, Arc<RateLimit>>>);
 
-struct Pace {
+struct RateLimit {
     running: Arc<Semaphore>,
     next_start: Mutex<Instant>,
 }
 
-impl ReadingPaces {
+impl ReadingRateLimits {
     /// `permits` is the source's configured limit of parallel queries.
-    pub(super) async fn wait_for_turn(
+    pub(super) async fn acquire_permit(
         &self,
         tasks: &Tasks,
         source: &str,
@@ -32,14 +32,15 @@ impl ReadingPaces {
     ) -> Result<OwnedSemaphorePermit, AcquireError> {
         let create = || {
             let running = Arc::new(Semaphore::new(permits));
-            Arc::new(Pace { running, next_start: Mutex::new(tasks.now()) })
+            Arc::new(RateLimit { running, next_start: Mutex::new(tasks.now()) })
         };
-        let pace = self.0.lock().await.entry(source.to_owned()).or_insert_with(create).clone();
-        let turn = pace.running.clone().acquire_owned().await?;
-        let mut next_start = pace.next_start.lock().await;
+        let rate_limit =
+            self.0.lock().await.entry(source.to_owned()).or_insert_with(create).clone();
+        let permit = rate_limit.running.clone().acquire_owned().await?;
+        let mut next_start = rate_limit.next_start.lock().await;
         tasks.pause(next_start.saturating_duration_since(tasks.now())).await;
         *next_start = tasks.now() + SPACING;
-        Ok(turn)
+        Ok(permit)
     }
 }
 
@@ -50,15 +51,18 @@ mod tests {
     #[tokio::test]
     async fn the_readings_of_one_source_are_spaced_and_limited() {
         let tasks = Tasks::default();
-        let (paces, start) = (ReadingPaces::default(), tasks.now());
-        let first = paces.wait_for_turn(&tasks, "metrics", 2).await.unwrap();
-        let _second = paces.wait_for_turn(&tasks, "metrics", 2).await.unwrap();
+        let (rate_limits, start) = (ReadingRateLimits::default(), tasks.now());
+        let first = rate_limits.acquire_permit(&tasks, "metrics", 2).await.unwrap();
+        let _second = rate_limits.acquire_permit(&tasks, "metrics", 2).await.unwrap();
         assert!(start.elapsed() >= SPACING);
         assert!(
-            tasks.timeout(2 * SPACING, paces.wait_for_turn(&tasks, "metrics", 2)).await.is_err()
+            tasks
+                .timeout(2 * SPACING, rate_limits.acquire_permit(&tasks, "metrics", 2))
+                .await
+                .is_err()
         );
-        assert!(paces.wait_for_turn(&tasks, "other", 2).await.is_ok());
+        assert!(rate_limits.acquire_permit(&tasks, "other", 2).await.is_ok());
         drop(first);
-        assert!(paces.wait_for_turn(&tasks, "metrics", 2).await.is_ok());
+        assert!(rate_limits.acquire_permit(&tasks, "metrics", 2).await.is_ok());
     }
 }

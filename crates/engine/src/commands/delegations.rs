@@ -1,7 +1,7 @@
-//! Lets only somebody with access to a restricted source renew [its loan](State::find_loan).
+//! Lets only somebody with access to a restricted source renew [its delegation](State::find_delegation).
 //!
 //! The incident's status is its coordinator's to set, whatever their groups. A write that would extend
-//! a loan is therefore accepted, and also records that the loan stays ended.
+//! a delegation is therefore accepted, and also records that the delegation stays ended.
 
 use crate::Engine;
 use api::error::ApiError;
@@ -10,14 +10,14 @@ use ledger::decide::Decision;
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::event::Event;
 use ledger::model::state::State;
-use ledger::rules::alert::record_loan_ends;
+use ledger::rules::alert::record_delegation_ends;
 use std::collections::BTreeSet;
 
-/// The loans that had ended before a command, as far as that command could change them.
+/// The delegations that had ended before a command, as far as that command could change them.
 #[derive(Default)]
-pub(super) struct EndedLoans(Vec<EndedLoan>);
+pub(super) struct EndedDelegations(Vec<EndedDelegation>);
 
-struct EndedLoan {
+struct EndedDelegation {
     source: String,
     ended: Micros,
     /// Whether the author of the command may query the source.
@@ -26,15 +26,15 @@ struct EndedLoan {
 
 impl Engine {
     /// `state` is the one before the command's `events`.
-    pub(super) async fn list_ended_loans(
+    pub(super) async fn list_ended_delegations(
         &self,
         state: &State,
         actor: &Actor,
         events: &[Event],
-    ) -> Result<EndedLoans, ApiError> {
-        let mut loans = EndedLoans::default();
+    ) -> Result<EndedDelegations, ApiError> {
+        let mut delegations = EndedDelegations::default();
         if actor.nature == ActorKind::System {
-            return Ok(loans);
+            return Ok(delegations);
         }
         let changes_status = events.iter().any(|event| {
             matches!(event, Event::StateChanged { .. } | Event::IncidentReopened { .. })
@@ -43,33 +43,39 @@ impl Engine {
         let restricted: BTreeSet<&str> =
             sources.filter(|source| self.find_source_groups(source).is_some()).collect();
         for source in restricted {
-            let Some(ended) = state.find_loan_end(source) else { continue };
+            let Some(ended) = state.find_delegation_end(source) else { continue };
             let has_access = match self.authorize_source(&actor.id, source).await {
                 Err(ApiError::Refused { .. }) => false,
                 authorized => authorized.map(|()| true)?,
             };
             if changes_status || !has_access {
-                loans.0.push(EndedLoan { source: source.to_owned(), ended, has_access });
+                delegations.0.push(EndedDelegation {
+                    source: source.to_owned(),
+                    ended,
+                    has_access,
+                });
             }
         }
-        Ok(loans)
+        Ok(delegations)
     }
 }
 
-impl EndedLoans {
+impl EndedDelegations {
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// What to add to the command, given the `state` after its events. Resolving renews nothing, because
-    /// it would lend the time for which somebody without access had the incident open.
+    /// it would delegate the time for which somebody without access had the incident open.
     pub fn settle(self, state: &State) -> Decision {
-        let recorded = state.list_loan_ends();
+        let recorded = state.list_delegation_ends();
         let (mut ends, mut withheld) = (recorded.clone(), Vec::new());
-        for EndedLoan { source, ended, has_access } in self.0 {
+        for EndedDelegation { source, ended, has_access } in self.0 {
             if has_access && !state.is_over() {
                 ends.remove(&source);
-            } else if !has_access && state.find_loan_end(&source).is_none_or(|end| end > ended) {
+            } else if !has_access
+                && state.find_delegation_end(&source).is_none_or(|end| end > ended)
+            {
                 ends.insert(source.clone(), ended);
                 withheld.push(source);
             }
@@ -81,7 +87,7 @@ impl EndedLoans {
                 withheld.join(", ")
             )
         });
-        let events = (ends != recorded).then(|| record_loan_ends(&ends));
+        let events = (ends != recorded).then(|| record_delegation_ends(&ends));
         Decision { events: events.into_iter().collect(), hint }
     }
 }

@@ -25,14 +25,14 @@ const STACKED_HEIGHT: f64 = 92.0;
 const MAX_SHADED_GAPS: usize = 2;
 
 /// A metric, and the part of it that is shown.
-struct Course {
+struct Graph {
     metric: MetricLines,
     shown: Vec<ShownLine>,
     omitted_series: usize,
 }
 
 /// `omitted_series` were left out before. `None` if no line has a sample.
-pub(super) fn draw_courses(
+pub(super) fn draw_graphs(
     metrics: Vec<MetricLines>,
     omitted_series: usize,
     claim: &ClaimText,
@@ -43,40 +43,39 @@ pub(super) fn draw_courses(
     let threshold = if total == 1 { options.threshold } else { None };
     let options = &FigureOptions { threshold, ..options.clone() };
     let chosen = choose_metrics(metrics, claim).into_iter();
-    let mut courses: Vec<Course> =
-        chosen.map(|metric| Course::new(metric, claim, options)).collect();
-    courses.retain(|course| !course.shown.is_empty());
-    let ranges = courses.iter().filter_map(|course| course.choose_range(options));
+    let mut graphs: Vec<Graph> = chosen.map(|metric| Graph::new(metric, claim, options)).collect();
+    graphs.retain(|graph| !graph.shown.is_empty());
+    let ranges = graphs.iter().filter_map(|graph| graph.choose_range(options));
     let axis = ranges.reduce(|one, other| TimeAxis {
         start: one.start.min(other.start),
         end: one.end.max(other.end),
     })?;
     let axis = options.find_shared_axis().unwrap_or(axis);
-    let height = match (courses.len(), options.is_key_chart) {
+    let height = match (graphs.len(), options.is_key_chart) {
         (1, true) => KEY_HEIGHT,
         (1, false) => STEP_HEIGHT,
         _ => STACKED_HEIGHT,
     };
     let omitted = Omitted {
-        series: omitted_series + courses.iter().map(|course| course.omitted_series).sum::<usize>(),
-        metrics: total - courses.len(),
+        series: omitted_series + graphs.iter().map(|graph| graph.omitted_series).sum::<usize>(),
+        metrics: total - graphs.len(),
         rows: 0,
     };
 
     let mut drawing = Drawing::default();
     let mut sentences = Vec::new();
-    for mut course in courses {
+    for mut graph in graphs {
         if total > 1 {
-            let title = course.metric.title();
+            let title = graph.metric.title();
             drawing.append(&Drawing::of_heading(&title));
             sentences.push(format!("{title}:"));
         } else if !options.measure.is_empty() {
             drawing.append(&Drawing::of_axis_name(&options.measure));
             sentences.push(format!("{}:", options.measure));
         }
-        course.crop(axis);
-        drawing.append(&course.draw(axis, height, options));
-        sentences.extend(course.describe(axis, options));
+        graph.crop(axis);
+        drawing.append(&graph.draw(axis, height, options));
+        sentences.extend(graph.describe(axis, options));
     }
     let marks = LabelledMarks::new(options, axis);
     drawing.append(&marks.draw_key());
@@ -91,7 +90,7 @@ pub(super) fn draw_courses(
     Some(figure)
 }
 
-impl Course {
+impl Graph {
     fn new(mut metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
         if let Some(range) = options.find_chosen_range() {
             for line in &mut metric.lines {

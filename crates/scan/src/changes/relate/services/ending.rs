@@ -20,10 +20,10 @@ const SCRAPE_METRIC: &str = "up";
 /// A query can go on counting a series for this long after its last sample.
 const LOOKBACK_SECS: i64 = 300;
 
-pub(super) fn add_courses(signals: &mut [Signal], events: &[Event], baseline_end: Micros) {
+pub(super) fn add_endings(signals: &mut [Signal], events: &[Event], baseline_end: Micros) {
     let outages: Vec<Signal> = signals.iter().filter(|signal| is_outage(signal)).cloned().collect();
     for signal in signals {
-        add_course(signal, &outages, events, baseline_end);
+        add_ending(signal, &outages, events, baseline_end);
     }
 }
 
@@ -62,7 +62,7 @@ fn allow_for_range(signal: &Signal, normal_from: Micros) -> Micros {
     if signal.shift.began < Some(end) { end } else { normal_from }
 }
 
-fn add_course(signal: &mut Signal, outages: &[Signal], events: &[Event], baseline_end: Micros) {
+fn add_ending(signal: &mut Signal, outages: &[Signal], events: &[Event], baseline_end: Micros) {
     if !has_moved(signal) {
         return;
     }

@@ -38,7 +38,7 @@ pub(super) struct Target {
     pub addresses: BTreeSet<String>,
 }
 
-pub(super) struct Census {
+pub(super) struct TargetList {
     pub targets: Vec<Target>,
     pub namespace_label: String,
     pub service_label: String,
@@ -48,7 +48,7 @@ pub(super) struct Census {
     pub rule_series: Vec<Labels>,
 }
 
-impl Census {
+impl TargetList {
     /// Lists the targets that do not name another environment.
     pub fn take(
         client: &mut Client<'_>,
@@ -78,7 +78,7 @@ impl Census {
         Ok(Self::new(all, scope, &search.roles))
     }
 
-    /// The labels that an earlier census chose stay, because the scope's members are their values.
+    /// The labels that an earlier target list chose stay, because the scope's members are their values.
     pub fn new(all: Vec<Labels>, scope: &Scope, roles: &Roles) -> Self {
         let count_values = |label: &str| {
             BTreeSet::from_iter(all.iter().filter_map(|labels| labels.get(label))).len()
@@ -101,15 +101,16 @@ impl Census {
             });
             service_label = finer.filter(|_| !has_jobs).unwrap_or(service_label);
         }
-        let mut census = Self {
+        let mut target_list = Self {
             targets: Vec::new(),
             namespace_label: namespace_label.to_owned(),
             service_label: service_label.to_owned(),
             other_stages: BTreeSet::new(),
             rule_series: Vec::new(),
         };
-        census.targets = all.into_iter().map(|labels| census.read_target(labels, roles)).collect();
-        census
+        target_list.targets =
+            all.into_iter().map(|labels| target_list.read_target(labels, roles)).collect();
+        target_list
     }
 
     fn read_target(&self, labels: Labels, roles: &Roles) -> Target {
@@ -383,9 +384,9 @@ pub(super) mod tests {
     use super::*;
     use crate::changes::fetch::labels::parse_labels;
 
-    pub fn take_census(targets: &[&str]) -> Census {
+    pub fn fetch_target_list(targets: &[&str]) -> TargetList {
         let all = targets.iter().map(|labels| parse_labels(labels)).collect();
-        Census::new(all, &Scope::default(), &Roles::default())
+        TargetList::new(all, &Scope::default(), &Roles::default())
     }
 
     const TARGETS: [&str; 6] = [
@@ -399,32 +400,35 @@ pub(super) mod tests {
 
     #[test]
     fn a_name_stands_for_one_service_or_for_none() {
-        let census = take_census(&TARGETS);
+        let target_list = fetch_target_list(&TARGETS);
         let mail = Member::new(Some("mail"), Some("api"));
-        assert_eq!(census.resolve("api", &[]), None);
-        assert_eq!(census.resolve("api", &["mail"]), Some(&mail));
-        assert_eq!(census.resolve("api.mail.svc.cluster.local:80", &["books"]), Some(&mail));
-        assert_eq!(census.resolve("10.0.0.3", &["books"]), Some(&mail));
-        assert_eq!(census.resolve("db-1:5432", &[]), Some(&Member::new(None, Some("postgres"))));
-        assert_eq!(census.resolve("api.example.com", &["books"]), None);
+        assert_eq!(target_list.resolve("api", &[]), None);
+        assert_eq!(target_list.resolve("api", &["mail"]), Some(&mail));
+        assert_eq!(target_list.resolve("api.mail.svc.cluster.local:80", &["books"]), Some(&mail));
+        assert_eq!(target_list.resolve("10.0.0.3", &["books"]), Some(&mail));
+        assert_eq!(
+            target_list.resolve("db-1:5432", &[]),
+            Some(&Member::new(None, Some("postgres")))
+        );
+        assert_eq!(target_list.resolve("api.example.com", &["books"]), None);
     }
 
     #[test]
     fn an_alert_names_its_namespace_and_not_that_of_its_exporter() {
-        let census = take_census(&TARGETS);
+        let target_list = fetch_target_list(&TARGETS);
         let alert = parse_labels("namespace=books job=kube-state-metrics pod=cart-0");
-        assert_eq!(census.list_named(&alert, 2), [Member::new(Some("books"), None)]);
-        assert_eq!(census.list_named(&alert, 1), [Member::new(Some("books"), Some("cart"))]);
-        assert_eq!(census.list_named(&parse_labels("severity=page"), 2), []);
+        assert_eq!(target_list.list_named(&alert, 2), [Member::new(Some("books"), None)]);
+        assert_eq!(target_list.list_named(&alert, 1), [Member::new(Some("books"), Some("cart"))]);
+        assert_eq!(target_list.list_named(&parse_labels("severity=page"), 2), []);
     }
 
     #[test]
     fn any_label_that_targets_lack_may_name_a_service() {
-        let census = take_census(&[
+        let target_list = fetch_target_list(&[
             "namespace=books job=cart instance=10.0.0.2:80 endpoint=http",
             "namespace=monitoring job=prometheus",
         ]);
-        let list = |labels| census.list_named(&parse_labels(labels), 2);
+        let list = |labels| target_list.list_named(&parse_labels(labels), 2);
         assert_eq!(list("reader=cart"), [Member::new(Some("books"), None)]);
         for labels in ["endpoint=cart", "node_ip=10.0.0.2", "prometheus=monitoring/prometheus"] {
             assert_eq!(list(labels), [], "{labels}");

@@ -5,11 +5,11 @@ use crate::changes::fetch::samples::Grid;
 use crate::changes::fetch::series::Points;
 use std::collections::BTreeMap;
 
-/// One missed scrape does not end a spell.
+/// One missed scrape does not end an interval.
 const MAX_GAP_STEPS: i64 = 2;
-/// A restart or an earlier incident leaves one or two spells in a baseline. More are a habit.
-const ROUTINE_SPELLS: usize = 3;
-/// A spell that was over sooner is a handover, or the end of something before the incident.
+/// A restart or an earlier incident leaves one or two intervals in a baseline. More are a habit.
+const ROUTINE_INTERVALS: usize = 3;
+/// An interval that was over sooner is a handover, or the end of something before the incident.
 const MIN_ENDED_SECS: i64 = 45;
 /// An onset is estimated up to this much too late.
 const RECENT_SECS: i64 = 300;
@@ -23,7 +23,7 @@ pub(super) struct Subject {
 
 /// The samples that a check returned for one subject.
 #[derive(Default)]
-pub(super) struct Course {
+pub(super) struct History {
     pub service: String,
     /// The labels of one of its series.
     pub labels: Labels,
@@ -34,16 +34,16 @@ pub(super) struct Course {
 }
 
 /// The last unbroken time for which a subject was abnormal, in seconds.
-pub(super) struct Spell<'a> {
+pub(super) struct Interval<'a> {
     pub subject: &'a Subject,
-    pub course: &'a Course,
+    pub history: &'a History,
     /// `None` if it began at a time that the scan does not read.
     pub began: Option<i64>,
     /// The time of its last sample.
     pub seen: i64,
 }
 
-impl Course {
+impl History {
     pub fn add(&mut self, points: &Points) {
         for &(at, value) in points {
             self.values.entry(at).and_modify(|known| *known = known.max(value)).or_insert(value);
@@ -58,13 +58,14 @@ impl Course {
     pub fn is_routine(&self, grid: Grid) -> bool {
         let baseline = grid.baseline.start..=grid.baseline.end;
         let times = Vec::from_iter(self.values.keys().copied().filter(|at| baseline.contains(at)));
-        let measure = |spell: &[i64]| Some(spell.last()? - spell.first()? + grid.baseline.step);
+        let measure =
+            |interval: &[i64]| Some(interval.last()? - interval.first()? + grid.baseline.step);
         let lengths = Vec::from_iter(split(&times, grid).filter_map(measure));
-        lengths.len() >= ROUTINE_SPELLS
+        lengths.len() >= ROUTINE_INTERVALS
             || 2 * lengths.iter().sum::<i64>() > grid.baseline.end - grid.baseline.start
     }
 
-    /// The value up to which a routine course is as usual: its highest in the baseline, plus as much
+    /// The value up to which a routine history is as usual: its highest in the baseline, plus as much
     /// as it varied there. So a count that stood still is news as soon as it rises, while a rate or a
     /// delay, which drifts, must double.
     pub fn find_usual_limit(&self, is_count: bool, grid: Grid) -> f64 {
@@ -76,27 +77,27 @@ impl Course {
         2.0 * highest - if is_count && never_recovered { lowest } else { 0.0 }
     }
 
-    /// `None` if it has no spell above the `limit` that counts. A single sample does not, unless the
+    /// `None` if it has no interval above the `limit` that counts. A single sample does not, unless the
     /// steps are long.
-    pub fn find_spell<'a>(
+    pub fn find_interval<'a>(
         &'a self,
         subject: &'a Subject,
         limit: Option<f64>,
         grid: Grid,
-    ) -> Option<Spell<'a>> {
+    ) -> Option<Interval<'a>> {
         let samples = self.values.range(..=grid.recent.end);
         let unusual = samples.filter(|(_, value)| limit.is_none_or(|limit| **value > limit));
         let times: Vec<i64> = unusual.map(|(at, _)| *at).collect();
         split(&times, grid).rev().find_map(|times| {
             let (first, seen) = (*times.first()?, *times.last()?);
             let began = (first != grid.recent.start).then_some(first);
-            let spell = Spell { subject, course: self, began, seen };
-            let counts = if spell.continues(grid) {
+            let interval = Interval { subject, history: self, began, seen };
+            let counts = if interval.continues(grid) {
                 seen > first || grid.recent.step >= MIN_ENDED_SECS
             } else {
                 seen - first.max(grid.start) >= MIN_ENDED_SECS
             };
-            counts.then_some(spell)
+            counts.then_some(interval)
         })
     }
 
@@ -106,15 +107,15 @@ impl Course {
         subject: &'a Subject,
         seen: i64,
         grid: Grid,
-    ) -> Option<Spell<'a>> {
+    ) -> Option<Interval<'a>> {
         let last = self.find_last()?;
         let began = (last >= grid.recent.start).then_some(last + grid.recent.step);
         let is_absent = seen >= grid.start.max(last + MAX_GAP_STEPS * grid.recent.step);
-        is_absent.then_some(Spell { subject, course: self, began, seen })
+        is_absent.then_some(Interval { subject, history: self, began, seen })
     }
 }
 
-impl Spell<'_> {
+impl Interval<'_> {
     pub fn continues(&self, grid: Grid) -> bool {
         self.seen + MAX_GAP_STEPS * grid.recent.step > grid.recent.end
     }

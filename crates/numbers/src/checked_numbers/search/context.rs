@@ -25,7 +25,7 @@ use std::rc::Rc;
 /// Each row is compared with this many ways in which its siblings are named, which bounds the work.
 const MAX_MASKS: usize = 200;
 
-pub(super) struct Scope<'a> {
+pub(super) struct SearchContext<'a> {
     pub wanted: &'a Measurement,
     pub index: &'a Index,
     /// For each name, the words of the sentence that it has.
@@ -90,7 +90,7 @@ impl Extremes {
     }
 }
 
-impl<'a> Scope<'a> {
+impl<'a> SearchContext<'a> {
     pub fn new(
         wanted: &'a Measurement,
         index: &'a Index,
@@ -104,7 +104,7 @@ impl<'a> Scope<'a> {
         let outside_query = others.fold(0, |all, (_, mask)| all | mask);
         let lines = lines.iter().filter(|(id, _)| *id == index.evidence);
         let measured = index.columns.iter().filter(|column| column.kind.is_measured());
-        let mut scope = Self {
+        let mut context = Self {
             wanted,
             index,
             query_words: masks.get(query).map_or(0, |mask| mask & !outside_query),
@@ -123,12 +123,13 @@ impl<'a> Scope<'a> {
             spelled_series: OnceCell::new(),
             series_extremes: OnceCell::new(),
         };
-        scope.series_masks = scope.list_own_masks(scope.list_series().map(|column| column.name));
+        context.series_masks =
+            context.list_own_masks(context.list_series().map(|column| column.name));
         let cells =
             index.columns.iter().filter(|column| column.kind == Kind::Cells).take(MAX_MASKS);
-        scope.column_masks =
-            cells.map(|column| (column.unit.dimension, scope.own_mask(column.name))).collect();
-        scope
+        context.column_masks =
+            cells.map(|column| (column.unit.dimension, context.own_mask(column.name))).collect();
+        context
     }
 
     /// The words of the sentence that a name has.

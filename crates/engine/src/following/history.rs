@@ -1,4 +1,4 @@
-//! Runs the two queries for a metric's course (its values over time, and the checks on them), with
+//! Runs the two queries for a metric's history (its values over time, and the checks on them), with
 //! or without storing them as evidence.
 
 use super::AlertFollower;
@@ -10,7 +10,7 @@ use crate::queries::peek::{Reader, find_flaw};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
-use analysis_base::metrics::recovery::{Course, Plan, Reference, Results};
+use analysis_base::metrics::recovery::{MetricHistory, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::error::ApiError;
 use api::records::RunStarted;
@@ -31,7 +31,7 @@ use ledger::view::timeline;
 use std::time::Duration;
 
 pub(super) const OPERATION: &str = "could not measure the effect";
-/// A course starts this long before the onset, which gives it a baseline.
+/// A history starts this long before the onset, which gives it a baseline.
 pub(super) const BASELINE_SECS: i64 = 900;
 /// A reading of the present or of an action goes back at most this far. A longer one would need steps
 /// too coarse to date a recovery.
@@ -79,8 +79,8 @@ impl LiveAnswers {
     }
 
     /// Spares the next reading the steps before the end of the data.
-    pub fn keep_settled(&self, course: &Course) {
-        let Some(data_end) = course.find_data_end() else { return };
+    pub fn keep_settled(&self, history: &MetricHistory) {
+        let Some(data_end) = history.find_data_end() else { return };
         let Answers { values, checks } = &self.answers;
         for (renewal, series) in self.renewals.iter().zip([values, checks]) {
             renewal.keep(series, data_end);
@@ -106,10 +106,10 @@ impl Request {
         self.window.start = self.window.start.max(Micros(self.window.end.0 - allowed));
     }
 
-    pub fn read(&self, answers: &Answers) -> Course {
+    pub fn read(&self, answers: &Answers) -> MetricHistory {
         let Answers { values, checks } = answers;
         let results = Results { values, checks, window: self.window, step_secs: self.step_secs };
-        Course::read(&self.plan, results, self.effect.direction)
+        MetricHistory::read(&self.plan, results, self.effect.direction)
     }
 
     pub fn find_unit(&self, values: &[Series]) -> String {
@@ -125,19 +125,19 @@ impl Request {
 
 impl AlertFollower {
     /// From the baseline, as far as that is recent, to `end`. It always includes `needed_start`.
-    pub(super) fn plan_recent_course(
+    pub(super) fn plan_recent_history(
         &self,
         state: &State,
         effect: &Effect,
         needed_start: Micros,
         end: Micros,
     ) -> Result<Request, ApiError> {
-        self.plan_course(state, effect, choose_recent_window(state, needed_start, end))
+        self.plan_history(state, effect, choose_recent_window(state, needed_start, end))
     }
 
-    /// Like [`Self::plan_recent_course`], but no later reading begins at an earlier step, which would
+    /// Like [`Self::plan_recent_history`], but no later reading begins at an earlier step, which would
     /// have to fetch its whole window.
-    pub(super) fn plan_live_course(
+    pub(super) fn plan_live_history(
         &self,
         state: &State,
         effect: &Effect,
@@ -145,7 +145,7 @@ impl AlertFollower {
         now: Micros,
     ) -> Result<Request, ApiError> {
         let window = choose_recent_window(state, needed_start, now);
-        let mut request = self.plan_course(state, effect, window)?;
+        let mut request = self.plan_history(state, effect, window)?;
         let last_start = request.window.end.plus_secs(-i64::from(request.step_secs));
         request.skip_steps_before(window.start.min(last_start));
         Ok(request)
@@ -153,7 +153,7 @@ impl AlertFollower {
 
     /// The window is cut to what the source allows, and moved to whole steps, so that readings at
     /// different times have the same samples.
-    pub(super) fn plan_course(
+    pub(super) fn plan_history(
         &self,
         state: &State,
         effect: &Effect,
@@ -224,8 +224,8 @@ impl AlertFollower {
     ) -> Option<Vec<Outage>> {
         let effect = state.find_alert_metric()?;
         self.check_unasked_reading(who, &effect.source).await.ok()?;
-        let request = self.plan_recent_course(state, &effect, end, end).ok()?;
-        let live = self.peek_course(ledger, who, &request).await.ok()?;
+        let request = self.plan_recent_history(state, &effect, end, end).ok()?;
+        let live = self.peek_history(ledger, who, &request).await.ok()?;
         let answers = (!live.is_partial()).then_some(live.answers)?;
         let read = move || {
             let mut condition = request.read(&answers).find_condition(request.reference);
@@ -236,7 +236,7 @@ impl AlertFollower {
     }
 
     /// Nothing is recorded. The error says why there are no answers.
-    pub(super) async fn peek_course(
+    pub(super) async fn peek_history(
         &self,
         ledger: &LedgerId,
         who: &ActorId,
@@ -256,7 +256,7 @@ impl AlertFollower {
     }
 
     /// Stores the results as evidence. Without `has_checks`, it stores only the values.
-    pub(super) async fn store_course(
+    pub(super) async fn store_history(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
@@ -347,7 +347,7 @@ impl AlertFollower {
     }
 
     /// Applies `read` to the stored results on a blocking thread.
-    pub(super) async fn read_stored_course<T: Send + 'static>(
+    pub(super) async fn read_stored_history<T: Send + 'static>(
         &self,
         ledger: &LedgerId,
         runs: Runs,

@@ -1,7 +1,7 @@
 //! The times for which Inquest reads a source with one account's access at another's request.
 //!
-//! The loan ends with the incident. Somebody without access to a source can still reopen the incident or
-//! move its resolution, so the engine then records in [`Attribute::LoanEnds`] when it had ended.
+//! The delegation ends with the incident. Somebody without access to a source can still reopen the incident or
+//! move its resolution, so the engine then records in [`Attribute::DelegationEnds`] when it had ended.
 
 use crate::model::event::{Attribute, Event, IncidentState};
 use crate::model::record::has_redaction_mark;
@@ -11,40 +11,45 @@ use serde_json::json;
 use std::collections::BTreeMap;
 
 /// People act before an alert fires and after it has resolved, and an action's windows reach further.
-const LENDING_MARGIN_SECS: i64 = 3_600;
+const DELEGATION_MARGIN_SECS: i64 = 3_600;
 
-/// When the incident ended for each source whose loan nobody with access has renewed.
-pub type LoanEnds = BTreeMap<String, Micros>;
+/// When the incident ended for each source whose delegation nobody with access has renewed.
+pub type DelegationEnds = BTreeMap<String, Micros>;
 
 /// The event that replaces the recorded ends.
-pub fn record_loan_ends(ends: &LoanEnds) -> Event {
+pub fn record_delegation_ends(ends: &DelegationEnds) -> Event {
     let value = if ends.is_empty() { String::new() } else { json!(ends).to_string() };
-    Event::AttributeSet { item: None, attribute: Attribute::LoanEnds, value, cites: Vec::new() }
+    Event::AttributeSet {
+        item: None,
+        attribute: Attribute::DelegationEnds,
+        value,
+        cites: Vec::new(),
+    }
 }
 
 impl State {
-    /// The longest period for which access to any source is lent. The onset has no part in it, because
+    /// The longest period for which access to any source is delegated. The onset has no part in it, because
     /// every contributor can move that.
-    pub fn find_lending_period(&self) -> Option<Window> {
-        self.lend_until(self.find_end())
+    pub fn find_delegation_period(&self) -> Option<Window> {
+        self.delegate_until(self.find_end())
     }
 
-    /// The period for which access to this source is lent.
-    pub fn find_loan(&self, source: &str) -> Option<Window> {
-        self.lend_until(self.find_loan_end(source))
+    /// The period for which access to this source is delegated.
+    pub fn find_delegation(&self, source: &str) -> Option<Window> {
+        self.delegate_until(self.find_delegation_end(source))
     }
 
-    /// When the incident ended as far as this source is concerned. `None` while its loan goes on.
-    pub fn find_loan_end(&self, source: &str) -> Option<Micros> {
-        self.list_loan_ends().remove(source).into_iter().chain(self.find_end()).min()
+    /// When the incident ended as far as this source is concerned. `None` while its delegation goes on.
+    pub fn find_delegation_end(&self, source: &str) -> Option<Micros> {
+        self.list_delegation_ends().remove(source).into_iter().chain(self.find_end()).min()
     }
 
-    /// If a redaction has made the record unreadable, every loan ends at the incident's opening.
-    pub fn list_loan_ends(&self) -> LoanEnds {
+    /// If a redaction has made the record unreadable, every delegation ends at the incident's opening.
+    pub fn list_delegation_ends(&self) -> DelegationEnds {
         let (Some(value), Some(incident)) =
-            (self.attribute(None, Attribute::LoanEnds), &self.incident)
+            (self.attribute(None, Attribute::DelegationEnds), &self.incident)
         else {
-            return LoanEnds::new();
+            return DelegationEnds::new();
         };
         let readable = serde_json::from_str(value).ok().filter(|_| !has_redaction_mark(value));
         readable.unwrap_or_else(|| {
@@ -53,11 +58,11 @@ impl State {
         })
     }
 
-    fn lend_until(&self, ended: Option<Micros>) -> Option<Window> {
+    fn delegate_until(&self, ended: Option<Micros>) -> Option<Window> {
         let opened = self.incident.as_ref()?.opened.at;
         let began = self.alert().map_or(opened, |alert| alert.onset.unwrap_or(alert.started));
-        let end = ended.unwrap_or(Micros(i64::MAX)).plus_secs(LENDING_MARGIN_SECS);
-        Some(Window { start: began.plus_secs(-LENDING_MARGIN_SECS).min(end), end })
+        let end = ended.unwrap_or(Micros(i64::MAX)).plus_secs(DELEGATION_MARGIN_SECS);
+        Some(Window { start: began.plus_secs(-DELEGATION_MARGIN_SECS).min(end), end })
     }
 
     /// When the incident was resolved or closed, or the past alert that it is about ended.

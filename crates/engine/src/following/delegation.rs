@@ -25,22 +25,23 @@ impl AlertFollower {
         is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
     }
 
-    /// The times for which access to the source is lent. `None` if everybody has access.
-    pub(super) fn find_loan(&self, state: &State, source: &str) -> Option<Window> {
-        self.host.find_source_groups(source).and_then(|_| state.find_loan(source))
+    /// The times for which access to the source is delegated. `None` if everybody has access.
+    pub(super) fn find_delegation(&self, state: &State, source: &str) -> Option<Window> {
+        self.host.find_source_groups(source).and_then(|_| state.find_delegation(source))
     }
 
     /// Up to when the rule is read.
     pub(super) fn find_reading_end(&self, state: &State, rule: &AlertRule, now: Micros) -> Micros {
-        let loan = rule.source.as_ref().and_then(|source| self.find_loan(state, source));
+        let delegation =
+            rule.source.as_ref().and_then(|source| self.find_delegation(state, source));
         // The incident of a past alert says nothing about the time since, whatever its source.
-        let period =
-            loan.or_else(|| state.find_lending_period().filter(|_| state.is_about_past_alert()));
+        let period = delegation
+            .or_else(|| state.find_delegation_period().filter(|_| state.is_about_past_alert()));
         period.map_or(now, |period| period.end.min(now))
     }
 
     /// The sponsor, or the rule's sender if the sponsor has no access to the rule's source.
-    pub(super) async fn choose_lender<'a>(
+    pub(super) async fn choose_delegator<'a>(
         &self,
         state: &'a State,
         sponsor: &'a ActorId,

@@ -40,7 +40,7 @@ struct HistoryAxis {
     is_shared: bool,
 }
 
-pub(super) async fn draw_course(
+pub(super) async fn draw_graphs(
     backend: &dyn Services,
     screen: &Screen<'_>,
     lanes: &ShownLanes,
