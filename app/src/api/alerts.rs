@@ -41,7 +41,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
         source: Some(source.name),
         owner: Some(site.me.actor.id.clone()),
     });
-    let streams = Vec::from_iter(streams);
+    let streams: Vec<_> = streams.collect();
     let slug = backend.alerts()?.open_past_alert(&session, &alert, streams).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));
     Ok(slug)
@@ -121,9 +121,12 @@ pub async fn set_alerts_aside(
             }
         }
     }
-    let commands = Vec::from_iter(chosen.into_iter().map(|(rule, choices)| {
-        Command::set_attribute(Some(rule.into()), Attribute::SetAside, choices.join(" "))
-    }));
+    let commands: Vec<_> = chosen
+        .into_iter()
+        .map(|(rule, choices)| {
+            Command::set_attribute(Some(rule.into()), Attribute::SetAside, choices.join(" "))
+        })
+        .collect();
     execute(slug, command_id, api::batch::Batch::from(commands).based_on(base)).await
 }
 

@@ -133,8 +133,10 @@ impl FigureForm {
     ) -> Result<Option<Vec<MarkName>>, ApiError> {
         let names = self.marks.iter().map(|name| name.parse::<MarkName>().map_err(refuse));
         let chosen = names.collect::<Result<BTreeSet<_>, _>>()?;
-        let usual = BTreeSet::from_iter(list_usual_marks(state, &resolve_figure(state, original)));
-        Ok((original.marks.is_some() || chosen != usual).then(|| Vec::from_iter(chosen)))
+        let usual: BTreeSet<_> =
+            list_usual_marks(state, &resolve_figure(state, original)).into_iter().collect();
+        Ok((original.marks.is_some() || chosen != usual)
+            .then(|| chosen.into_iter().collect::<Vec<_>>()))
     }
 
     fn add_times(&self, state: &State, figure: &mut Figure) -> Result<(), ApiError> {

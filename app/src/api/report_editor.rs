@@ -107,7 +107,7 @@ pub async fn edit_report(
             *base = base.or(seen);
         }
     }
-    execute(slug, command_id, Vec::from_iter(edits.iter().map(ReportEdit::to_command))).await
+    execute(slug, command_id, edits.iter().map(ReportEdit::to_command).collect::<Vec<_>>()).await
 }
 
 /// What the form of a section began with.
@@ -155,7 +155,7 @@ pub async fn save_report_section(
             None => ReportEdit::Write { section, text, base, basis },
         }),
     };
-    let commands = Vec::from_iter(write.iter().chain(&rename).map(ReportEdit::to_command));
+    let commands: Vec<_> = write.iter().chain(&rename).map(ReportEdit::to_command).collect();
     execute(slug, command_id, commands).await
 }
 
@@ -212,7 +212,7 @@ pub async fn set_report_title(
         set(Attribute::ReportTitle, &initial_title, &title),
         set(Attribute::PostMortemOwner, &initial_owner, &owner),
     ];
-    execute(slug, command_id, Vec::from_iter(commands.into_iter().flatten())).await
+    execute(slug, command_id, commands.into_iter().flatten().collect::<Vec<_>>()).await
 }
 
 #[cfg(feature = "ssr")]

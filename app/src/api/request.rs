@@ -174,8 +174,8 @@ pub(crate) fn parse_evidence_ids(text: &str) -> Result<Vec<EvidenceId>, ApiError
 pub(super) fn pick_or_cite(picked: String, text: &str) -> String {
     non_blank(picked).unwrap_or_else(|| {
         let cited = citations(text).into_iter().map(|(id, _)| id);
-        let evidence = BTreeSet::from_iter(cited.filter(|id| matches!(id, AnyId::EvidenceId(_))));
-        Vec::from_iter(evidence.iter().map(ToString::to_string)).join(" ")
+        let evidence: BTreeSet<_> = cited.filter(|id| matches!(id, AnyId::EvidenceId(_))).collect();
+        evidence.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
     })
 }
 

@@ -77,7 +77,7 @@ pub async fn resolve_with_fixes(
     let new_fix = answers.read_new_fix(&times, ending.find_only_hypothesis())?;
     let mut first = ending.list_cause_commands(&state)?;
     first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
-    let mut last = Vec::from_iter(ending.write_impact(&state));
+    let mut last: Vec<_> = ending.write_impact(&state).into_iter().collect();
     let summary = ending.complete_summary(&state, summary, &answers)?;
     last.push(Command::Resolve { summary, at });
     last.extend(answers.reword_fixes(&state));
@@ -102,7 +102,7 @@ pub async fn name_fixes(
 ) -> Result<CommandResult, ApiError> {
     let state = super::load_snapshot(&slug, None).await?.state;
     let new_fix = answers.read_new_fix(&super::request::incident_times(&slug).await?, None)?;
-    let first = Vec::from_iter(new_fix.as_ref().map(commands::NewFix::to_command));
+    let first: Vec<_> = new_fix.as_ref().map(commands::NewFix::to_command).into_iter().collect();
     let rewordings = answers.reword_fixes(&state);
     let batch = answers.into_batch(first, rewordings);
     commands::save(&slug, &command_id, &state, batch, new_fix).await

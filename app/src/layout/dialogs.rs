@@ -125,7 +125,8 @@ fn details(header: Header) -> Dialog {
     let fact = |name: &str, at: Micros, note: &str| {
         (name.to_owned(), format!("{} UTC {note}", at.short()))
     };
-    let mut facts = Vec::from_iter(header.onset.map(|at| fact("Impact began", at, "")));
+    let mut facts: Vec<_> =
+        header.onset.map(|at| fact("Impact began", at, "")).into_iter().collect();
     facts.push(fact("Opened", header.opened.at, ""));
     facts.push(fact("Status changed", header.state_since, ""));
     facts.extend(header.closed.iter().map(|(by, why)| fact("Closed", by.at, why)));

@@ -29,7 +29,7 @@ pub(crate) fn draw_alert_list(list: &PastAlerts) -> AlertList {
 
 fn write_status(list: &PastAlerts, reading: &[&AlertSource]) -> String {
     let name = |sources: &[&AlertSource]| {
-        Vec::from_iter(sources.iter().map(|source| source.name.as_str())).join(", ")
+        sources.iter().map(|source| source.name.as_str()).collect::<Vec<_>>().join(", ")
     };
     if !reading.is_empty() {
         return format!("Reading {}…", name(reading));
@@ -68,7 +68,8 @@ fn draw_notes(list: &PastAlerts) -> Html {
 }
 
 fn draw_rows(list: &PastAlerts) -> Html {
-    let select = |pattern| Vec::from_iter(list.rows.iter().filter(|row| row.pattern == pattern));
+    let select =
+        |pattern| list.rows.iter().filter(|row| row.pattern == pattern).collect::<Vec<_>>();
     let draw_list = |rows: &[&AlertRow]| {
         html! { ol { @for row in rows { (draw_row(list, row)) } } }
     };
@@ -129,7 +130,8 @@ fn draw_episode(list: &PastAlerts, row: &AlertRow, episode: &AlertEpisode, times
     let AlertEpisode { name, subject, .. } = episode;
     let workload = row.workload.as_deref().filter(|_| row.episodes.first() == Some(episode));
     let heading = workload.unwrap_or(subject);
-    let mut details = Vec::from_iter(workload.map(|_| format!("Last on {}", episode.subject)));
+    let mut details: Vec<_> =
+        workload.map(|_| format!("Last on {}", episode.subject)).into_iter().collect();
     details.extend((!episode.others.is_empty()).then(|| format!("With {}", episode.others)));
     details.extend((list.sources.len() > 1).then(|| format!("From {}", row.source)));
     let began = write_start(episode, list.now);

@@ -69,7 +69,7 @@ fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport)
     if *is_redacted {
         warn("A name within this scope was redacted, so change it before the next scan.");
     } else if !coverage.differing_sources.is_empty() {
-        let sources = Vec::from_iter(coverage.differing_sources.iter().map(String::as_str));
+        let sources: Vec<_> = coverage.differing_sources.iter().map(String::as_str).collect();
         warn(&format!("The last scan of {} had another scope.", sources.join(" and ")));
     }
     for warning in &coverage.place_warnings {
@@ -110,9 +110,10 @@ fn draw_button(slug: &Slug, text: &str, subject: &str, fields: &[(&str, &str)]) 
 fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate]) -> Option<Html> {
     let totals = Counts::of(all).describe(0)?;
     let has_news = |candidate: &&Candidate| list_news(candidate).next().is_some();
-    let notable = Vec::from_iter(
-        all.iter().filter(|candidate| candidate.member.link.is_some() || has_news(candidate)),
-    );
+    let notable: Vec<_> = all
+        .iter()
+        .filter(|candidate| candidate.member.link.is_some() || has_news(candidate))
+        .collect();
     let summary = format!(
         "Elsewhere, the metrics show {totals} from {} to {}.",
         period.start.clock_on(period.end),
@@ -142,7 +143,7 @@ fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate])
 fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> Html {
     let own_name = candidate.member.service.as_deref();
     let mut names = list_news(candidate).filter(|name| Some(*name) != own_name);
-    let mut examples = Vec::from_iter(names.by_ref().take(MAX_EXAMPLES));
+    let mut examples: Vec<_> = names.by_ref().take(MAX_EXAMPLES).collect();
     examples.extend(names.next().map(|_| "…"));
     let (member, seen) = (json!(candidate.member).to_string(), scope.changed_after.to_string());
     let fields = [("members[]", member.as_str()), ("seen_change", seen.as_str())];
@@ -162,7 +163,7 @@ fn list_news(candidate: &Candidate) -> impl Iterator<Item = &str> {
 fn write_remark(candidate: &Candidate) -> String {
     let counts = Counts::of(std::slice::from_ref(candidate)).describe(1);
     let link = candidate.member.link.iter().map(Link::describe);
-    Vec::from_iter(link.chain(counts.map(|counts| format!("had {counts}")))).join(", and ")
+    link.chain(counts.map(|counts| format!("had {counts}"))).collect::<Vec<_>>().join(", and ")
 }
 
 /// A count is `None` if it is unknown.

@@ -13,11 +13,9 @@ const MAX_DATED_EPISODES: usize = 12;
 
 pub(crate) fn draw(tally: &Tally, input_title: &str, is_editable: bool) -> Html {
     let drawn = tally.rows.iter().take_while(|row| !row.curve.is_empty());
-    let lanes = Vec::from_iter(drawn.map(|row| LevelLane {
-        name: &row.name,
-        level: row.level,
-        curve: &row.curve,
-    }));
+    let lanes: Vec<_> = drawn
+        .map(|row| LevelLane { name: &row.name, level: row.level, curve: &row.curve })
+        .collect();
     let folded = lanes.len()..tally.rows.len().min(MAX_ROWS);
     html! {
         p class="prose" { (input_title) }

@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     fn a_shortened_chart_keeps_its_peak() {
-        let buckets = Vec::from_iter((0..500).map(|at| json!({ "at": at, "value": at % 400 })));
+        let buckets: Vec<_> = (0..500).map(|at| json!({ "at": at, "value": at % 400 })).collect();
         let result = shorten(json!({ "buckets": buckets }), 1_000);
         assert!(result["buckets"].as_array().unwrap().iter().any(|it| it["value"] == 399));
     }

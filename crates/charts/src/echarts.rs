@@ -354,7 +354,7 @@ fn wrap(caption: &str) -> Vec<String> {
         match lines.last_mut() {
             Some(line) if line.len() + word.len() < CAPTION_WIDTH => line.extend([" ", word]),
             _ => {
-                let letters = Vec::from_iter(word.chars());
+                let letters: Vec<_> = word.chars().collect();
                 lines.extend(letters.chunks(CAPTION_WIDTH).map(String::from_iter));
             }
         }

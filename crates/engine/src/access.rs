@@ -233,7 +233,7 @@ impl Engine {
 /// Bundles carry no names, so the members of an imported incident are numbered as they joined. A
 /// person's own agent is named after that person.
 fn name_strangers(names: &mut Names, state: &State) {
-    let mut members = Vec::from_iter(&state.members);
+    let mut members: Vec<_> = state.members.iter().collect();
     members.sort_by_key(|(_, member)| member.since);
     for ((id, _), number) in members.into_iter().zip(1_usize..) {
         let name = || Name { name: format!("Participant {number}"), by_link: false, agent: false };

@@ -67,7 +67,7 @@ impl Alerts for Engine {
             {
                 let rules = self.sources.list_alert_rules(&source.name).await;
                 for rule in rules.iter() {
-                    let alerts = Vec::from_iter(rule.list_firing().take(MAX_LISTED_ALERTS));
+                    let alerts: Vec<_> = rule.list_firing().take(MAX_LISTED_ALERTS).collect();
                     if !alerts.is_empty() {
                         let name = format!("{} ({})", rule.name, source.name);
                         listed.push((name, json!(alerts).to_string()));

@@ -117,7 +117,7 @@ impl Exports for Engine {
         session: &Session,
         slug: &Slug,
     ) -> Result<Vec<(AnyId, String)>, ApiError> {
-        Ok(Vec::from_iter(self.list_post_mortem_excerpts(session, slug).await?))
+        Ok(self.list_post_mortem_excerpts(session, slug).await?.into_iter().collect::<Vec<_>>())
     }
 }
 

@@ -160,7 +160,7 @@ impl Engine {
             self.bodies.abort_unfinished(ledger).await.map_err(failed)?;
             let secret = describe_secret(&folded.state, &form.text);
             let versions = self.rewrite_versions(ledger, &folded.state, &plan, &secret).await?;
-            let mut events = Vec::from_iter(versions.copies.iter().map(StoredVersion::to_event));
+            let mut events: Vec<_> = versions.copies.iter().map(StoredVersion::to_event).collect();
             events.push(to_event(&plan, &versions.deleted, form));
             let at = folded.state.at.max(self.clock.now());
             let records = self.seal_events(ledger, &folded, &actor.id, command_id, at, &events)?;

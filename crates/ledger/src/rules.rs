@@ -274,7 +274,7 @@ pub fn underlying_evidence(
     excluded: Option<AnyId>,
 ) -> Vec<EvidenceId> {
     let (mut evidence, mut pending) = (Vec::new(), vec![finding]);
-    let mut visited = BTreeSet::from_iter(excluded);
+    let mut visited: BTreeSet<_> = excluded.into_iter().collect();
     while let Some(id) = pending.pop() {
         for cite in state.findings.get(&id).into_iter().flat_map(|found| &found.cites) {
             if !cite.is_evidential() || state.is_retracted(cite.id) || !visited.insert(cite.id) {

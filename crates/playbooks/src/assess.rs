@@ -46,7 +46,8 @@ pub fn assess<Id: Copy + PartialEq>(
             .min_kafka_version()
             .map(|minimum| measure_versions(minimum, files.iter().map(|file| file.1)));
         let from_files = versions.or_else(|| measure_files(check, &reports, window));
-        let mut sources = Vec::from_iter(from_files.map(|measurement| (measurement, None)));
+        let mut sources: Vec<_> =
+            from_files.map(|measurement| (measurement, None)).into_iter().collect();
         let (measurement, id) = query(check);
         if id.is_some() || sources.is_empty() {
             sources.push((measurement, id));

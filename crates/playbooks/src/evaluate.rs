@@ -109,7 +109,7 @@ impl Measurement {
 
     /// Judges all observations, without regard to the playbook's other checks.
     pub fn evaluate_alone(&self, check: &Check) -> Evaluation {
-        self.evaluate(check, &Vec::from_iter(self.observations.iter()))
+        self.evaluate(check, &self.observations.iter().collect::<Vec<_>>())
     }
 
     /// Judges some of the observations. One sample proves a match, but only complete data proves

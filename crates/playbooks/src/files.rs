@@ -25,7 +25,7 @@ pub fn evaluate_files<Id: Copy + PartialEq>(
     window: Option<Window>,
 ) -> Option<(Evaluation, Vec<Id>)> {
     let measurement = measure_files(check, files, window)?;
-    let all = Vec::from_iter(measurement.observations.iter());
+    let all: Vec<_> = measurement.observations.iter().collect();
     Some((measurement.evaluate(check, &all), list_files(check, &all, files)))
 }
 
@@ -84,7 +84,7 @@ fn observe<Id>(
             log.slowest.iter().filter_map(|request| read_remote_time(request, api)).collect()
         }
         (FileMeasure::Rebalances, Report::Log(log)) => {
-            Vec::from_iter(count_rebalances(log, window))
+            count_rebalances(log, window).into_iter().collect::<Vec<_>>()
         }
         (FileMeasure::PartitionsPerMember, Report::Groups(report)) => report
             .groups

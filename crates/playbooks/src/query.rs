@@ -67,7 +67,7 @@ pub fn metric_pattern(playbooks: &[&Playbook]) -> String {
         playbooks.iter().flat_map(|playbook| &playbook.checks).flat_map(Check::metric_names);
     let stems: BTreeSet<String> =
         names.map(|name| name.split_inclusive('_').take(2).collect()).collect();
-    format!("(?i:.*({}).*)", Vec::from_iter(stems).join("|"))
+    format!("(?i:.*({}).*)", stems.into_iter().collect::<Vec<_>>().join("|"))
 }
 
 impl Check {

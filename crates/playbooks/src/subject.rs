@@ -14,7 +14,7 @@ impl Subject {
     }
 
     pub fn from_broker(id: Option<u32>) -> Self {
-        Self(Vec::from_iter(id.map(|id| ("broker_id".to_owned(), id.to_string()))))
+        Self(id.map(|id| ("broker_id".to_owned(), id.to_string())).into_iter().collect::<Vec<_>>())
     }
 
     pub fn from_group(name: &str) -> Self {

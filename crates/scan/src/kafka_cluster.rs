@@ -74,7 +74,7 @@ impl Choice<'_> {
         let locating = [scope.namespace_label(), "job"];
         self.exclude(scope.namespace_label(), other_stages);
         for place in &scope.places {
-            self.select(&place.label, &Vec::from_iter(place.list_values()), place.is_required);
+            self.select(&place.label, &place.list_values().collect::<Vec<_>>(), place.is_required);
         }
         for (label, value) in alert {
             let names_cluster = LabelRole::KafkaCluster.includes(label) || is_place_label(label);
@@ -133,7 +133,7 @@ impl Choice<'_> {
             let values = self.list_values(marker.kind, label);
             wanted.iter().any(|value| values.contains(*value)) && values.contains("")
         });
-        let mut values = BTreeSet::from_iter(wanted.iter().map(|value| (*value).to_owned()));
+        let mut values: BTreeSet<_> = wanted.iter().map(|value| (*value).to_owned()).collect();
         values.extend((!is_required && !has_unlabelled_neighbour).then(String::new));
         self.processes.retain(|process| values.contains(process.read(label)));
         self.cluster.selected.insert(label.to_owned(), values);
@@ -158,7 +158,7 @@ impl Choice<'_> {
         let inside = (self.processes.iter()).filter(|process| {
             self.scope.extent == Extent::Members && self.scope.contains(&process.part)
         });
-        let inside = BTreeSet::from_iter(inside.filter_map(cluster_of));
+        let inside: BTreeSet<_> = inside.filter_map(cluster_of).collect();
         let alerting = self.alert.get(label).filter(|value| self.has_value(label, value));
         let named = alerting.and_then(|value| find_namesake(value, &clusters));
         let Some(own) = named.or(inside.first().copied().filter(|_| inside.len() == 1)) else {

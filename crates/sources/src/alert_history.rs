@@ -231,7 +231,7 @@ mod tests {
         history.add(vec![(label(7), track(0, 60))]);
         let (labels, summary) = history.alerts.pop_first().unwrap();
         assert!(history.alerts.is_empty() && summary.is_summary);
-        assert_eq!(Vec::from_iter(labels.keys()), [RULE_LABEL]);
+        assert_eq!(labels.keys().collect::<Vec<_>>(), [RULE_LABEL]);
         assert_eq!(summary.firings, [span(0, 60), span(900, 990)]);
     }
 }

@@ -40,7 +40,10 @@ pub(crate) fn check(
             let hint = if connector.uses_windows() {
                 let rule =
                     format!("It accepts aggregations over at most {MAX_HOURS} h, and no retries.");
-                Vec::from_iter([rule].into_iter().chain(connector.describe_stress_exception()))
+                [rule]
+                    .into_iter()
+                    .chain(connector.describe_stress_exception())
+                    .collect::<Vec<_>>()
                     .join(" ")
             } else {
                 "It accepts no retries. Wait, or ask for less.".to_owned()

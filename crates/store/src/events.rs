@@ -394,7 +394,7 @@ async fn rename(store: &dyn Dialect, ledger: &LedgerId, slug: &Slug) -> Result<b
     .bind(&slug.0)
     .execute(&mut transaction)
     .await?;
-    transaction.commit_with(Vec::from_iter(store.announce_rename(ledger))).await?;
+    transaction.commit_with(store.announce_rename(ledger).into_iter().collect::<Vec<_>>()).await?;
     Ok(updated == 1)
 }
 

@@ -169,7 +169,7 @@ impl Replayer<'_> {
     fn describe_policy(&self, source: &str) -> String {
         let card = self.sources.cards().into_iter().find(|card| card.name == source);
         let limits = card.map_or_else(Vec::new, |card| card.policy).into_iter();
-        Vec::from_iter(limits.map(|(name, value)| format!("{name}: {value}"))).join(", ")
+        limits.map(|(name, value)| format!("{name}: {value}")).collect::<Vec<_>>().join(", ")
     }
 
     /// Fills in the command fields that depend on the state or the sources.

@@ -140,7 +140,10 @@ mod tests {
     fn a_script_may_change_its_author() {
         let text = "a by x\n2026-09-10T13:00:00Z join\nb by y\n2026-09-10T13:00:00Z join\n";
         let entries = parse(Script { file: "a.story", text }, &|_| None).unwrap();
-        assert_eq!(Vec::from_iter(entries.iter().map(|entry| entry.actor.0.as_str())), ["x", "y"]);
+        assert_eq!(
+            entries.iter().map(|entry| entry.actor.0.as_str()).collect::<Vec<_>>(),
+            ["x", "y"]
+        );
     }
 
     #[test]

@@ -21,11 +21,11 @@ async fn check_record(
     let state = server.read_record(incident).await;
     let lanes = state.list_lanes().rules;
     let context = format!("at {}: {lanes:?}", server.now().rfc3339());
-    assert_eq!(Vec::from_iter(lanes.iter().map(|lane| lane.status)), [status], "{context}");
+    assert_eq!(lanes.iter().map(|lane| lane.status).collect::<Vec<_>>(), [status], "{context}");
     assert!(lanes[0].as_of.is_some(), "the rule was never read {context}");
     let assessments =
         state.actions.values().filter_map(|action| find_current_assessment(&state, action));
-    assert_eq!(Vec::from_iter(assessments.map(|found| found.judgement)), verdicts, "{context}");
+    assert_eq!(assessments.map(|found| found.judgement).collect::<Vec<_>>(), verdicts, "{context}");
 }
 
 #[tokio::test]

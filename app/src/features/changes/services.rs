@@ -31,7 +31,7 @@ pub(super) struct OpenRows {
 impl OpenRows {
     pub fn new() -> Self {
         let named = find_param(&use_location().search.read_untracked(), "service");
-        let names = RwSignal::new(BTreeSet::from_iter(named.clone()));
+        let names = RwSignal::new(named.clone().into_iter().collect::<BTreeSet<_>>());
         let revealed = RwSignal::new(named);
         effect(move |_| {
             if let Some(name) = revealed.get() {

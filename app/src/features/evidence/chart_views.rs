@@ -112,7 +112,7 @@ impl ChartViews {
             })
         };
         let show = |text: &str, panel: Panel| MenuItem::action(text, move || chosen.set(panel));
-        let mut items = Vec::from_iter(ZOOMS.into_iter().filter(|_| is_over_time).map(zoom));
+        let mut items: Vec<_> = ZOOMS.into_iter().filter(|_| is_over_time).map(zoom).collect();
         items.extend(has_samples.then(|| show("Show samples", Panel::Samples)));
         items.push(show("Show raw response", Panel::Raw));
         items

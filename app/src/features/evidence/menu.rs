@@ -111,7 +111,7 @@ fn list_uses(record: &EvidencePage) -> Vec<MenuItem> {
         EvidenceBody::Run(_) => record.shown.reason.is_none(),
         EvidenceBody::Material { .. } => has_timestamps,
     };
-    let mut items = Vec::from_iter(question.map(|row| build_answer(id, row.id)));
+    let mut items: Vec<_> = question.map(|row| build_answer(id, row.id)).into_iter().collect();
     items.extend(has_table.then(|| MenuItem::link("Calculate", calculation_url("e", id))));
     items.extend((has_table && has_timestamps).then(|| tally::build_menu_item(id)));
     items.push(MenuItem::item_dialog("Rename", "rename", id));

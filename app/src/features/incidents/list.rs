@@ -118,7 +118,7 @@ fn group(
     let slugs = move || {
         listing.with(|listing| {
             let members = listing.page.incidents.iter().filter(|incident| belongs(incident));
-            Vec::from_iter(members.map(|incident| incident.row.slug.clone()))
+            members.map(|incident| incident.row.slug.clone()).collect::<Vec<_>>()
         })
     };
     let row = move |slug: Slug| {

@@ -40,8 +40,8 @@ fn render_rule(lane: &Lane) -> AnyView {
     };
     let label = "The whole rule, including later episodes".to_owned();
     let mut choices = vec![render_choice(label, SetAside::Rule, lane.is_set_aside)];
-    let mut episodes =
-        Vec::from_iter(lane.earlier.iter().chain(&lane.episodes).chain(&lane.unrelated));
+    let mut episodes: Vec<_> =
+        lane.earlier.iter().chain(&lane.episodes).chain(&lane.unrelated).collect();
     episodes.sort_by_key(|episode| episode.began);
     for episode in episodes {
         let checked = !lane.is_set_aside && lane.unrelated.contains(episode);

@@ -128,7 +128,7 @@ pub(super) fn end_solo(request: &DialogRequest<'_>) -> Dialog {
 fn list_successors(request: &DialogRequest<'_>) -> Vec<(String, String)> {
     let is_agent = |id: &ActorId| request.names.0.get(id).is_some_and(|name| name.agent);
     let can_write = |role| matches!(role, Role::Investigator | Role::Responder);
-    let mut members = Vec::from_iter(&request.state.members);
+    let mut members: Vec<_> = request.state.members.iter().collect();
     members.retain(|(id, member)| can_write(member.role) && !is_agent(id));
     members.sort_by_key(|(id, member)| (is_idle_opener(request.state, id), member.since));
     members.into_iter().map(|(id, _)| (id.0.clone(), name_of(request, id))).collect()

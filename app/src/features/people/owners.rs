@@ -30,7 +30,7 @@ pub(super) fn list_investigators(
     leaving: Option<&ActorId>,
 ) -> Vec<ActorId> {
     let is_agent = |id: &ActorId| request.names.0.get(id).is_some_and(|name| name.agent);
-    let mut members = Vec::from_iter(&request.state.members);
+    let mut members: Vec<_> = request.state.members.iter().collect();
     members.retain(|&(id, member)| {
         member.role == Role::Investigator && !is_agent(id) && Some(id) != leaving
     });

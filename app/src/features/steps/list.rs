@@ -39,7 +39,7 @@ pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {
 }
 
 fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>) -> AnyView {
-    let cites = Vec::from_iter(step.source);
+    let cites: Vec<_> = step.source.into_iter().collect();
     let is_proven = !step.is_flagged && !step.proof.is_empty();
     // A trigger's day may have been inferred from a bare time, so its author must be able to check it.
     let shows_day = has_days || step.label == StepRole::Trigger.label();

@@ -38,7 +38,7 @@ impl RuleRow {
 /// Empty unless the incident has an alert or a level.
 pub(super) fn render_episodes(page: PageContext) -> AnyView {
     let rules = live_view(Vec::new(), |incident| {
-        Some(Vec::from_iter(incident.state.list_lanes().rules.iter().map(RuleRow::new)))
+        Some(incident.state.list_lanes().rules.iter().map(RuleRow::new).collect::<Vec<_>>())
     });
     view! {
         <Show when=move || !rules.read().is_empty()>

@@ -21,7 +21,7 @@ const THRESHOLDS_MINS: [u32; 5] = [5, 15, 30, 60, 240];
 pub(super) fn link_gaps(params: TimelineParams, stream: Option<&StreamKey>) -> String {
     let mut fields = params.fields();
     fields.extend(stream.map(|key| ("stream", key.0.clone())));
-    let fields = Vec::from_iter(fields.iter().map(|(name, value)| (*name, value.as_str())));
+    let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
     dialog_url("longest-gaps", &fields)
 }
 

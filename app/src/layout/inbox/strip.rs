@@ -45,7 +45,7 @@ pub(crate) fn render_strip(inbox: Inbox, tab: Tab) -> AnyView {
         >
             <div class="grow" aria-live="polite">
                 <For
-                    each=move || Vec::from_iter(strip.get().shown)
+                    each=move || { strip.get().shown.into_iter().collect::<Vec<_>>() }
                     key=identify
                     children=move |message| render_message(page, &message)
                 />

@@ -14,7 +14,8 @@ pub(super) fn draw_bars(
     axis: Window,
     name_kind: &dyn Fn(&Episode) -> &'static str,
 ) -> Html {
-    let shown = Vec::from_iter(episodes.iter().copied().filter(|one| one.lasts_until(axis.start)));
+    let shown: Vec<_> =
+        episodes.iter().copied().filter(|one| one.lasts_until(axis.start)).collect();
     let place = |at: Micros| {
         let share = (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
         100.0 * share.clamp(0.0, 1.0)
@@ -41,7 +42,7 @@ fn group_episodes(episodes: &[Episode]) -> Vec<&[Episode]> {
     let measure_pause =
         |one: &Episode, next: &Episode| next.began.0 - one.cleared.unwrap_or(next.began).0;
     let pairs = earlier.iter().zip(earlier.iter().skip(1));
-    let mut pauses = Vec::from_iter(pairs.map(|(one, next)| measure_pause(one, next)));
+    let mut pauses: Vec<_> = pairs.map(|(one, next)| measure_pause(one, next)).collect();
     pauses.sort_unstable();
     // Only the pauses that are longer than this one separate bars.
     let longest_joined = pauses.iter().rev().nth(MAX_BARS - 2).copied();

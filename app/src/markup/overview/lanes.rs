@@ -136,7 +136,7 @@ impl ShownLanes {
 
     /// By group, and then the latest to clear first. A closed incident has none.
     pub fn list_in_order(&self, state: &State) -> Vec<&Lane> {
-        let mut lanes = Vec::from_iter(self.lanes.rules.iter().filter(|_| !is_closed(state)));
+        let mut lanes: Vec<_> = self.lanes.rules.iter().filter(|_| !is_closed(state)).collect();
         lanes.sort_by_key(|lane| (Group::of(lane), Reverse(find_clearing(lane))));
         lanes
     }
@@ -344,5 +344,5 @@ pub(crate) fn count_groups(lanes: &[&Lane]) -> String {
     let counts = groups.filter_map(|lanes| {
         Some(format!("{} {}", lanes.len(), Group::of(lanes.first()?).label().to_lowercase()))
     });
-    Vec::from_iter(counts).join(", ")
+    counts.collect::<Vec<_>>().join(", ")
 }

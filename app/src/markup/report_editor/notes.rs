@@ -64,7 +64,7 @@ fn lacks_fix(state: &State) -> bool {
 
 fn draw_flag(sheet: Sheet<'_>, section: &DraftSection, flag: &FlaggedSentence) -> Html {
     let FlaggedSentence { belief, reason, .. } = flag;
-    let claims = Vec::from_iter(belief.retracted.iter().map(ToString::to_string));
+    let claims: Vec<_> = belief.retracted.iter().map(ToString::to_string).collect();
     let verb = if claims.len() == 1 { "was" } else { "were" };
     let form = SheetForm::Write(section.key.clone()).to_url(sheet.profile);
     let keep =
@@ -216,7 +216,7 @@ pub(super) fn offer_all_suggestions(sheet: Sheet<'_>) -> Html {
 
 pub(super) fn draw_reviews(draft: &ReportDraft) -> Html {
     let others = draft.reviewers.iter().filter(|reviewer| !reviewer.is_me);
-    let others = Vec::from_iter(others.map(|reviewer| reviewer.name.as_str()));
+    let others: Vec<_> = others.map(|reviewer| reviewer.name.as_str()).collect();
     let request = html! {
         p { "You were asked to review this report. Each section’s menu has “Suggest a change”." }
         (draw_button("Finish review", "button", &[ReportEdit::FinishReview]))

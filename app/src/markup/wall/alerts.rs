@@ -49,7 +49,7 @@ pub(super) fn draw_alerts(
 /// Says once for all lanes which of them no current reading confirms.
 fn describe_basis(state: &State, shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
     let oldest = rules.iter().filter_map(|lane| lane.as_of).min().filter(|_| !shown.is_current);
-    let mut parts = Vec::from_iter(oldest.map(|at| date_figure(state, at, now)));
+    let mut parts: Vec<_> = oldest.map(|at| date_figure(state, at, now)).into_iter().collect();
     match rules.iter().filter(|lane| lane.as_of.is_none()).count() {
         0 => {}
         count if count == rules.len() => parts.push("As last reported".to_owned()),

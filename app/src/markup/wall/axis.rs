@@ -126,7 +126,7 @@ fn list_markers(state: &State) -> Vec<Marker> {
         label: "Impact".to_owned(),
         is_action: false,
     });
-    let mut markers = Vec::from_iter(actions.chain(impact));
+    let mut markers: Vec<_> = actions.chain(impact).collect();
     markers.sort_by_key(|marker| Reverse(marker.at));
     markers
 }

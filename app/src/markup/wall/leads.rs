@@ -53,7 +53,7 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<Html> {
             let label =
                 answer.resolved_incident.as_ref().map(|_| "From a resolved incident".to_owned());
             let caption = draw_meta(
-                &Vec::from_iter(time.into_iter().chain([place]).chain(label)).join(" · "),
+                &time.into_iter().chain([place]).chain(label).collect::<Vec<_>>().join(" · "),
             );
             rows.push(draw_row(
                 priority,

@@ -101,8 +101,8 @@ impl<'a> Metric<'a> {
     }
 
     fn draw_lane(self, lane: &MetricLane<'_>, plot: Plot) -> Html {
-        let points =
-            Vec::from_iter(lane.points.iter().copied().filter(|(at, _)| plot.axis.shows(*at)));
+        let points: Vec<_> =
+            lane.points.iter().copied().filter(|(at, _)| plot.axis.shows(*at)).collect();
         let runs = self.split_at_gaps(&points);
         let mut curve = Html::default();
         let first = self.list_points().iter().find(|(at, _)| plot.axis.shows(*at));

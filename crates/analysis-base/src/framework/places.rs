@@ -66,7 +66,7 @@ impl<'a> Expectation<'a> {
             let agrees = words.is_subset(&wanted) || !has_exact && wanted.is_subset(&words);
             agrees && !words.is_empty() && !wanted.is_empty() && !is_of_other_stage(value)
         };
-        let own = BTreeSet::from_iter(values.iter().filter(is_own).cloned());
+        let own: BTreeSet<_> = values.iter().filter(is_own).cloned().collect();
         let others = values.difference(&own).filter(|value| !value.is_empty());
         let foreign = others.filter(|value| !own.is_empty() || is_of_other_stage(value));
         let foreign = foreign.cloned().collect();
@@ -85,7 +85,7 @@ pub(crate) fn find_own_stage(scope: &Scope) -> Option<&'static str> {
     scope.places.iter().find_map(|place| find_stage(&place.value)).or_else(|| {
         let namespaces = scope.members.iter().filter_map(|member| member.namespace.as_deref());
         // Only production is inferred, because `load-test` may well be a part of it.
-        let stages = BTreeSet::from_iter(namespaces.filter_map(find_stage));
+        let stages: BTreeSet<_> = namespaces.filter_map(find_stage).collect();
         (stages == [PRODUCTION].into()).then_some(PRODUCTION)
     })
 }
@@ -143,7 +143,11 @@ mod tests {
             scope.places.push(Place::new(label, value));
             let values = values.split(' ').map(str::to_owned).collect();
             let found = Expectation::find(&scope, field).map(|one| one.divide(&values).foreign);
-            assert_eq!(Vec::from_iter(found.unwrap_or_default()).join(" "), foreign, "{field}");
+            assert_eq!(
+                found.unwrap_or_default().into_iter().collect::<Vec<_>>().join(" "),
+                foreign,
+                "{field}"
+            );
         }
     }
 }

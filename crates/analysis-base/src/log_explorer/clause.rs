@@ -24,8 +24,8 @@ impl Clause {
     /// `lines` are the known lines that pass the filters of the pattern with this template.
     pub fn new(template: &str, filters: &[Filter], lines: &[&LogLine], schema: &Schema) -> Self {
         let prefixes = find_prefixes(template, filters, lines, schema);
-        let mut clauses =
-            Vec::from_iter(prefixes.iter().map(|(field, prefix)| match_prefix(field, prefix)));
+        let mut clauses: Vec<_> =
+            prefixes.iter().map(|(field, prefix)| match_prefix(field, prefix)).collect();
         let mut reads_all_values = false;
         for filter in filters {
             match prefixes.get(&filter.field).filter(|_| filter.condition == Condition::Contains) {

@@ -113,13 +113,13 @@ impl Planner<'_> {
         let (rows, schema) = (rows.to_vec(), self.schema.clone());
         let write = move || {
             let weighted = samples.iter().flat_map(|sample| &sample.lines);
-            let lines = Vec::from_iter(weighted.map(|(line, _)| line));
+            let lines: Vec<_> = weighted.map(|(line, _)| line).collect();
             let mut matcher = Matcher::new(lines.clone(), Matching::Words);
             let mut clauses = Clauses::new();
             for PatternRow { id, template, filters, .. } in rows {
                 let kept = matcher.keep_all(&filters, (0..lines.len()).collect());
-                let own =
-                    Vec::from_iter(kept.iter().filter_map(|index| lines.get(*index).copied()));
+                let own: Vec<_> =
+                    kept.iter().filter_map(|index| lines.get(*index).copied()).collect();
                 clauses.insert(id, Clause::new(&template, &filters, &own, &schema));
             }
             clauses

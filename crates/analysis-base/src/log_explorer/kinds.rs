@@ -92,7 +92,7 @@ pub(super) fn fit_kinds(kinds: &[Kind], build: &dyn Fn(Value) -> Query) -> Optio
             .filter(|request| request.ask.text().len() <= MAX_QUERY_CHARS)
     };
     DETAILS.into_iter().find_map(|detail| fit(kinds, detail)).or_else(|| {
-        let shorter = Vec::from_iter((1..kinds.len()).filter_map(|count| kinds.get(..count)));
+        let shorter: Vec<_> = (1..kinds.len()).filter_map(|count| kinds.get(..count)).collect();
         let fitting = shorter.partition_point(|kinds| fit(kinds, SHORTEST).is_some());
         fit(shorter.get(fitting.checked_sub(1)?)?, SHORTEST)
     })
@@ -134,7 +134,7 @@ impl Phrase {
 
     /// Its first words, in the syntax of `simple_query_string`.
     fn write(&self, words: usize) -> String {
-        let text = Vec::from_iter(self.text.split(' ').take(words)).join(" ");
+        let text = self.text.split(' ').take(words).collect::<Vec<_>>().join(" ");
         if !self.is_prefix {
             return format!("\"{}\"", text.replace('\\', r"\\").replace('"', "\\\""));
         }

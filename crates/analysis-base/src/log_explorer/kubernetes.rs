@@ -155,7 +155,8 @@ impl Planner<'_> {
     /// the source's KQL for them, which replaces the search for the words of a deploy.
     pub fn plan_announcements(&self, declared: Option<String>) -> Vec<Vec<Query>> {
         let guessed = announcement::write_search(self.schema, declared.is_none());
-        let mut searches = Vec::from_iter(guessed.map(|text| (Topic::Announced, text)));
+        let mut searches: Vec<_> =
+            guessed.map(|text| (Topic::Announced, text)).into_iter().collect();
         searches.extend(declared.map(|text| (Topic::Declared, text)));
         self.plan_topics(&searches)
     }
@@ -260,6 +261,6 @@ mod tests {
     fn messages_are_searched_for_events_only_in_the_logs_of_a_cluster() {
         assert!(search(&[("message", "text"), ("reason", "keyword")]).is_empty());
         let searches = search(&[("message", "text"), ("kubernetes.pod_name", "keyword")]);
-        assert_eq!(Vec::from_iter(searches.iter().map(|(topic, _)| *topic)), [Topic::Unparsed]);
+        assert_eq!(searches.iter().map(|(topic, _)| *topic).collect::<Vec<_>>(), [Topic::Unparsed]);
     }
 }

@@ -78,7 +78,7 @@ struct FieldCounts<'a> {
 
 impl FieldCounts<'_> {
     fn summarize(self, name: &str) -> FieldSummary {
-        let mut values = Vec::from_iter(self.values);
+        let mut values: Vec<_> = self.values.into_iter().collect();
         values.sort_by_key(|(_, count)| Reverse(*count));
         let top = values.iter().take(MAX_TOP_VALUES);
         FieldSummary {

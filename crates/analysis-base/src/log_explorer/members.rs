@@ -191,7 +191,7 @@ fn list_hosts(lines: &[&LogLine], roles: &Roles) -> Vec<String> {
     for (_, host) in lines.iter().filter_map(|line| record::find(line, roles, FieldRole::Origin)) {
         *counts.entry(host).or_default() += 1;
     }
-    let mut hosts = Vec::from_iter(counts);
+    let mut hosts: Vec<_> = counts.into_iter().collect();
     hosts.sort_by_key(|(_, count)| Reverse(*count));
     hosts.into_iter().map(|(host, _)| host.to_owned()).collect()
 }

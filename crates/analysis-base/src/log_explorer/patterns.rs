@@ -112,7 +112,8 @@ pub(super) fn keep_unknown_errors(early: Sample, others: &[&Sample]) -> Sample {
     let is_unknown_error = |pattern: &&Pattern| {
         pattern.baseline.sampled == 0 && to_severity(pattern.level) == Severity::Error
     };
-    let kept = Vec::from_iter(mined.patterns.iter().filter(is_unknown_error).map(|error| error.id));
+    let kept: Vec<_> =
+        mined.patterns.iter().filter(is_unknown_error).map(|error| error.id).collect();
     early.select(&|line| {
         let slot = slots.get(&(line.id.evidence, line.id.index));
         slot.is_some_and(|slot| kept.contains(&mined.find_id(*slot)))

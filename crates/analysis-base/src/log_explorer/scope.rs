@@ -110,7 +110,7 @@ impl LogScope {
         let names = namespaces.map(|(_, value)| value).chain(words);
         let names =
             names.filter(|name| !self.has_service(name) && !self.namespaces.contains(*name));
-        let stages = BTreeSet::from_iter(names.filter_map(|name| find_stage(name)));
+        let stages: BTreeSet<_> = names.filter_map(|name| find_stage(name)).collect();
         !stages.is_empty() && !stages.contains(self.stage.as_deref().unwrap_or(PRODUCTION))
     }
 

@@ -117,8 +117,8 @@ impl<'a> Selector<'a> {
 
     /// `None` if no search finds the pattern's lines.
     pub fn describe(&mut self, pattern: &Pattern) -> Option<Description<'a>> {
-        let own =
-            Vec::from_iter((0..self.members.len()).filter(|index| self.is_member(*index, pattern)));
+        let own: Vec<_> =
+            (0..self.members.len()).filter(|index| self.is_member(*index, pattern)).collect();
         let Phrases { example, message_field, mut filters } = self.find_phrases(pattern, &own)?;
         filters.truncate(MAX_FILTERS);
         let mut by_code = self.list_code_filters(pattern, example, message_field).into_iter();

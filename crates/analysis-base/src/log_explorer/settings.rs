@@ -167,7 +167,7 @@ impl Planner<'_> {
         let mut requests = (0..=noise.len())
             .rev()
             .filter_map(|count| self.request_settings(page, window, noise.get(..count)?));
-        Vec::from_iter(requests.find(|request| request.ask.text().len() <= MAX_QUERY_CHARS))
+        requests.find(|request| request.ask.text().len() <= MAX_QUERY_CHARS).into_iter().collect()
     }
 
     /// `excluded` has KQL for the lines to leave out. `None` if the index has no field to search.

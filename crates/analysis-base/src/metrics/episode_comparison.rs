@@ -95,9 +95,8 @@ pub fn compare(
     check(&signals, request)?;
     let (omitted, episodes) = episodes.split_at(episodes.len().saturating_sub(MAX_EPISODES));
     let judge = Judge { signals: &signals, episodes, criteria: request.criteria };
-    let mut rows = Vec::from_iter(
-        signals.all.iter().map(|signal| (build_row(judge, signal, request), signal)),
-    );
+    let mut rows: Vec<_> =
+        signals.all.iter().map(|signal| (build_row(judge, signal, request), signal)).collect();
     rows.sort_by(|(one, _), (other, _)| {
         let between = |row: &Row| row.between.unwrap_or(1.0);
         other.count_beyond().cmp(&one.count_beyond()).then(between(one).total_cmp(&between(other)))
@@ -176,7 +175,7 @@ fn reduce_curve(signal: &Signal, step_us: i64) -> Vec<Vec<(Micros, f64)>> {
         let extremes = (run.chunks(part))
             .flat_map(|chunk| [chunk.iter().min_by(by_value), chunk.iter().max_by(by_value)]);
         let kept = extremes.chain([run.first(), run.last()]).flatten();
-        let mut points = Vec::from_iter(kept.map(|sample| (sample.at, sample.value)));
+        let mut points: Vec<_> = kept.map(|sample| (sample.at, sample.value)).collect();
         points.sort_by_key(|(at, _)| *at);
         points.dedup();
         points

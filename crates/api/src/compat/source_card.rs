@@ -26,7 +26,8 @@ impl From<SourceDescription> for SourceCard {
         let unsupported: Vec<(String, String)> = (source.list_unsupported().iter())
             .map(|language| (UNSUPPORTED.to_owned(), language.label.clone()))
             .collect();
-        let mut policy = Vec::from_iter(source.notes.map(|notes| (NOTES.to_owned(), notes)));
+        let mut policy: Vec<_> =
+            source.notes.map(|notes| (NOTES.to_owned(), notes)).into_iter().collect();
         policy.extend(source.limits);
         policy.extend(unsupported);
         policy.extend(source.activity.map(|activity| (ACTIVITY.to_owned(), activity)));

@@ -406,7 +406,8 @@ async fn add_timeline_entry(
         ..NewTimelineEntry::at(occurred, input.text)
     };
     let command = Command::AddMoments { moments: vec![entry] };
-    let mut values = Vec::from_iter(input.title.map(|title| (Attribute::Title, title)));
+    let mut values: Vec<_> =
+        input.title.map(|title| (Attribute::Title, title)).into_iter().collect();
     if matches!(input.kind, Some(EntryKind::Recovery)) {
         values.push((Attribute::EntryType, event::EntryType::Recovery.as_str().to_owned()));
     }

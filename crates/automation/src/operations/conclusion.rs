@@ -161,7 +161,7 @@ async fn record_conclusion(
     let action = find_action(&saved.ids);
     claims.extend(action.into_iter().flat_map(|id| list_claims_of(state, id)));
     let numbers = check(&context, &claims).await;
-    let mut warnings = Vec::from_iter(saved.hint);
+    let mut warnings: Vec<_> = saved.hint.into_iter().collect();
     warnings.extend(warn_of_ranking(state, hypothesis));
     if is_dissent {
         warnings.push("Your summary is in the running note, and is not the status.".to_owned());

@@ -169,8 +169,8 @@ async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Probl
     };
     let is_closed =
         context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some());
-    let mut commands =
-        Vec::from_iter(is_closed.then(|| Command::ReopenIncident { why: why.clone() }));
+    let mut commands: Vec<_> =
+        is_closed.then(|| Command::ReopenIncident { why: why.clone() }).into_iter().collect();
     commands.push(Command::ChangeState { state, why });
     commands.extend(entry.map(|entry| Command::AddMoments { moments: vec![entry] }));
     Ok(context.execute(commands).await?.into())

@@ -282,7 +282,7 @@ impl Evidence {
         let record = state.evidence.get(&id).ok_or_else(|| Problem::missing_item(id))?;
         let retracted =
             state.retraction_of(id).map(|retraction| format!("Retracted by {}.", retraction.id));
-        let mut warnings = Vec::from_iter(retracted);
+        let mut warnings: Vec<_> = retracted.into_iter().collect();
         if is_content_redacted(state, id) {
             warnings.push("The content was redacted.".to_owned());
         }

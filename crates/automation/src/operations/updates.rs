@@ -209,7 +209,7 @@ pub(super) fn with_title(
     existing: Option<AnyId>,
     title: Option<String>,
 ) -> Batch {
-    let values = Vec::from_iter(title.map(|title| (Attribute::Title, title)));
+    let values: Vec<_> = title.map(|title| (Attribute::Title, title)).into_iter().collect();
     Batch::with_attributes(command, existing, values)
 }
 

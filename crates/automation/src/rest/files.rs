@@ -97,7 +97,7 @@ pub(super) async fn upload_file(
     let chunks =
         body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
     let receipt = client.engine().upload(client.session(), None, &slug, upload, chunks).await?;
-    let warnings = Vec::from_iter(receipt.import_summary);
+    let warnings: Vec<_> = receipt.import_summary.into_iter().collect();
     Ok(Json(Receipt { id: Some(receipt.evidence.to_string()), warnings }))
 }
 

@@ -196,11 +196,15 @@ impl FigureOptions {
             return self.periods.clone();
         }
         let KeyTimes { impact_began, impact_ended, .. } = self.times;
-        Vec::from_iter(impact_began.map(|began| ImpactPeriod::new(began, impact_ended)))
+        impact_began.map(|began| ImpactPeriod::new(began, impact_ended)).into_iter().collect()
     }
 
     fn list_fix_times(&self) -> Vec<Micros> {
-        if self.periods.is_empty() { Vec::from_iter(self.times.fix) } else { self.fixes.clone() }
+        if self.periods.is_empty() {
+            self.times.fix.into_iter().collect::<Vec<_>>()
+        } else {
+            self.fixes.clone()
+        }
     }
 
     /// Whether the last period has ended or has a fix.

@@ -43,7 +43,7 @@ impl<'a> PlotArea<'a> {
     pub fn locate_runs(&self, line: &Line, buckets: usize) -> Vec<Vec<Position>> {
         let bucket = line.points.len().div_ceil(buckets).max(1);
         let reduce_run = |run: Vec<Sample>| {
-            let mut kept = Vec::from_iter(run.first().copied());
+            let mut kept: Vec<_> = run.first().copied().into_iter().collect();
             kept.extend(run.chunks(bucket).flat_map(find_extremes));
             kept.extend(run.last());
             kept.dedup();

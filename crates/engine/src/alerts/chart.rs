@@ -372,7 +372,7 @@ fn find_shared_labels(firing: &FiringAlert, all: &[Series]) -> Labels {
         (shared.count(), Reverse(contradicting.count()))
     };
     let Some(closest) = all.iter().max_by_key(rank) else { return Labels::new() };
-    let all = Vec::from_iter(all);
+    let all: Vec<_> = all.iter().collect();
     let shared = firing.labels.iter().filter(|label| closest.labels.contains(label));
     shared.filter(|(name, _)| !is_exporter_label(name, closest, &all)).cloned().collect()
 }

@@ -132,7 +132,7 @@ impl Engine {
         let lines = store.parse(id, |body| {
             let (query, mut reading) = body.response()?;
             reading.cut_at_data_end(query);
-            Some(Vec::from_iter(series_of(reading.data).iter().map(list_points)))
+            Some(series_of(reading.data).iter().map(list_points).collect::<Vec<_>>())
         });
         lines.await
     }
@@ -155,7 +155,7 @@ fn choose_worse(alert: &Alert, one: f64, other: f64) -> f64 {
 }
 
 fn join_worst(alert: &Alert, one: Vec<Point>, other: Vec<Point>) -> Vec<Point> {
-    let mut joined = BTreeMap::from_iter(one);
+    let mut joined: BTreeMap<_, _> = one.into_iter().collect();
     for (at, value) in other {
         let worst = joined.entry(at).or_insert(value);
         *worst = choose_worse(alert, *worst, value);
@@ -185,7 +185,7 @@ fn summarize(
     if let (Some(normal), Some(worst)) = (normal, worst)
         && format_value(normal, unit) != chart.figure
         && (lookback.is_some()
-            || !is_drifting(&Vec::from_iter(list_values(before)), worst - normal))
+            || !is_drifting(&list_values(before).collect::<Vec<_>>(), worst - normal))
     {
         let direction = if worst > normal { "up" } else { "down" };
         chart.comparison = format!("{direction} from {}", format_value(normal, unit));
@@ -201,7 +201,7 @@ fn summarize(
 
 /// The median of the points up to the onset. `None` if they are already part of the fault.
 fn find_normal(alert: &Alert, before: &[Point]) -> Option<f64> {
-    let level = median(&mut Vec::from_iter(list_values(before)))?;
+    let level = median(&mut list_values(before).collect::<Vec<_>>())?;
     let ((start, _), (end, _)) = (before.first()?, before.last()?);
     let has_appeared = end.secs() - start.secs() < MIN_NORMAL_SECS && level != 0.0;
     let is_failing = match (alert.recovery, parse_threshold(alert)) {

@@ -174,7 +174,9 @@ impl LookbackReader<'_> {
         let has_ended = |state: &State| !state.is_pending(id);
         let ending = engine.wait_until(ledger, &has_ended, pending());
         let Ok(state) = engine.tasks().timeout(MAX_QUERY_TIME, ending).await else {
-            self.first_look.record(|state| Vec::from_iter(cancel_slow_query(state, id))).await?;
+            self.first_look
+                .record(|state| cancel_slow_query(state, id).into_iter().collect::<Vec<_>>())
+                .await?;
             self.permit.count_failure().await;
             return Ok(Err(Shortfall::SlowSource));
         };

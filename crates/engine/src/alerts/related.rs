@@ -121,9 +121,9 @@ impl Engine {
         let is_linked =
             |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
         let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
-        let mut nearby = Vec::from_iter(
-            others.filter_map(|other| Some((measure_offset(own, other)?, other.as_ref()))),
-        );
+        let mut nearby: Vec<_> = others
+            .filter_map(|other| Some((measure_offset(own, other)?, other.as_ref())))
+            .collect();
         nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
         relatives.may_change = !nearby.is_empty()
             || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);

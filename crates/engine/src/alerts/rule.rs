@@ -63,7 +63,7 @@ impl FirstLook {
             (is_new && self.engine.sources.is_live_source(&rule.target.source))
                 .then(|| fit_event(entry.id, &record))
         };
-        Ok(self.record(|state| Vec::from_iter(derive(state))).await?)
+        Ok(self.record(|state| derive(state).into_iter().collect::<Vec<_>>()).await?)
     }
 
     /// The condition for the alert's own cluster. `None` unless the source is known to hold several,

@@ -85,7 +85,7 @@ impl Engine {
         events: &[Event],
     ) -> Result<(), ApiError> {
         let replacing = events.iter().filter(|event| !amends_steps(event, commands));
-        let slots = Vec::from_iter(replacing.flat_map(list_replacements).map(|new| new.slot));
+        let slots: Vec<_> = replacing.flat_map(list_replacements).map(|new| new.slot).collect();
         if slots.is_empty() {
             return Ok(());
         }
@@ -94,7 +94,7 @@ impl Engine {
             return Ok(());
         }
         let names = self.auth.names().await.map_err(failed)?;
-        let clauses = Vec::from_iter(changes.iter().map(|change| change.describe(&names)));
+        let clauses: Vec<_> = changes.iter().map(|change| change.describe(&names)).collect();
         Err(ApiError::outdated_save(&clauses.join(", and ")))
     }
 
@@ -157,9 +157,9 @@ fn list_replacements(event: &Event) -> Vec<Replacement> {
             fields.into_iter().flatten().map(|field| field.of(finding)).collect()
         }
         Event::AttributeSet { item, attribute, value, .. } => {
-            Vec::from_iter(find_attribute_replacement(*item, *attribute, value))
+            find_attribute_replacement(*item, *attribute, value).into_iter().collect::<Vec<_>>()
         }
-        _ => Vec::from_iter(find_replacement(event)),
+        _ => find_replacement(event).into_iter().collect::<Vec<_>>(),
     }
 }
 

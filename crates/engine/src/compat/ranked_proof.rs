@@ -42,7 +42,7 @@ impl ProofContext<'_> {
     pub(crate) async fn prove_by_rank(self, claim: &Claim) -> Option<Proof> {
         let of_analysis = hold_memory(prove_with_analysis(self, claim)).await;
         let terms = ClaimTerms::new(&claim.text);
-        let mut candidates = Vec::from_iter(&claim.evidence);
+        let mut candidates: Vec<_> = claim.evidence.iter().collect();
         candidates.sort_by_key(|cited| cited.lines.is_empty());
         let mut offers: Vec<Offer> = Vec::new();
         for (position, cited) in candidates.into_iter().enumerate() {
@@ -56,7 +56,7 @@ impl ProofContext<'_> {
             }
         }
         offers.sort_by(|one, other| other.rank.partial_cmp(&one.rank).unwrap_or(Ordering::Equal));
-        let mut parts = Vec::from_iter(of_analysis);
+        let mut parts: Vec<_> = of_analysis.into_iter().collect();
         for Offer { rank, proof } in offers {
             let has_lines =
                 !matches!(proof.content, ProofContent::Chart(_) | ProofContent::Picture);

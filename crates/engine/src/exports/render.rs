@@ -104,7 +104,7 @@ pub(super) async fn render_with_proofs(
 /// The images in the report's texts, and those that are proofs.
 fn list_images(report: &Report, state: &State, proofs: &Proofs) -> Vec<EvidenceId> {
     let images = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
-    let mut ids = BTreeSet::from_iter(report.list_images(state));
+    let mut ids: BTreeSet<_> = report.list_images(state).into_iter().collect();
     ids.extend(images.map(|proof| proof.evidence));
     ids.into_iter().collect()
 }

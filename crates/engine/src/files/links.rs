@@ -40,7 +40,10 @@ impl Engine {
         let view =
             scanned.ok().and_then(|it| serde_json::from_str::<ChangesView>(&it.details).ok());
         let at = captured_at(state, record).or(analysis.last_time()).unwrap_or(record.recorded.at);
-        let clues = [format!("{} {}", file.title, file.name), Vec::from_iter(paths).join(" ")];
+        let clues = [
+            format!("{} {}", file.title, file.name),
+            paths.into_iter().collect::<Vec<_>>().join(" "),
+        ];
         let deployed = view.and_then(|view| find_deployment(&view.changes, &clues, at));
         links.deployment = Some(deployed.unwrap_or_default());
         links

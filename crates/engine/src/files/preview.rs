@@ -16,7 +16,8 @@ pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_TIMELINE_ENTRIES;
 
 /// The summary, followed by the warnings.
 pub(crate) fn describe(analysis: &FileAnalysis) -> String {
-    let mut sentences = Vec::from_iter(analysis.is_recognized().then(|| analysis.summary.clone()));
+    let mut sentences: Vec<_> =
+        analysis.is_recognized().then(|| analysis.summary.clone()).into_iter().collect();
     if let Some(layout) = analysis.describe_layout() {
         sentences.push(format!("Read as {layout}."));
     }

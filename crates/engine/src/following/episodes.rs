@@ -252,7 +252,7 @@ impl AlertFollower {
         let Round { ledger, sponsor, state, read_at } = *round;
         let blank = History::default();
         let history_of = |id: &TimelineEntryId| histories.get(id).unwrap_or(&blank);
-        let mut waiting = Vec::from_iter(rules.iter());
+        let mut waiting: Vec<_> = rules.iter().collect();
         waiting.sort_by_key(|(id, rule)| Batch::find_start(rule, history_of(id)));
         let Some(&(&first_id, first)) = waiting.first() else { return Ok(false) };
         let source = first.source.clone().unwrap_or_default();
@@ -262,9 +262,10 @@ impl AlertFollower {
         let mut batch =
             Batch::open(first, history_of(&first_id), self.find_limits(&source, rules), end);
         waiting.retain(|(_, rule)| rule.source == first.source);
-        let candidates = Vec::from_iter(
-            waiting.into_iter().map(|(id, rule)| (*id, rule.clone(), history_of(id).clone())),
-        );
+        let candidates: Vec<_> = waiting
+            .into_iter()
+            .map(|(id, rule)| (*id, rule.clone(), history_of(id).clone()))
+            .collect();
         // Adding a rule parses PromQL several times, which must not hold up the delivery of writes.
         let fill = move || {
             for (id, rule, history) in &candidates {
@@ -359,7 +360,7 @@ impl AlertFollower {
                 (ends_quiet || is_disputed || has_changed(&recorded, history))
                     .then(|| history.to_change_event(*id, &recorded))
             };
-            Vec::from_iter(histories.iter().filter_map(to_event))
+            histories.iter().filter_map(to_event).collect::<Vec<_>>()
         };
         self.record_if_any(ledger, &list_changes).await?;
         self.record_consequences(ledger).await
@@ -454,7 +455,7 @@ fn shows_only_failure(known: &History, advanced: &History) -> bool {
     let list_ends = |history: &History| {
         let episodes = history.episodes.iter();
         let ends = episodes.flat_map(|one| [one.stopped, one.cleared, one.alert_ended]);
-        BTreeSet::from_iter(ends.flatten())
+        ends.flatten().collect::<BTreeSet<_>>()
     };
     advanced.status == RuleStatus::Firing && list_ends(advanced).is_subset(&list_ends(known))
 }

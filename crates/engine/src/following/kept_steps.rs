@@ -154,7 +154,7 @@ impl Renewal {
             return;
         }
         let end = self.find_step_before(settled.min(self.window.end), OVERLAP_SECS);
-        let series = Vec::from_iter(series.iter().map(|one| PackedSeries::new(one, end)));
+        let series: Vec<_> = series.iter().map(|one| PackedSeries::new(one, end)).collect();
         let size_bytes =
             self.key.text.len() + series.iter().map(PackedSeries::measure).sum::<usize>();
         let window = Window { end, ..self.window };
@@ -179,7 +179,7 @@ impl KeptResult {
     /// by their labels.
     fn join(&self, reused: Window, fresh: Vec<Series>) -> Vec<Series> {
         let unpack = |packed: &PackedSeries| (packed.labels.clone(), packed.list_points(reused));
-        let mut earlier = BTreeMap::from_iter(self.series.iter().map(unpack));
+        let mut earlier: BTreeMap<_, _> = self.series.iter().map(unpack).collect();
         let mut joined = Vec::new();
         for Series { labels, points: later, histograms, .. } in fresh {
             let mut points = earlier.remove(&labels).unwrap_or_default();
@@ -197,9 +197,9 @@ impl KeptResult {
 impl PackedSeries {
     fn new(series: &Series, end: Micros) -> Self {
         let points = || series.points.iter().take_while(|point| point.at <= end);
-        let mut times = Vec::from_iter(points().map(|point| point.at));
+        let mut times: Vec<_> = points().map(|point| point.at).collect();
         times.shrink_to_fit();
-        let values = Vec::from_iter(points().map(|point| point.value.text())).join(" ");
+        let values = points().map(|point| point.value.text()).collect::<Vec<_>>().join(" ");
         Self { labels: series.labels.clone(), times, values }
     }
 

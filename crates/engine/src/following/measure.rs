@@ -138,7 +138,10 @@ impl AlertFollower {
     ) -> Result<(), ApiError> {
         let derive = |state: &State| {
             let effect = choose_better_metric(state, id).map(Box::new);
-            Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
+            effect
+                .map(|effect| Event::MetricChosen { action: id, effect })
+                .into_iter()
+                .collect::<Vec<_>>()
         };
         if derive(&*self.host.state(ledger).await?).is_empty() {
             return Ok(());

@@ -89,7 +89,7 @@ impl AlertFollower {
                 let payload = Payload::parse(std::str::from_utf8(bytes).ok()?)?;
                 let context = Context::new(&sources, now);
                 let texts = wanted.iter().map(|place| payload.find_text(place.position));
-                Some(Vec::from_iter(texts.map(|text| read_alert(text?, &context))))
+                Some(texts.map(|text| read_alert(text?, &context)).collect::<Vec<_>>())
             };
             let mut alerts =
                 match parse_evidence(self.blobs.as_ref(), ledger, state, id, read).await {
@@ -264,7 +264,7 @@ fn copies_safe_names(
     recorded: &str,
 ) -> bool {
     // A selector escapes its values.
-    let text = String::from_iter(query.list_texts()).replace('\\', "");
+    let text = query.list_texts().collect::<String>().replace('\\', "");
     list_label_values(survey)
         .all(|value| safe.allows(recorded, value) || !text.contains(&value.replace('\\', "")))
 }

@@ -115,7 +115,7 @@ impl<'a> Payload<'a> {
     pub fn keep(&self, positions: &[u32]) -> Option<String> {
         let numbered = (1u32..).zip(&self.alerts);
         let kept = numbered.filter(|(position, _)| positions.binary_search(position).is_ok());
-        let alerts = to_raw_value(&Vec::from_iter(kept.map(|(_, alert)| alert))).ok()?;
+        let alerts = to_raw_value(&kept.map(|(_, alert)| alert).collect::<Vec<_>>()).ok()?;
         let mut members = self.members.clone();
         members.insert("alerts".to_owned(), &alerts);
         serde_json::to_string(&members).ok()
@@ -131,8 +131,8 @@ mod tests {
         let text =
             r#"{"alerts":[{"fingerprint":"a"},{"value":1.50,"fingerprint":"b"}],"version":"4"}"#;
         let payload = Payload::parse(text).unwrap();
-        let fingerprints =
-            Vec::from_iter(payload.list_alerts().map(|(_, alert)| alert.fingerprint));
+        let fingerprints: Vec<_> =
+            payload.list_alerts().map(|(_, alert)| alert.fingerprint).collect();
         assert_eq!(fingerprints, ["a", "b"]);
         assert_eq!(
             payload.keep(&[2]).unwrap(),

@@ -198,7 +198,10 @@ impl DiagnosisTask {
         let derive = |state: &State| {
             let is_new = state.find_diagnosis(self.evidence) != Some(&diagnosis);
             let event = Event::ResultDiagnosed(Box::new(diagnosis.clone()));
-            Vec::from_iter((is_new && self.check_unredacted(state).is_ok()).then_some(event))
+            (is_new && self.check_unredacted(state).is_ok())
+                .then_some(event)
+                .into_iter()
+                .collect::<Vec<_>>()
         };
         self.engine.record_events(&self.ledger, &self.actor.id, derive).await?;
         let state = self.engine.state(&self.ledger).await?;

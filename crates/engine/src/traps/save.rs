@@ -67,7 +67,7 @@ fn list_cited_runs(state: &State, retraction: RetractionId) -> Vec<&Run> {
             let finding = state.findings.get(&id).into_iter();
             finding.flat_map(|finding| &finding.cites).map(|cite| cite.id).collect()
         }
-        claim => Vec::from_iter(claim),
+        claim => claim.into_iter().collect::<Vec<_>>(),
     };
     let to_run = |id| if let AnyId::EvidenceId(id) = id { state.find_run(id) } else { None };
     cited.into_iter().filter_map(to_run).collect()

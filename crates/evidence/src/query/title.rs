@@ -124,7 +124,7 @@ pub fn title_line_with(
             *value = format!("{}-*", workload_of_pod(value));
         }
     }
-    let mut details = Vec::from_iter(name_subject(&labels));
+    let mut details: Vec<_> = name_subject(&labels).into_iter().collect();
     let Some(outline) = Outline::read(text) else {
         return add_details(shorten(text, MAX_TITLE_CHARS), &details);
     };

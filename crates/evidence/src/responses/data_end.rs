@@ -148,7 +148,8 @@ fn find_last_sample(series: &[Series], query: &Query) -> Option<DataEnd> {
     }
     let tail = Tail::of(query)?;
     let find_start = |one: &Series| {
-        let points = Vec::from_iter(one.points.iter().map(|point| (point.at, point.value.value())));
+        let points: Vec<_> =
+            one.points.iter().map(|point| (point.at, point.value.value())).collect();
         tail.find_start(&points, query.window.end)
     };
     let is_lasting =

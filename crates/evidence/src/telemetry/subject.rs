@@ -125,7 +125,7 @@ pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> 
         label => !names_exporter(label, part.value),
     };
     let mut things = list_parts(THINGS, labels).into_iter().filter(is_telling);
-    let mut subject = Vec::from_iter(things.next());
+    let mut subject: Vec<_> = things.next().into_iter().collect();
     let is_group = subject.iter().any(|part| part.noun == "consumer group");
     let topic = things.find(|part| is_group && part.noun == "topic");
     let all_owners = list_parts(OWNERS, labels);

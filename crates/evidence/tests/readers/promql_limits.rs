@@ -105,7 +105,7 @@ proptest! {
     #[test]
     fn a_damaged_query_is_parsed_or_explained(
         query in select(QUERIES),
-        edits in prop::collection::vec((any::<Index>(), select(Vec::from_iter(TOKENS.split(' ')))), 1..4),
+        edits in prop::collection::vec((any::<Index>(), select(TOKENS.split(' ').collect::<Vec<_>>())), 1..4),
     ) {
         let mut tokens: Vec<&str> = query.split(' ').collect();
         for (at, token) in edits {

@@ -36,6 +36,10 @@ fn esql_strings_and_comments_hide_pipes() {
 #[test]
 fn unclosed_and_nested_esql_is_invalid() {
     for text in [r#""a\""#, r#""""a"""#, "`a", "/*/", "/* /* */", "/* /*/"] {
-        assert_eq!(Vec::from_iter(esql(text).map(|it| it.kind)), [TokenKind::Invalid], "{text}");
+        assert_eq!(
+            esql(text).map(|it| it.kind).collect::<Vec<_>>(),
+            [TokenKind::Invalid],
+            "{text}"
+        );
     }
 }

@@ -246,7 +246,7 @@ fn records() {
     let inputs = ["json-nan.jsonl", "level-above-message.log", "kernel-uptime.log"];
     let inputs = inputs.map(|name| load_text(&format!("inputs/{name}")));
     let samples = crate::records::list_loki_files().into_iter().chain(inputs);
-    fuzz(&Vec::from_iter(samples.map(String::into_bytes)), |bytes| check_reader(None, bytes));
+    fuzz(&samples.map(String::into_bytes).collect::<Vec<_>>(), |bytes| check_reader(None, bytes));
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn ages_are_counted_back_from_the_capture() {
         (Options { recorded_at: NOW, ..Options::default() }, NOW.plus_secs(-3_600));
     let entries = list_entries(None, text.as_bytes(), &options, captured).expect("events").entries;
     let ages = entries.iter().map(|it| (it.index, captured.secs() - it.at.secs()));
-    assert_eq!(Vec::from_iter(ages), [(2, 840), (3, 372), (4, 40)]);
+    assert_eq!(ages.collect::<Vec<_>>(), [(2, 840), (3, 372), (4, 40)]);
     assert!(entries.iter().all(|entry| entry.within_secs == Entry::APPROXIMATE));
     assert!(read(&text)["summary"].to_string().contains("3 events, 2 warnings."));
 }

@@ -290,7 +290,7 @@ fn every_file_from_loki_gives_the_same_entries() {
                 (
                     it.service.as_str(),
                     it.severity,
-                    Vec::from_iter(it.message.lines().map(str::trim)),
+                    it.message.lines().map(str::trim).collect::<Vec<_>>(),
                 )
             })
             .collect();

@@ -60,7 +60,7 @@ pub(super) fn add_lines(lines: &mut Vec<Line>, leads: &[HealthLead], look: Look<
         }
     }
     lines.retain(|line| !heads.iter().any(|head| accounts_for(&head.departure, line, look)));
-    let mut own = Vec::from_iter(heads.iter().map(|head| describe(head, look)));
+    let mut own: Vec<_> = heads.iter().map(|head| describe(head, look)).collect();
     if let Some(first) = own.first_mut() {
         let others = list_others(&leads, &heads);
         first.sentences.extend(name_others(&others));
@@ -72,10 +72,13 @@ pub(super) fn add_lines(lines: &mut Vec<Line>, leads: &[HealthLead], look: Look<
 /// What began with the incident comes first, and among that a primary fault, and then what continues.
 fn rank<'a>(leads: &'a [HealthLead], look: Look<'_>) -> Vec<&'a HealthLead> {
     let around_onset = look.earliest_onset()..=look.latest_onset();
-    let mut ranked = Vec::from_iter(leads.iter().filter(|HealthLead { departure, .. }| {
-        let is_timely = departure.shift.began.is_some_and(|at| around_onset.contains(&at));
-        is_of_incident(departure, look.store.state()) && (is_timely || !has_other_alert(look))
-    }));
+    let mut ranked: Vec<_> = leads
+        .iter()
+        .filter(|HealthLead { departure, .. }| {
+            let is_timely = departure.shift.began.is_some_and(|at| around_onset.contains(&at));
+            is_of_incident(departure, look.store.state()) && (is_timely || !has_other_alert(look))
+        })
+        .collect();
     ranked.sort_by_key(|HealthLead { departure, .. }| {
         let is_late = departure.shift.began > Some(look.latest_onset());
         (is_late, !is_primary(departure.concern), !departure.continues, departure.concern)
@@ -163,7 +166,7 @@ fn list_others<'a>(leads: &[&'a HealthLead], heads: &[&HealthLead]) -> Vec<&'a H
 
 fn name_others(others: &[&HealthLead]) -> Option<Sentence> {
     let HealthLead { evidence, row, .. } = others.first()?;
-    let titles = Vec::from_iter(others.iter().map(|lead| lead.departure.shift.title.as_str()));
+    let titles: Vec<_> = others.iter().map(|lead| lead.departure.shift.title.as_str()).collect();
     let text = format!("Also abnormal: {}", titles.join("; "));
     Some(super::cite(text, *evidence, &format!("{evidence}#line-{row}")))
 }

@@ -99,7 +99,7 @@ pub(super) fn add_lines(
     }
     // What Kafka itself reports comes before what was inferred.
     let quoted = lines.iter().filter(|line| matches!(line.fault, Fault::Health(_)));
-    let quoted = Vec::from_iter(quoted.map(write_key));
+    let quoted: Vec<_> = quoted.map(write_key).collect();
     for answers in [&mut view.order.moved, &mut view.order.failing] {
         answers
             .sort_by_key(|answer| (!quoted.contains(&answer.key), answer.at.is_none(), answer.at));

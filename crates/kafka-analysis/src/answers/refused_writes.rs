@@ -52,7 +52,8 @@ pub(super) async fn find_line(look: Look<'_>) -> Option<Line> {
     let began = topics.iter().map(|topic| topic.since).min()?;
     let total: f64 = topics.iter().map(|topic| topic.partitions).sum();
     let partitions = format_count(total, "partition");
-    let subject = join_names(&Vec::from_iter(topics.into_iter().filter_map(|topic| topic.name)));
+    let subject =
+        join_names(&topics.into_iter().filter_map(|topic| topic.name).collect::<Vec<_>>());
     let owner = if subject.is_empty() { String::new() } else { format!(" of {subject}") };
     let fact = "Kafka refuses acks=all writes there with NOT_ENOUGH_REPLICAS".to_owned();
     let page = evidence.to_string();

@@ -82,7 +82,7 @@ impl Reading {
     }
 
     fn topic_table(&self, group: &Group) -> GroupsTable {
-        let mut topics = Vec::from_iter(self.totals.find_topics(group).into_iter().flatten());
+        let mut topics: Vec<_> = self.totals.find_topics(group).into_iter().flatten().collect();
         topics.sort_by_key(|(_, lag)| Reverse(**lag));
         let rows = topics
             .into_iter()

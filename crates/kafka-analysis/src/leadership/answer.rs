@@ -50,8 +50,8 @@ pub(crate) async fn list_lines(look: Look<'_>) -> Option<Vec<Line>> {
 
 impl SampledLeadership<'_> {
     fn describe_loss(&self) -> Option<Line> {
-        let mut losses =
-            Vec::from_iter(self.brokers().iter().filter_map(|one| self.find_loss(one)));
+        let mut losses: Vec<_> =
+            self.brokers().iter().filter_map(|one| self.find_loss(one)).collect();
         // A broker that is back but leads nothing must not be named as one that is gone.
         let is_gone = losses.iter().any(|loss| loss.broker.out.is_some());
         losses.retain(|loss| loss.broker.out.is_some() == is_gone);
@@ -162,7 +162,7 @@ impl SampledLeadership<'_> {
 
     fn name<'a>(&self, brokers: impl IntoIterator<Item = &'a Broker>) -> String {
         let labels = brokers.into_iter().map(|broker| broker.label(self.brokers()));
-        join_names(&Vec::from_iter(labels))
+        join_names(&labels.collect::<Vec<_>>())
     }
 
     fn write(&self, fault: Fault, subject: String, event: &str, fact: String) -> Line {

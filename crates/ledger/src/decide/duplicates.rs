@@ -18,12 +18,12 @@ pub(super) fn merge(
     let state = context.state;
     let mark = |value: &str| set_attribute(context, Some(id.into()), Attribute::MergedInto, value);
     if original.trim().is_empty() {
-        return Ok(Vec::from_iter(mark("")?));
+        return Ok(mark("")?.into_iter().collect::<Vec<_>>());
     }
     let duplicate = active_entry(context, id)?;
     if let Ok(action) = original.trim().parse::<ActionId>() {
         context.done(action)?;
-        return Ok(Vec::from_iter(mark(&action.to_string())?));
+        return Ok(mark(&action.to_string())?.into_iter().collect::<Vec<_>>());
     }
     let original = active_entry(context, context.parse_id(original, "a timeline entry")?)?;
     // Requiring a visible original also rules out cycles.
@@ -35,7 +35,7 @@ pub(super) fn merge(
         let why = "an entry cannot be merged into itself";
         return Err(context.invalid(why, "Choose another entry."));
     }
-    let mut events = Vec::from_iter(mark(&original.id.to_string())?);
+    let mut events: Vec<_> = mark(&original.id.to_string())?.into_iter().collect();
     let mut cites = original.cites.clone();
     let is_new = |cite: &&Cite| !original.cites.contains(cite);
     cites

@@ -86,10 +86,10 @@ pub(super) fn set_attributes(
                 set_entry_type(context, item, value)?
             }
             (Attribute::SetAside, Some(AnyId::MomentId(id))) => {
-                Vec::from_iter(set_aside::choose(context, id, value)?)
+                set_aside::choose(context, id, value)?.into_iter().collect::<Vec<_>>()
             }
             (Attribute::StreamRequest, None) => {
-                Vec::from_iter(stream_request::request(context, value)?)
+                stream_request::request(context, value)?.into_iter().collect::<Vec<_>>()
             }
             (Attribute::DeclinedStreamRequest, None) => {
                 vec![stream_request::decline(context, value)?]
@@ -101,7 +101,7 @@ pub(super) fn set_attributes(
                 context.active_hypothesis(id)?;
                 keep_hint(finding_links::replace_steps(context, id, &steps::read(context, value)?)?)
             }
-            _ => Vec::from_iter(set_attribute(context, item, *attribute, value)?),
+            _ => set_attribute(context, item, *attribute, value)?.into_iter().collect::<Vec<_>>(),
         };
         decision.events.extend(events);
     }
@@ -115,7 +115,8 @@ fn set_entry_type(
     item: Option<AnyId>,
     value: &str,
 ) -> Result<Vec<Event>, Refusal> {
-    let mut events = Vec::from_iter(set_attribute(context, item, Attribute::EntryType, value)?);
+    let mut events: Vec<_> =
+        set_attribute(context, item, Attribute::EntryType, value)?.into_iter().collect();
     let is_recovery = matches!(
         events.first(),
         Some(Event::AttributeSet { value, .. }) if value == EntryType::Recovery.as_str()

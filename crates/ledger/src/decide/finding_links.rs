@@ -121,7 +121,7 @@ fn check_finding(
     });
     let hint = find_flaw(state, found)
         .map(|flaw| format!("{finding} is saved, but does not count for or against {id}. {flaw}"));
-    Ok(Decision { events: Vec::from_iter(proposed), hint })
+    Ok(Decision { events: proposed.into_iter().collect(), hint })
 }
 
 pub(super) fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {

@@ -109,7 +109,7 @@ pub(super) fn resolve(
     let state = context.state;
     let texts = match quote_given_cause(state).filter(|_| summary.trim().is_empty()) {
         Some(_) if find_kept_status(state).is_some() => Vec::new(),
-        Some(cause) => Vec::from_iter(announce_cause(context, cause)?),
+        Some(cause) => announce_cause(context, cause)?.into_iter().collect::<Vec<_>>(),
         None => write_summary(context, summary)?,
     };
     check_resolution_time(context, at)?;

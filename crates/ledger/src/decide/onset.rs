@@ -49,7 +49,7 @@ pub(super) fn name_onsets(
 
 /// Makes an entry no longer an onset, be it the first or a further one.
 pub(super) fn withdraw(state: &State, entry: TimelineEntryId) -> Vec<Event> {
-    let mut events = Vec::from_iter(unmark(state, entry));
+    let mut events: Vec<_> = unmark(state, entry).into_iter().collect();
     if state.milestones.get(&Milestone::Onset) == Some(&entry) {
         let milestone = Milestone::Onset;
         events.push(Event::MilestoneNamed { milestone, moment: None, also: false });

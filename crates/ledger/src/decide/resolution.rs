@@ -39,7 +39,7 @@ pub(super) fn choose_periods(context: &Context<'_>, value: &str) -> Result<Vec<E
         let why = "a period of impact begins more than a year before the onset";
         return Err(context.invalid(why, "Leave it out."));
     }
-    let value = Vec::from_iter(periods.into_iter().map(encode_period)).join(" ");
+    let value = periods.into_iter().map(encode_period).collect::<Vec<_>>().join(" ");
     Ok(record(context, Attribute::ImpactPeriods, value))
 }
 

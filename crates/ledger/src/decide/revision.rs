@@ -100,5 +100,5 @@ pub(super) fn check_may_revise(context: &Context<'_>, id: HypothesisId) -> Resul
 }
 
 fn clear(context: &Context<'_>, id: HypothesisId, role: Attribute) -> Result<Vec<Event>, Refusal> {
-    Ok(Vec::from_iter(set_attribute(context, Some(id.into()), role, "")?))
+    Ok(set_attribute(context, Some(id.into()), role, "")?.into_iter().collect::<Vec<_>>())
 }

@@ -36,7 +36,9 @@ pub(super) fn write(
         check_step(context, step, number)?;
     }
     let value = Step::write_all(steps);
-    Ok(Vec::from_iter(set_attribute(context, Some(id.into()), Attribute::Steps, &value)?))
+    Ok(set_attribute(context, Some(id.into()), Attribute::Steps, &value)?
+        .into_iter()
+        .collect::<Vec<_>>())
 }
 
 fn check_step(context: &Context<'_>, step: &Step, number: usize) -> Result<(), Refusal> {

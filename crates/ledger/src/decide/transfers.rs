@@ -132,7 +132,7 @@ pub fn plan_return(state: &State, source: &State, departure: &Departure) -> Vec<
     let mut transfers = state.transfers();
     let count = transfers.departures.len();
     forget_returning(&mut transfers, source, departure);
-    Vec::from_iter((transfers.departures.len() < count).then(|| transfers.to_event()))
+    (transfers.departures.len() < count).then(|| transfers.to_event()).into_iter().collect()
 }
 
 fn forget_returning(transfers: &mut Transfers, source: &State, departure: &Departure) {

@@ -51,7 +51,7 @@ pub(super) fn build(state: &State, names: &Names, profile: Profile) -> Account {
         if is_internal { Retractions::of(state, names) } else { Retractions::default() };
     let mut writer = StepWriter::new(state, names, retractions);
     let mut reasons = BTreeSet::new();
-    let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut reasons));
+    let mut ruled_out: Vec<_> = verdicts::list_ruled_out(state, &mut reasons).into_iter().collect();
     if is_internal {
         ruled_out.extend(writer.list_seen_proofs(&reasons));
     }
@@ -78,7 +78,11 @@ pub(super) fn build(state: &State, names: &Names, profile: Profile) -> Account {
         written(Part::Findings),
         section(SectionKey::TESTS, &name_tests(state, &causes), tests),
         section(SectionKey::RULED_OUT, "Ruled out", ruled_out),
-        section("undecided", "Other hypotheses", Vec::from_iter(verdicts::list_undecided(state))),
+        section(
+            "undecided",
+            "Other hypotheses",
+            verdicts::list_undecided(state).into_iter().collect::<Vec<_>>(),
+        ),
         written(Part::NotKnown),
         section(SectionKey::TIMELINE, "Timeline", timeline),
     ];
@@ -111,7 +115,7 @@ fn list_other_retractions<'a>(
     names: &Names,
     printed: impl Iterator<Item = &'a Content>,
 ) -> Vec<Content> {
-    let shown = Vec::from_iter(printed.flat_map(Content::list_retracted_claims));
+    let shown: Vec<_> = printed.flat_map(Content::list_retracted_claims).collect();
     let claims = Retractions::of(state, names).into_remaining().into_iter();
     claims.filter(|claim| !shown.contains(&claim)).map(Content::Retracted).collect()
 }

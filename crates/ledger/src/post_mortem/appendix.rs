@@ -132,7 +132,7 @@ fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Se
     vec![
         section("description", "initial report", initial),
         section(anchor, "running note", note::list_paragraphs(state, names)),
-        section("last-status", "last status update", Vec::from_iter(status)),
+        section("last-status", "last status update", status.into_iter().collect::<Vec<_>>()),
     ]
 }
 

@@ -118,7 +118,7 @@ fn split_rows(mut section: ReportSection) -> Vec<ReportSection> {
         let empty = ReportSection::new(&row.anchor, &row.label, Placement::PageOne, Vec::new());
         ReportSection { content: vec![Content::Summary(vec![row])], ..empty }
     };
-    let mut sections = Vec::from_iter(rows.extract_if(.., is_section).map(to_section));
+    let mut sections: Vec<_> = rows.extract_if(.., is_section).map(to_section).collect();
     if rows.is_empty() {
         section.content.pop();
     }

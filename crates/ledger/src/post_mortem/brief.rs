@@ -118,7 +118,7 @@ fn summarize_last_pass(state: &State) -> Vec<Block> {
                 format_time(pass.started.at)
             ))
         });
-        return Vec::from_iter(current);
+        return current.into_iter().collect::<Vec<_>>();
     };
     let heading =
         format!("Pass {}: {} (ended {})", pass.number, pass.title, format_time(ended.stamp.at));

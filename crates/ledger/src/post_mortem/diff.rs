@@ -72,11 +72,11 @@ fn compare_order(before: &Document, now: &Document) -> Option<Difference> {
     let find_position =
         |section: &Section| before.sections.iter().position(|old| old.anchor == section.anchor);
     let name = |sections: &[&Section]| {
-        let headings = Vec::from_iter(sections.iter().map(|section| section.heading.as_str()));
+        let headings: Vec<_> = sections.iter().map(|section| section.heading.as_str()).collect();
         Some(Prose(escape_markdown(&headings.join(", "))))
     };
     let mut seen = BTreeSet::new();
-    let mut shared = Vec::from_iter(&now.sections);
+    let mut shared: Vec<_> = now.sections.iter().collect();
     shared.retain(|section| find_position(section).is_some_and(|position| seen.insert(position)));
     let now = name(&shared);
     shared.sort_by_key(|section| find_position(section));

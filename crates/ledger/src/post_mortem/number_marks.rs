@@ -27,7 +27,7 @@ impl NumberPoints {
             if let Some(NumberMark { place, text, .. }) = marks.first() {
                 let to_number =
                     |mark: &NumberMark| DoubtfulNumber::new(&mark.number, mark.offset, mark.doubt);
-                let numbers = Vec::from_iter(marks.iter().map(to_number));
+                let numbers: Vec<_> = marks.iter().map(to_number).collect();
                 MarkedText { text, numbers: &numbers }.apply(marked.to_mut(), *place);
             }
         }

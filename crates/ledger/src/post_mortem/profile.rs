@@ -170,7 +170,7 @@ fn build_sections(
     }
     let Body { sections, quoted } = arrange(compiler, incident);
     let printed = sections.into_iter().filter(|section| section.is_printed_for(profile));
-    let mut sections = Vec::from_iter(printed.map(|section| section.printed));
+    let mut sections: Vec<_> = printed.map(|section| section.printed).collect();
     if profile == Profile::Management {
         return sections;
     }

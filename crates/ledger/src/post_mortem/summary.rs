@@ -55,7 +55,7 @@ pub(super) fn build_page_one(
     vec![
         section(Part::Summary.anchor(), "", summarize(state, incident, profile)),
         section(KEY_FIGURES, "", list_key_figures(state)),
-        section(LEAD_CHART, "", Vec::from_iter(key_chart)),
+        section(LEAD_CHART, "", key_chart.into_iter().collect::<Vec<_>>()),
         section(Part::FollowUps.anchor(), heading(Part::FollowUps), follow_ups),
     ]
 }

@@ -47,7 +47,7 @@ impl Presentation {
         });
         let added = self.figure.iter().flat_map(|figure| &figure.added_marks);
         let added = added.map(|mark| LabelledTime::new(mark.at, mask(&mark.label).into_owned()));
-        let mut times = Vec::from_iter(recorded.chain(added));
+        let mut times: Vec<_> = recorded.chain(added).collect();
         times.sort();
         times.dedup();
         times

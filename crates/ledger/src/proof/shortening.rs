@@ -146,7 +146,7 @@ fn rank_code(lines: &[CodeLine]) -> Vec<usize> {
     let centres = if cited.is_empty() { &changed } else { &cited };
     let is_code =
         |line: &CodeLine| !matches!(line.kind, CodeLineKind::Gap | CodeLineKind::FileName);
-    let mut ranked = Vec::from_iter(list_positions(lines, is_code));
+    let mut ranked: Vec<_> = list_positions(lines, is_code).into_iter().collect();
     ranked.sort_by_cached_key(|position| {
         let nearest = [centres.range(..*position).next_back(), centres.range(*position..).next()];
         let distances = nearest.into_iter().flatten().map(|centre| centre.abs_diff(*position));

@@ -16,7 +16,11 @@ const MAX_CITATIONS: usize = 200;
 /// The root causes, or else the leading hypothesis.
 pub fn explanations(state: &State) -> Vec<&Hypothesis> {
     let causes = root_causes(state);
-    if causes.is_empty() { Vec::from_iter(leading_hypothesis(state)) } else { causes }
+    if causes.is_empty() {
+        leading_hypothesis(state).into_iter().collect::<Vec<_>>()
+    } else {
+        causes
+    }
 }
 
 /// The unretracted evidence that `cites` lead to, directly or through findings, nearest first.
@@ -126,7 +130,7 @@ pub(crate) fn findings_of(state: &State, id: EvidenceId) -> impl Iterator<Item =
 /// and the entries about the impact cite, results added to the post-mortem, then the earliest
 /// cited results, because an investigation starts from its symptom.
 pub fn symptom_results(state: &State) -> Vec<EvidenceId> {
-    let mut found = Vec::from_iter(state.watch.as_ref().map(|watch| watch.evidence));
+    let mut found: Vec<_> = state.watch.as_ref().map(|watch| watch.evidence).into_iter().collect();
     found.extend(
         state.impact.last().into_iter().flat_map(|text| evidence_behind(state, &text.cites)),
     );

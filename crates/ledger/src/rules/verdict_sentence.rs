@@ -99,8 +99,8 @@ impl VerdictSentence {
             format!("{subject} for {} {change}", write_series(series))
         });
         let events = self.stop.iter().chain(&self.rules).chain(&self.relapse);
-        let clauses =
-            Vec::from_iter(movement.into_iter().chain(events.map(|event| write_words(event))));
+        let clauses: Vec<_> =
+            movement.into_iter().chain(events.map(|event| write_words(event))).collect();
         match clauses.split_last() {
             Some((last, others)) if !others.is_empty() => {
                 format!("{}, and {last}", others.join(", "))
@@ -164,7 +164,10 @@ fn describe_rules(state: &State, assessment: &Assessment) -> Vec<String> {
         (Judgement::NoEffect | Judgement::Worse, None) => {
             let query = state.find_alert_rule(findings.rule).and_then(|rule| rule.query);
             let can_lag = query.is_some_and(|query| query.symptom == Symptom::Percentile);
-            Vec::from_iter(can_lag.then(|| "this percentile can lag by minutes".to_owned()))
+            can_lag
+                .then(|| "this percentile can lag by minutes".to_owned())
+                .into_iter()
+                .collect::<Vec<_>>()
         }
         _ => findings.details.clone(),
     }

@@ -192,7 +192,7 @@ fn search(source: &str) -> Search {
     }
     // The replacement has the same length, and leaves only the guards that shift the offsets.
     let prepared = Prepared::new(&source.replace(GUARD, "\u{fffd}"));
-    let guards = Vec::from_iter(prepared.source.match_indices(GUARD).map(|(offset, _)| offset));
+    let guards: Vec<_> = prepared.source.match_indices(GUARD).map(|(offset, _)| offset).collect();
     let locate =
         |offset: usize| offset - GUARD.len_utf8() * guards.partition_point(|at| *at < offset);
     let mut depth = 0_usize;
@@ -298,6 +298,6 @@ mod tests {
     fn a_figure_is_found_after_html_but_not_in_code() {
         let source = "<div>\n`![a](E-1)` \u{ffff} ![b < c](E-2:4-9)\n\n```\n![d](E-3)\n```";
         let found = find_figures(source).into_iter().map(|found| source.get(found.range));
-        assert_eq!(Vec::from_iter(found), [Some("![b < c](E-2:4-9)")]);
+        assert_eq!(found.collect::<Vec<_>>(), [Some("![b < c](E-2:4-9)")]);
     }
 }

@@ -33,7 +33,8 @@ impl OtherFinding {
 
 /// For example, `Cause in “Lock convoy”`, `Rules out “Slow disk”` and `Supports “GC” (ruled out)`.
 pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
-    let mut uses = Vec::from_iter(state.describes_impact(id).then(|| "Impact".to_owned()));
+    let mut uses: Vec<_> =
+        state.describes_impact(id).then(|| "Impact".to_owned()).into_iter().collect();
     let mut supported = BTreeSet::new();
     let own_title = quote_title(state, id);
     for hypothesis in state.list_hypotheses() {

@@ -120,9 +120,10 @@ pub struct HypothesisBoard {
 /// follow the best explanation, and superseded hypotheses join the eliminated ones.
 pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
     let (best, rank) = match rules::root_causes(state) {
-        causes if causes.is_empty() => {
-            (Vec::from_iter(rules::leading_hypothesis(state)), HypothesisStatus::Leading)
-        }
+        causes if causes.is_empty() => (
+            rules::leading_hypothesis(state).into_iter().collect::<Vec<_>>(),
+            HypothesisStatus::Leading,
+        ),
         causes => (causes, HypothesisStatus::RootCause),
     };
     let summarize = |hypothesis: &Hypothesis| HypothesisSummary {

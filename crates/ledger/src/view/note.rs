@@ -115,7 +115,7 @@ pub fn list_latest_entries(
 ) -> Vec<NoteEntry> {
     let context = ViewContext::new(state, names, viewer);
     let passes = build_note(&context, limit).passes.into_iter();
-    let mut entries = Vec::from_iter(passes.flat_map(|pass| pass.entries.into_iter().rev()));
+    let mut entries: Vec<_> = passes.flat_map(|pass| pass.entries.into_iter().rev()).collect();
     let retracted =
         state.retractions.values().rev().find_map(|retraction| match retraction.claim {
             AnyId::FindingId(id) => state.findings.get(&id),

@@ -70,7 +70,7 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
     let mut choices = Vec::new();
     for steps in group_close_actions(&done) {
         let Some(first) = steps.first() else { continue };
-        let mut group = Vec::from_iter(steps.iter().filter_map(|step| describe(step, first.id)));
+        let mut group: Vec<_> = steps.iter().filter_map(|step| describe(step, first.id)).collect();
         // A step that nothing speaks against may have been needed for the one that gets the credit.
         let has_fix = !is_answered && group.iter().any(|choice| choice.is_selected);
         for (choice, step) in group.iter_mut().zip(steps.iter()).filter(|_| has_fix) {
@@ -88,8 +88,8 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
 pub fn list_period_choices(state: &State) -> Vec<PeriodChoice> {
     let (chosen, trigger) = (state.list_chosen_periods(), find_key_times(state).trigger);
     let earliest = trigger.unwrap_or_else(|| incident_start(state).plus_secs(-MAX_EARLIER_SECS));
-    let mut choices =
-        Vec::from_iter(chosen.iter().map(|&period| PeriodChoice { period, is_selected: true }));
+    let mut choices: Vec<_> =
+        chosen.iter().map(|&period| PeriodChoice { period, is_selected: true }).collect();
     for period in list_ended_episodes(state).unwrap_or_default() {
         if chosen.iter().all(|other| other.end <= period.start || period.end <= other.start) {
             let is_selected = chosen.is_empty() && earliest < period.end;

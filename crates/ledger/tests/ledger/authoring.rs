@@ -43,5 +43,5 @@ fn suggested_sections_keep_their_order_however_they_are_accepted() {
     let numbers = NumberPoints::default();
     let report = build_report(&fixture.state, &names(), Profile::Internal, &[], &numbers).unwrap();
     let printed = report.sections.iter().map(|section| section.heading.as_str());
-    assert_eq!(Vec::from_iter(printed.filter(|heading| HEADINGS.contains(heading))), HEADINGS);
+    assert_eq!(printed.filter(|heading| HEADINGS.contains(heading)).collect::<Vec<_>>(), HEADINGS);
 }

@@ -210,7 +210,7 @@ fn the_change_that_concerns_the_explanation_is_shown_once_among_later_ones() {
     let mut fixture = investigated();
     add_changes(&mut fixture, &[(-900, "indexer 4.2 deployed"), (-900, "Rollout of indexer 4.2")]);
     let later = ["cron", "wiki", "proxy", "cache", "queue", "docs", "the mailer"];
-    add_changes(&mut fixture, &Vec::from_iter((-7..0).zip(later)));
+    add_changes(&mut fixture, &(-7..0).zip(later).collect::<Vec<_>>());
     let labels: Vec<_> = timeline_strip(&fixture.state).into_iter().map(|one| one.label).collect();
     assert_eq!(labels.iter().filter(|label| label.contains("indexer")).count(), 1, "{labels:?}");
     let view = steps_view(&fixture.state, H1).unwrap();
@@ -223,7 +223,7 @@ fn the_role_of_a_step_does_not_relate_a_change_to_the_explanation() {
     write(&mut fixture, &two_steps()).unwrap();
     add_changes(&mut fixture, &[(-900, "Impact dashboard restyled")]);
     let later = ["cron", "wiki", "proxy", "cache", "queue", "docs", "mail", "chat", "maps", "ads"];
-    add_changes(&mut fixture, &Vec::from_iter((-10..0).zip(later)));
+    add_changes(&mut fixture, &(-10..0).zip(later).collect::<Vec<_>>());
     let labels: Vec<_> = timeline_strip(&fixture.state).into_iter().map(|one| one.label).collect();
     assert!(labels.iter().any(|label| label == "ads"), "{labels:?}");
     assert!(!labels.iter().any(|label| label.contains("dashboard")), "{labels:?}");

@@ -21,8 +21,8 @@ impl InputTable {
     /// `None` if it has no times.
     pub fn to_signals(&self, episodes: &[Window]) -> Option<Signals> {
         let written = self.find_time()?.values();
-        let times =
-            BTreeMap::from_iter(written.filter_map(|(row, text)| Some((row, times::parse(text)?))));
+        let times: BTreeMap<_, _> =
+            written.filter_map(|(row, text)| Some((row, times::parse(text)?))).collect();
         let mut signals = match self.measure.and_then(|index| self.columns.get(index)) {
             Some(measure) => self.read_measures(&times, measure),
             None => self.count_rows(&times, episodes)?,
@@ -55,13 +55,17 @@ impl InputTable {
         });
         let mut named = SignalsByName::new();
         for measure in &measures {
-            let mut cursors = Vec::from_iter(labels.iter().map(|label| label.values().peekable()));
+            let mut cursors: Vec<_> =
+                labels.iter().map(|label| label.values().peekable()).collect();
             for (row, text) in measure.values() {
                 let Some((&at, value)) = times.get(&row).zip(text.parse().ok()) else { continue };
-                let keys = Vec::from_iter(cursors.iter_mut().filter_map(|cursor| {
-                    while cursor.next_if(|(own, _)| *own < row).is_some() {}
-                    cursor.next_if(|(own, _)| *own == row).map(|(_, key)| key)
-                }));
+                let keys: Vec<_> = cursors
+                    .iter_mut()
+                    .filter_map(|cursor| {
+                        while cursor.next_if(|(own, _)| *own < row).is_some() {}
+                        cursor.next_if(|(own, _)| *own == row).map(|(_, key)| key)
+                    })
+                    .collect();
                 let name = Signals::name_measure(&keys, &measure.name, measures.len());
                 named.entry(name).or_default().push(Sample { at, value });
                 // The comparison refuses this many, so the rest need not take memory.

@@ -126,7 +126,7 @@ pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
                 .push((Place::Thing(id), Claim { text: hypothesis.text.clone(), cites: vec![id] }));
         }
         for step in state.steps(hypothesis.id) {
-            let cites = Vec::from_iter(step.finding.map(AnyId::from));
+            let cites: Vec<_> = step.finding.map(AnyId::from).into_iter().collect();
             claims.push((Place::Thing(hypothesis.id.into()), Claim { text: step.text, cites }));
         }
     }

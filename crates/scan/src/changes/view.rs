@@ -109,7 +109,7 @@ pub(super) async fn build(
             let is_dismissed = |key: &str| state.is_lead_dismissed(key);
             relate::finish_list(&mut services, &patterns, windows.incident, &is_dismissed);
             let sentences = services.order.list_answers().flat_map(|answer| &answer.sentences);
-            let quoted = BTreeSet::from_iter(sentences.map(|sentence| &sentence.key));
+            let quoted: BTreeSet<_> = sentences.map(|sentence| &sentence.key).collect();
             view.patterns.extend(quoted.into_iter().filter_map(|key| messages.find_unlisted(key)));
             for answer in &mut services.order.changed {
                 let quoted = answer.change.as_ref().filter(|change| change.is_quoted());

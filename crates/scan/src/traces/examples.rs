@@ -76,7 +76,7 @@ pub(super) fn describe_differences(calls: &Calls<'_>, is_lead: bool) -> Vec<Stri
     let (bad, mut good): (Vec<&Call<'_>>, Vec<&Call<'_>>) =
         calls.window.iter().filter(is_comparable).partition(is_bad);
     good.retain(|call| call.total_ms().is_some());
-    let mut texts = Vec::from_iter(describe_difference(&bad, &good, "others", calls));
+    let mut texts: Vec<_> = describe_difference(&bad, &good, "others", calls).into_iter().collect();
     if is_lead {
         texts.extend(describe_difference(&bad, &baseline, "in the baseline", calls));
     }

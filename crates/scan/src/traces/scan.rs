@@ -160,7 +160,7 @@ impl Outcome {
             row.callers.iter().any(|caller| is_inside(&caller.service))
                 || is_inside(&row.service) && (!is_peer || row.callers.is_empty())
         };
-        let rows = Vec::from_iter(comparison.ranking.rows.iter().filter(concerns_scope));
+        let rows: Vec<_> = comparison.ranking.rows.iter().filter(concerns_scope).collect();
         let has_enough_data = comparison.ranking.has_enough_data;
         let mut outcome = match &dataset.traces.report.stopped {
             Some(why) => Self::stopped(why),

@@ -161,7 +161,7 @@ fn find_boundary(traces: &Traces, is_inside: &dyn Fn(&Span<'_>) -> bool) -> Boun
     // The rows of a comparison may lack the namespace that a mesh appends to a name.
     let list_forms = |names: BTreeSet<&str>| {
         let short = names.iter().filter_map(|name| name.split('.').next());
-        BTreeSet::from_iter(names.iter().copied().chain(short).map(normalize_service))
+        names.iter().copied().chain(short).map(normalize_service).collect::<BTreeSet<_>>()
     };
     let outsiders = &list_forms(outside) - &list_forms(inside);
     Boundary { outsiders, calls, is_unknown: false }

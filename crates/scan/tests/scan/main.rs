@@ -1,5 +1,5 @@
 //! Tests of "What changed". Those that start a real Prometheus are ignored by default.
-#![expect(clippy::expect_used, clippy::indexing_slicing, reason = "helpers fail by panicking")]
+#![expect(clippy::expect_used, reason = "helpers fail by panicking")]
 
 mod changes;
 mod onset;

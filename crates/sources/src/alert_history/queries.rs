@@ -38,10 +38,10 @@ impl<'a> Session<'a> {
         &mut self,
         at: Micros,
     ) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
-        let mut kept = BTreeSet::from_iter(LabelRole::Service.names().iter().copied());
+        let mut kept: BTreeSet<_> = LabelRole::Service.names().iter().copied().collect();
         kept.extend(LabelRole::AlertPlace.names().iter().chain(LabelRole::Namespace.names()));
         kept.extend(self.source.options.roles.places.iter().map(String::as_str));
-        let kept = Vec::from_iter(kept).join(", ");
+        let kept = kept.into_iter().collect::<Vec<_>>().join(", ");
         let text = format!("count by ({kept}) (up or on (job, instance) target_info)");
         let all = self.query_at(text, at).await?;
         let read = |series: &Series| {

@@ -139,7 +139,7 @@ impl Connector for SearchConnector {
 
     fn rewrite_for_stress(&self, source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
         let count = stressed::rewrite(query, &source.time_field);
-        Vec::from_iter(count.into_iter().chain(stressed::offer_few_lines(query)))
+        count.into_iter().chain(stressed::offer_few_lines(query)).collect()
     }
 
     fn find_stressed_window_secs(&self, query: &QuerySpec) -> Option<u32> {

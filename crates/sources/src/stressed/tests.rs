@@ -224,7 +224,7 @@ proptest! {
         let (source, query) = (configure(&ask, &policy), over(secs, ask));
         // An instant query has no window to narrow.
         let has_window = !matches!(query.ask, QuerySpec::PromqlInstant { .. });
-        let failed = Vec::from_iter((has_failed && has_window).then(|| query.clone()));
+        let failed: Vec<_> = (has_failed && has_window).then(|| query.clone()).into_iter().collect();
         if let Err(rejection) = check(&source, &query, &failed) {
             prop_assert!(!rejection.offers.is_empty(), "{:?}", rejection);
             for offer in rejection.offers {

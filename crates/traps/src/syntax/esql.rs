@@ -71,7 +71,7 @@ fn write_field(tree: &mut Tree, command: usize, name: &str, rest: &mut &[Part<'_
 fn find_comparison<'a>(parts: &[Part<'a>]) -> Option<(String, &'a str, usize)> {
     let at = parts.iter().take(MAX_COMPARISON_PARTS).position(|it| it.0 == TokenKind::Quoted)?;
     let words = parts.iter().take(at).filter(|it| it.0 != TokenKind::Space).map(|it| it.1);
-    let operator = Vec::from_iter(words).join(" ").to_uppercase();
+    let operator = words.collect::<Vec<_>>().join(" ").to_uppercase();
     // An empty string has no value, and one in triple quotes cannot be rewritten in single ones.
     let string = Some(parts.get(at)?.1).filter(|string| !string.starts_with("\"\""))?;
     let value = string.get(1..string.len() - 1)?;

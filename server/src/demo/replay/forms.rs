@@ -66,8 +66,8 @@ impl Replayer<'_> {
             control_of: None,
             expects: None,
         };
-        let mut events =
-            Vec::from_iter(sent.link.map(|link| Event::QueryLinked { evidence, link }));
+        let mut events: Vec<_> =
+            sent.link.map(|link| Event::QueryLinked { evidence, link }).into_iter().collect();
         events.extend(self.decide_entry(entry, &command, at)?);
         events.extend(sent.attributes.iter().map(|(attribute, value)| Event::AttributeSet {
             item: Some(evidence.into()),

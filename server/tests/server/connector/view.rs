@@ -64,7 +64,7 @@ impl ResultView for Teams {
             for note in std::str::from_utf8(body.bytes).ok()?.lines() {
                 *sizes.entry(note.split_once(':')?.0.to_owned()).or_default() += note.len() as u64;
             }
-            let mut teams = Vec::from_iter(sizes);
+            let mut teams: Vec<_> = sizes.into_iter().collect();
             if IS_UPGRADED.load(Ordering::SeqCst) {
                 teams.reverse();
             }

@@ -40,7 +40,7 @@ impl Gauge {
 
     /// The rule's alert, as Alertmanager sends it.
     pub fn describe_alert(fired: Micros) -> Value {
-        let rule = String::from_iter(form_urlencoded::byte_serialize(RULE.as_bytes()));
+        let rule: String = form_urlencoded::byte_serialize(RULE.as_bytes()).collect();
         json!({
             "status": "firing",
             "labels": { "alertname": RULE_NAME, "job": "orders" },
@@ -63,13 +63,13 @@ impl Gauge {
             "/api/v1/query" => {
                 let found = self.evaluate(&form["query"], &[read_secs("time")]);
                 let to_sample = |series: &Value| json!({ "metric": series["metric"], "value": series["values"][0] });
-                let result = Vec::from_iter(found.iter().map(to_sample));
+                let result: Vec<_> = found.iter().map(to_sample).collect();
                 json!({ "resultType": "vector", "result": result })
             }
             "/api/v1/query_range" => {
                 let steps =
                     (read_secs("start")..=read_secs("end")).step_by(form["step"].parse().unwrap());
-                let result = self.evaluate(&form["query"], &Vec::from_iter(steps));
+                let result = self.evaluate(&form["query"], &steps.collect::<Vec<_>>());
                 json!({ "resultType": "matrix", "result": result })
             }
             _ => json!([]),
@@ -93,7 +93,7 @@ impl Gauge {
                 labels["alertstate"] = json!("firing");
             }
             let to_point = |secs: &i64| Some(json!([secs, self.sample(part, *secs)?.to_string()]));
-            let values = Vec::from_iter(steps.iter().filter_map(to_point));
+            let values: Vec<_> = steps.iter().filter_map(to_point).collect();
             (!values.is_empty()).then(|| json!({ "metric": labels, "values": values }))
         };
         query.split("\nor ").filter_map(evaluate_term).collect()

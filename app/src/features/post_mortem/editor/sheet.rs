@@ -54,7 +54,7 @@ pub(crate) fn render_draft(
 fn list_sections(editor: Editor) -> Vec<SectionKey> {
     let screen = editor.screen.read();
     let sections = screen.sections.iter().filter(|section| !section.is_appendix);
-    let mut keys = Vec::from_iter(sections.map(|section| section.key.clone()));
+    let mut keys: Vec<_> = sections.map(|section| section.key.clone()).collect();
     for key in editor.open_forms.read().iter().filter_map(SheetForm::find_section) {
         if !keys.contains(key) {
             keys.push(key.clone());

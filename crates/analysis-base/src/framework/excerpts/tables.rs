@@ -180,7 +180,7 @@ fn show_nanoseconds_as_milliseconds(formatted: &mut TableProof, table: &Table) {
         if !has_unit || column.role != ColumnRole::Value {
             continue;
         }
-        *name = Vec::from_iter(name.split(' ').filter(|word| *word != "ns")).join(" ");
+        *name = name.split(' ').filter(|word| *word != "ns").collect::<Vec<_>>().join(" ");
         for (row, cells) in formatted.rows.iter_mut().zip(&table.rows) {
             if let Some(text) = row.cells.get_mut(position)
                 && let Some(Cell::Number(nanos)) = cells.get(position)

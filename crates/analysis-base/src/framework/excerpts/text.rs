@@ -286,7 +286,7 @@ pub fn excerpt_list<'a>(
     selection: &Selection,
 ) -> Option<Excerpt> {
     let to_row = |(index, text): (u32, &str)| Row { number: None, ..Row::new(index, text) };
-    excerpt_items(&Vec::from_iter((1..).zip(items).map(to_row)), selection, "line")
+    excerpt_items(&(1..).zip(items).map(to_row).collect::<Vec<_>>(), selection, "line")
 }
 
 /// Makes an excerpt of the rows that a view quotes. A row with index 0 is shown without a number.

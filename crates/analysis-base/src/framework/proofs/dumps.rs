@@ -71,7 +71,7 @@ fn quote_stacks(file: &CitedFile) -> Vec<Proof> {
     let introduce = |stack: Option<MarkedStack>, words: &str| {
         stack.map(|stack| MarkedStack { caption: format!("{words} {}", stack.caption), ..stack })
     };
-    let mut stacks = Vec::from_iter(introduce(details.waiters, "Stack of"));
+    let mut stacks: Vec<_> = introduce(details.waiters, "Stack of").into_iter().collect();
     stacks.extend(introduce(details.holder, "Stack of the lock's holder,"));
     if stacks.is_empty() {
         stacks.extend(details.stacks.into_iter().take(1).map(|stack| MarkedStack {

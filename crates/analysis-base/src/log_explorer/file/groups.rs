@@ -154,7 +154,7 @@ impl Groups {
 
     /// The most frequent first.
     fn rank(&self) -> Vec<(&Vec<String>, &Group)> {
-        let mut ranked = Vec::from_iter(&self.groups);
+        let mut ranked: Vec<_> = self.groups.iter().collect();
         ranked.sort_by_cached_key(|(_, group)| Reverse(group.sum()));
         ranked
     }

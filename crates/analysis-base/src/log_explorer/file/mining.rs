@@ -129,7 +129,7 @@ impl Collector for Mining {
     fn finish(self: Box<Self>, _: &mut Vec<String>) -> Result<Content, String> {
         let Self { miner, window, baseline, current_lines, baseline_lines, examples } = *self;
         let mined = miner.finish();
-        let mut examples = Vec::from_iter(examples);
+        let mut examples: Vec<_> = examples.into_iter().collect();
         examples.sort_by_key(|(slot, _)| *slot);
         let members = examples.iter().flat_map(|(slot, lines)| {
             let id = mined.find_id(*slot);

@@ -31,9 +31,9 @@ pub(super) fn write_search(schema: &Schema, includes_deploys: bool) -> Option<St
         .filter(|_| includes_deploys)
         .chain(&EXIT_PHRASES)
         .chain(&kafka::PHRASES);
-    let any = Vec::from_iter(phrases.map(|phrase| format!("\"{phrase}\""))).join(" or ");
+    let any = phrases.map(|phrase| format!("\"{phrase}\"")).collect::<Vec<_>>().join(" or ");
     let split = of_type(FieldType::Text).chain(of_type(FieldType::Mixed)).take(MAX_FIELDS);
-    let conditions = Vec::from_iter(split.map(|field| format!("{field}:({any})")));
+    let conditions: Vec<_> = split.map(|field| format!("{field}:({any})")).collect();
     if !conditions.is_empty() {
         return Some(conditions.join(" or "));
     }

@@ -84,7 +84,7 @@ fn group<'a, K: Ord>(
     for line in lines {
         groups.entry(key(line)).or_default().push(line);
     }
-    let mut groups = Vec::from_iter(groups.into_values());
+    let mut groups: Vec<_> = groups.into_values().collect();
     let weigh = |group: &[&Occurrence]| add_weights(group.iter().copied());
     groups.sort_by(|left, right| weigh(right).total_cmp(&weigh(left)));
     groups

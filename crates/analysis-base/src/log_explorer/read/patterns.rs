@@ -198,8 +198,8 @@ impl Reader<'_> {
 
     /// Tells each row that the baseline lacks how far back it was sought, and when it was last logged.
     async fn add_history(&mut self, view: &mut PatternsView) {
-        let mut rows =
-            Vec::from_iter(view.patterns.iter_mut().filter(|row| row.is_absent_from_baseline()));
+        let mut rows: Vec<_> =
+            view.patterns.iter_mut().filter(|row| row.is_absent_from_baseline()).collect();
         for (id, run) in list_parts(self.store.state(), self.id, Part::History) {
             let tallies = self.load_tallies(id, read_history).await.unwrap_or_default();
             for row in &mut rows {

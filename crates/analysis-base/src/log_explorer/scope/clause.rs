@@ -44,7 +44,7 @@ impl Clause {
     pub const NOTHING: Self = Self::Any(Vec::new());
 
     pub fn all(parts: impl IntoIterator<Item = Self>) -> Self {
-        let parts = Vec::from_iter(parts.into_iter().filter(|part| !part.is_everything()));
+        let parts: Vec<_> = parts.into_iter().filter(|part| !part.is_everything()).collect();
         if parts.iter().any(Self::is_nothing) {
             return Self::NOTHING;
         }
@@ -52,7 +52,7 @@ impl Clause {
     }
 
     pub fn any(parts: impl IntoIterator<Item = Self>) -> Self {
-        let parts = Vec::from_iter(parts.into_iter().filter(|part| !part.is_nothing()));
+        let parts: Vec<_> = parts.into_iter().filter(|part| !part.is_nothing()).collect();
         if parts.iter().any(Self::is_everything) {
             return Self::default();
         }
@@ -146,7 +146,7 @@ fn write_field(field: &str) -> String {
 fn join_quoted(values: &BTreeSet<String>, operator: &str) -> String {
     let quote =
         |value: &String| Filter::new(Filter::ANY_FIELD, Condition::Contains, value).to_kql();
-    Vec::from_iter(values.iter().map(quote)).join(operator)
+    values.iter().map(quote).collect::<Vec<_>>().join(operator)
 }
 
 #[cfg(test)]

@@ -84,7 +84,7 @@ impl Field {
     /// The other names are kept too, because their owners may log at another time.
     pub fn match_names(&self, names: &BTreeSet<String>, normalize: fn(&str) -> String) -> Clause {
         let seen = self.values.iter().filter(|value| names.contains(&normalize(value)));
-        let seen = BTreeSet::from_iter(seen.cloned());
+        let seen: BTreeSet<_> = seen.cloned().collect();
         if seen.is_empty() && self.is_complete {
             return Clause::NOTHING;
         }
@@ -109,22 +109,23 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
     };
     let guess = |label: &str, endings: &[&str]| {
         let is_likely = |name: &&str| is_named_after(name, label) || has_ending(name, endings);
-        Vec::from_iter(schema.list_names().filter(is_likely))
+        schema.list_names().filter(is_likely).collect::<Vec<_>>()
     };
     let is_place = |name: &&str| Expectation::find(scope, name).is_some();
-    let mut places = Vec::from_iter(schema.list_names().filter(is_place));
+    let mut places: Vec<_> = schema.list_names().filter(is_place).collect();
     // The survey leaves out the last ones if its request becomes too long.
     places.sort_by_key(|name| Expectation::find(scope, name).is_some_and(|one| one.is_guess));
     add(Role::Place, places);
     let objects = list_object_fields(schema);
     if scope.is_narrow() || scope.contents.iter().any(|contents| !contents.other_stages.is_empty())
     {
-        let mut namespaces = Vec::from_iter(schema.list_names().filter(|name| is_namespace(name)));
+        let mut namespaces: Vec<_> =
+            schema.list_names().filter(|name| is_namespace(name)).collect();
         if namespaces.is_empty() {
             namespaces.extend(guess(scope.namespace_label(), &PLAIN_NAMESPACE_ENDINGS));
         }
-        let of_objects =
-            Vec::from_iter(objects.iter().filter_map(|object| object.namespace.as_deref()));
+        let of_objects: Vec<_> =
+            objects.iter().filter_map(|object| object.namespace.as_deref()).collect();
         namespaces.retain(|name| !of_objects.contains(name) && *name != DATA_STREAM_FIELD);
         add(Role::Namespace, namespaces);
         add(Role::ObjectNamespace, of_objects);

@@ -43,7 +43,7 @@ impl<'a> Selector<'a> {
             *hosts = hosts.iter().map(|host| normalize_host(host)).collect();
         }
         let namespaces = scope.members.iter().filter_map(|member| member.namespace.clone());
-        let namespaces = BTreeSet::from_iter(namespaces);
+        let namespaces: BTreeSet<_> = namespaces.collect();
         // A person may have added a namespace of another stage.
         contents.other_stages.retain(|namespace| !namespaces.contains(namespace));
         Self { scope, fields, contents, namespaces }
@@ -111,7 +111,7 @@ impl<'a> Selector<'a> {
         }
         self.list(Role::Place).find_map(|field| {
             let values = if field.inside.is_empty() { &field.values } else { &field.inside };
-            let stages = BTreeSet::from_iter(values.iter().filter_map(|value| find_stage(value)));
+            let stages: BTreeSet<_> = values.iter().filter_map(|value| find_stage(value)).collect();
             (stages.len() > 1).then(|| {
                 format!("it names no environment, and the field {} has several", field.name)
             })
@@ -156,7 +156,7 @@ impl<'a> Selector<'a> {
         let Contents { other_stages, other_hosts, clients, .. } = &self.contents;
         let places = (self.list(Role::Place))
             .filter(|field| !ignored.iter().any(|label| is_named_after(&field.name, label)));
-        let mut conditions = Vec::from_iter(places.map(|field| self.match_place(field)));
+        let mut conditions: Vec<_> = places.map(|field| self.match_place(field)).collect();
         // A company has many other stages, which need no mention if whole names select the members.
         let is_by_namespace =
             !self.namespaces.is_empty() && clients.is_empty() && self.scope.log_filter.is_empty();
@@ -331,8 +331,8 @@ mod tests {
             place.has_siblings = has_siblings;
             let mut scope = Scope::default();
             scope.places.push(place);
-            let fields =
-                Vec::from_iter(field.map(|(name, values)| build_place_field(name, values)));
+            let fields: Vec<_> =
+                field.map(|(name, values)| build_place_field(name, values)).into_iter().collect();
             let selected = Selector::new(&scope, &fields).select("@timestamp");
             assert_eq!(selected.unnamed_place.is_some(), is_noted, "{value} with {field:?}");
         }

@@ -97,8 +97,8 @@ impl<'a> ScopeSurvey<'a> {
 
     /// Keeps as many fields of places as the request has room for, but at least one.
     fn fit_places(&mut self) {
-        let lengths =
-            Vec::from_iter(self.fields.iter().map(|one| self.count(one).to_string().len()));
+        let lengths: Vec<_> =
+            self.fields.iter().map(|one| self.count(one).to_string().len()).collect();
         let mut excess = self.write_body().len().saturating_sub(MAX_BODY_BYTES);
         // The fields of places come first.
         let places = self.fields.iter().filter(|field| field.role == Role::Place).count();

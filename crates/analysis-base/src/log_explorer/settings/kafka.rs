@@ -154,7 +154,7 @@ fn read_quota_record(line: &str) -> Option<Notice> {
         Some(kind) => format!("default {kind}"),
         None => part.replacen('=', " ", 1),
     };
-    let parts = Vec::from_iter(entity.split(", ").map(name_part));
+    let parts: Vec<_> = entity.split(", ").map(name_part).collect();
     Some(Notice { subject: Subject::of_quota(&parts.join(" and ")), fact })
 }
 

@@ -107,7 +107,7 @@ pub fn read_assignments(message: &str, fields: &[(String, String)]) -> Vec<Assig
 pub fn mask_message(message: &str, fields: &[(String, String)]) -> String {
     let mut text = mask(message).into_owned();
     for Assignment { name, old, new, .. } in read_assignments(message.trim_start(), fields) {
-        let mut values = Vec::from_iter(old.into_iter().chain(new));
+        let mut values: Vec<_> = old.into_iter().chain(new).collect();
         values.retain(|value| {
             secrets::mentions_secret(&name, message) && !secrets::may_show(value, &name, message)
         });

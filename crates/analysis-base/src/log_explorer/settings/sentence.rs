@@ -55,7 +55,11 @@ pub(super) fn read(tokens: &[Token], logger_noun: Option<Noun>) -> Vec<Assignmen
     }
     let assignments = sentence.read_assignments();
     if assignments.is_empty() {
-        return Vec::from_iter(sentence.read_switch().or_else(|| sentence.read_notice()));
+        return sentence
+            .read_switch()
+            .or_else(|| sentence.read_notice())
+            .into_iter()
+            .collect::<Vec<_>>();
     }
     assignments
 }

@@ -20,9 +20,15 @@ const ROUNDING_SHARE: f64 = 0.05;
 pub(super) fn propose(judge: Judge<'_>, signal: &Signal, between: &Between) -> f64 {
     let idle = is_job(judge, signal).then_some(0.0);
     let halfway = halve(find_range(signal.samples.iter().map(|sample| sample.value).chain(idle)));
-    let medians = Vec::from_iter(judge.episodes.iter().filter_map(|episode| {
-        median(&mut Vec::from_iter(signal.select(*episode).iter().map(|sample| sample.value)))
-    }));
+    let medians: Vec<_> = judge
+        .episodes
+        .iter()
+        .filter_map(|episode| {
+            median(
+                &mut signal.select(*episode).iter().map(|sample| sample.value).collect::<Vec<_>>(),
+            )
+        })
+        .collect();
     if medians.is_empty() {
         return halfway;
     }

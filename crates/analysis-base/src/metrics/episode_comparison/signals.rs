@@ -134,7 +134,7 @@ impl Signals {
         named: impl IntoIterator<Item = (&'a str, Vec<(Micros, u64)>)>,
         step_secs: u32,
     ) -> Self {
-        let named = Vec::from_iter(named);
+        let named: Vec<_> = named.into_iter().collect();
         let buckets = named.iter().flat_map(|(_, buckets)| buckets);
         let filled = buckets.filter(|(_, count)| *count > 0).map(|(start, _)| *start);
         let known = filled.clone().min()..=filled.max();
@@ -160,7 +160,7 @@ impl Signals {
         let has_counter = mark_counters(text, series).contains(&true);
         Self {
             unit: infer_share_unit(text, series).unwrap_or(unit).to_owned(),
-            warnings: Vec::from_iter(has_counter.then(|| COUNTER_WARNING.to_owned())),
+            warnings: has_counter.then(|| COUNTER_WARNING.to_owned()).into_iter().collect(),
             ..Self::new(named, step_of(query))
         }
     }
@@ -174,11 +174,14 @@ impl Signals {
             let Some(at) = row.iter().find_map(read_time) else { continue };
             let at = centre(at, bucket_secs.unwrap_or(0));
             let cells = table.columns.iter().zip(row);
-            let keys = Vec::from_iter(cells.clone().filter_map(|(column, cell)| match cell {
-                Cell::Text(text) => Some(text.as_str()),
-                Cell::Number(number) if column.role == ColumnRole::Key => Some(number.text()),
-                _ => None,
-            }));
+            let keys: Vec<_> = cells
+                .clone()
+                .filter_map(|(column, cell)| match cell {
+                    Cell::Text(text) => Some(text.as_str()),
+                    Cell::Number(number) if column.role == ColumnRole::Key => Some(number.text()),
+                    _ => None,
+                })
+                .collect();
             for (column, cell) in cells.filter(|(column, _)| column.role != ColumnRole::Key) {
                 let Cell::Number(number) = cell else { continue };
                 let name = Self::name_measure(&keys, &column.name, measures);
@@ -223,7 +226,7 @@ fn centre(start: Micros, bucket_secs: u32) -> Micros {
 fn infer_step(all: &[Signal]) -> Option<i64> {
     let pairs = all.iter().flat_map(|one| one.samples.iter().zip(one.samples.iter().skip(1)));
     let intervals = pairs.map(|(one, next)| next.at.0 - one.at.0);
-    let mut intervals = Vec::from_iter(intervals.filter(|interval| *interval > 0));
+    let mut intervals: Vec<_> = intervals.filter(|interval| *interval > 0).collect();
     let middle = intervals.len().checked_sub(1)? / 2;
     Some(*intervals.select_nth_unstable(middle).1)
 }

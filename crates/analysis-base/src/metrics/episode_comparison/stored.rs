@@ -60,10 +60,11 @@ pub fn describe_query(tally: &Tally) -> String {
         text.push_str(&format!(", counting no data as not {}", tally.criteria.name_direction()));
     }
     let typed = tally.rows.iter().filter(|row| row.is_level_set);
-    let levels = BTreeSet::from_iter(typed.map(|row| row.level.to_string()));
+    let levels: BTreeSet<_> = typed.map(|row| row.level.to_string()).collect();
     if !levels.is_empty() {
         let side = if tally.criteria.is_lowered { "below" } else { "above" };
-        let (direction, levels) = (tally.criteria.name_direction(), Vec::from_iter(levels));
+        let (direction, levels) =
+            (tally.criteria.name_direction(), levels.into_iter().collect::<Vec<_>>());
         text.push_str(&format!(", counting values {side} {} as {direction}", levels.join(" or ")));
     }
     text
@@ -184,7 +185,7 @@ impl ResultView for Tally {
             lines => lines.contains(number),
         };
         let meant = numbered().filter(is_meant).take(MAX_CITED_ROWS.max(cited.lines.len()));
-        let meant = Vec::from_iter(meant.map(|(_, number)| number));
+        let meant: Vec<_> = meant.map(|(_, number)| number).collect();
         if meant.is_empty() && !cited.lines.is_empty() {
             return None;
         }
@@ -220,7 +221,7 @@ impl ResultView for Tally {
         let omitted = self.episodes.len().saturating_sub(MAX_LISTED_EPISODES);
         let rest = (omitted > 0).then(|| format!("and {omitted} more"));
         Some(json!({
-            "episodes": Vec::from_iter(listed.map(describe_episode).chain(rest)),
+            "episodes": listed.map(describe_episode).chain(rest).collect::<Vec<_>>(),
             "marks": format!("One for each episode: {known}, ? Unknown"),
         }))
     }

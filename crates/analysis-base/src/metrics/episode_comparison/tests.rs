@@ -16,7 +16,7 @@ fn to_time(minute: i64) -> Micros {
 fn sample_gauge(step_minutes: usize, has_data: impl Fn(i64) -> bool) -> Signals {
     let minutes = (-MARGIN_MINUTES..=MARGIN_MINUTES).step_by(step_minutes);
     let kept = minutes.filter(|minute| has_data(*minute));
-    let samples = Vec::from_iter(kept.map(|minute| Sample { at: to_time(minute), value: 0.0 }));
+    let samples: Vec<_> = kept.map(|minute| Sample { at: to_time(minute), value: 0.0 }).collect();
     Signals::new([("load".to_owned(), samples)], None)
 }
 
@@ -75,7 +75,7 @@ fn points_between_which_a_task_of_four_minutes_fits_do_not_decide_forty_minutes(
 
 #[test]
 fn counts_leave_nothing_unseen_between_their_points() {
-    let buckets = Vec::from_iter((-6..12).map(|bucket| (to_time(10 * bucket), 1)));
+    let buckets: Vec<_> = (-6..12).map(|bucket| (to_time(10 * bucket), 1)).collect();
     let stored = compare_with_episode(Signals::of_counts([("lines", buckets)], 600), 40);
     assert_eq!(stored.tally.rows[0].marks, [Mark::Within]);
     assert!(stored.reading.remarks.is_empty());
@@ -87,7 +87,7 @@ fn list_crossings(minutes: &str) -> Vec<(i64, Option<i64>)> {
     let known = (0..).zip(minutes.chars()).filter(|(_, state)| *state != ' ');
     let samples =
         known.map(|(minute, state)| Sample { at: to_time(minute), value: f64::from(state == '#') });
-    let signals = Signals::new([("load".to_owned(), Vec::from_iter(samples))], Some(60));
+    let signals = Signals::new([("load".to_owned(), samples.collect::<Vec<_>>())], Some(60));
     let choice = LevelChoice::new("E-1".parse().unwrap(), "Load", Side::Above, "0.5");
     let to_minute = |at: Micros| (at.secs() - to_time(0).secs()) / 60;
     let episodes = find_crossings(&signals, &choice, None).unwrap().episodes;

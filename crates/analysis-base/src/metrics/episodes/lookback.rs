@@ -104,7 +104,7 @@ impl LookbackPlan {
     ) -> Option<Micros> {
         let sign = if self.rule.recovery? == Direction::Down { 1.0 } else { -1.0 };
         let orient = |sample: &Sample| Sample { value: sign * sample.value, ..*sample };
-        let rising = Vec::from_iter(samples.iter().map(orient));
+        let rising: Vec<_> = samples.iter().map(orient).collect();
         let adds_to_episodes = |start: &Micros| {
             let soon = start.plus_secs(MIN_DRIFT_SECS);
             soon <= onset

@@ -105,7 +105,7 @@ impl Term {
 }
 
 fn write_union(terms: &[Term]) -> String {
-    Vec::from_iter(terms.iter().map(Term::write)).join("\nor ")
+    terms.iter().map(Term::write).collect::<Vec<_>>().join("\nor ")
 }
 
 /// What a source allows of one query.
@@ -411,6 +411,6 @@ mod tests {
         let labels = vec![(PART_LABEL.to_owned(), "2 down,11 down".to_owned())];
         let series = Series::new(labels, Vec::new(), 0);
         let owners = (0..20).filter(|position| Part::Down.is_of(*position, &series));
-        assert_eq!(Vec::from_iter(owners), [2, 11]);
+        assert_eq!(owners.collect::<Vec<_>>(), [2, 11]);
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn find_shortest_window(condition: &Expr) -> Option<&Expr> {
         for input in &mut inputs {
             input.name = input.name.take().map(remove_recorded_range);
         }
-        Vec::from_iter(inputs.iter().map(ToString::to_string))
+        inputs.iter().map(ToString::to_string).collect::<Vec<_>>()
     };
     // In `rate(x[5m]) == 0 and rate(x[1h]) > 0`, the longer window is a guard that lapses in the fault.
     let fires_above = |test: &Expr| {

@@ -65,7 +65,7 @@ pub fn is_exporter_label(name: &str, own: &Series, all: &[&Series]) -> bool {
         let of_pod = all.iter().filter(|series| series.label(pod_label) == Some(pod));
         let values = of_pod.filter_map(|series| series.label(label));
         // One pod can have several ports.
-        BTreeSet::from_iter(values.map(remove_port)).len() > 1
+        values.map(remove_port).collect::<BTreeSet<_>>().len() > 1
     };
     let is_of_workload = |series: &&Series| {
         series.label(pod_label).map(workload_of_pod) == Some(workload_of_pod(pod))
@@ -134,7 +134,7 @@ impl WorkloadSelector {
     /// they cannot stand in for its own pod, as a newer one can.
     pub fn exclude_siblings(&self, all: &[&Series]) -> Option<Matcher> {
         let (name, own) = self.0.iter().find(|(name, _)| LabelRole::Pod.includes(name))?;
-        let pods = BTreeSet::from_iter(all.iter().filter_map(|series| series.label(name)));
+        let pods: BTreeSet<_> = all.iter().filter_map(|series| series.label(name)).collect();
         let (alerting, siblings): (Vec<&str>, Vec<&str>) =
             pods.into_iter().partition(|pod| own.contains(*pod));
         exclude_values(name, &siblings).filter(|_| !alerting.is_empty() && !self.has_host())
@@ -148,13 +148,13 @@ impl WorkloadSelector {
     pub fn count_subjects(&self, all: &[&Series]) -> usize {
         let identify = |series: &&Series| {
             let is_own = |name: &str| self.0.contains_key(name) && !LabelRole::Pod.includes(name);
-            Vec::from_iter(series.labels.iter().filter(|(name, _)| is_own(name)).cloned())
+            series.labels.iter().filter(|(name, _)| is_own(name)).cloned().collect::<Vec<_>>()
         };
         let has_pod = self.list_names().any(|name| LabelRole::Pod.includes(name));
         if has_pod && !self.has_host() {
             1
         } else {
-            BTreeSet::from_iter(all.iter().map(identify)).len()
+            all.iter().map(identify).collect::<BTreeSet<_>>().len()
         }
     }
 
@@ -195,17 +195,18 @@ pub(super) fn write_names<'a>(names: impl IntoIterator<Item = &'a str>) -> Strin
             && name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
         if is_plain { name.to_owned() } else { quote(name) }
     };
-    Vec::from_iter(BTreeSet::from_iter(names).into_iter().map(write)).join(", ")
+    names.into_iter().collect::<BTreeSet<_>>().into_iter().map(write).collect::<Vec<_>>().join(", ")
 }
 
 pub(super) fn write_selector(metric: &str, matchers: &[Matcher]) -> String {
-    format!("{metric}{{{}}}", Vec::from_iter(matchers.iter().map(Matcher::to_string)).join(","))
+    format!("{metric}{{{}}}", matchers.iter().map(Matcher::to_string).collect::<Vec<_>>().join(","))
 }
 
 /// `None` without values, or with more than a query should list.
 pub(super) fn exclude_values(name: &str, values: &[&str]) -> Option<Matcher> {
     let is_listable = (1..=MAX_VALUES).contains(&values.len());
-    let patterns = is_listable.then(|| Vec::from_iter(values.iter().map(|value| escape(value))))?;
+    let patterns =
+        is_listable.then(|| values.iter().map(|value| escape(value)).collect::<Vec<_>>())?;
     match_pattern(name, "!~", &patterns.join("|"))
 }
 
@@ -230,7 +231,7 @@ fn write_pattern(name: &str, values: &BTreeSet<String>) -> String {
         Some(workload) => escape(workload) + POD_SUFFIX,
         None => escape(value),
     };
-    Vec::from_iter(BTreeSet::from_iter(values.iter().map(write))).join("|")
+    values.iter().map(write).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>().join("|")
 }
 
 /// A dot matches itself, and is left alone so that a redaction still finds a host's name.

@@ -34,7 +34,7 @@ impl StateSurvey {
         let is_gauge = ["rate(", "increase(", "absent"].iter().all(|call| !text.contains(call));
         let mut any_state = failing.clone();
         let removed = any_state.matchers.matchers.extract_if(.., |found| !names_owner(&found.name));
-        let state_labels = Vec::from_iter(removed.map(|matcher| matcher.name));
+        let state_labels: Vec<_> = removed.map(|matcher| matcher.name).collect();
         (is_gauge && failing.name.is_some() && !state_labels.is_empty()).then_some(Self {
             failing,
             any_state,
@@ -55,7 +55,7 @@ impl StateSurvey {
     pub fn conclude(&self, earlier: &[Series]) -> Option<String> {
         earlier.iter().find(|series| Part::Held.is_of(0, series))?;
         let states = earlier.iter().filter(|series| Part::OtherState.is_of(0, series));
-        let usual = Vec::from_iter(states.map(|state| self.select(state)));
+        let usual: Vec<_> = states.map(|state| self.select(state)).collect();
         let Self { failing, any_state, .. } = self;
         let other = match usual.len() {
             0 => format!("count({any_state})"),

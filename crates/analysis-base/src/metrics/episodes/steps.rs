@@ -226,7 +226,7 @@ impl Reading {
     pub fn list_transient_inputs(&self, healthy_end: Micros) -> Vec<usize> {
         let is_up =
             |secs: &i64| self.targets.find_fresh(*secs).is_some() && !self.down.contains_key(secs);
-        let steps = Vec::from_iter(self.list_healthy_steps(healthy_end).filter(is_up));
+        let steps: Vec<_> = self.list_healthy_steps(healthy_end).filter(is_up).collect();
         let is_transient = |input: &Scrapes| {
             2 * steps.iter().filter(|secs| input.newest.contains_key(secs)).count() < steps.len()
         };
@@ -237,7 +237,7 @@ impl Reading {
     /// Whether the charted comparison often held before the fault, while a guard kept the rule clear.
     pub fn is_comparison_usual(&self, healthy_end: Micros) -> bool {
         let Some(compared) = &self.compared else { return false };
-        let mut steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        let mut steps: Vec<_> = self.list_healthy_steps(healthy_end).collect();
         // A guard can hide the first minutes of the fault.
         if let Some(last_within) = steps.iter().rposition(|secs| !compared.contains_key(secs)) {
             steps.truncate(last_within + 1);
@@ -248,19 +248,21 @@ impl Reading {
 
     /// The longest time for which the rule held before the fault without firing, if it often did.
     pub fn measure_usual_hold(&self, healthy_end: Micros) -> i64 {
-        let steps = Vec::from_iter(self.held.keys().copied());
+        let steps: Vec<_> = self.held.keys().copied().collect();
         let runs = steps.chunk_by(|one, next| next - one == self.step_secs);
-        let lengths = Vec::from_iter(runs.filter_map(|run| {
-            let (first, last) = (*run.first()?, *run.last()?);
-            let has_fired = self.firing.newest.range(first..=last).next().is_some();
-            (last < healthy_end.secs() && !has_fired).then_some(last - first + self.step_secs)
-        }));
+        let lengths: Vec<_> = runs
+            .filter_map(|run| {
+                let (first, last) = (*run.first()?, *run.last()?);
+                let has_fired = self.firing.newest.range(first..=last).next().is_some();
+                (last < healthy_end.secs() && !has_fired).then_some(last - first + self.step_secs)
+            })
+            .collect();
         lengths.iter().copied().max().filter(|_| lengths.len() >= MIN_USUAL_HOLDS).unwrap_or(0)
     }
 
     /// Whether the rule's metric mostly had a value before the fault.
     pub fn is_level_usual(&self, healthy_end: Micros) -> bool {
-        let steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        let steps: Vec<_> = self.list_healthy_steps(healthy_end).collect();
         2 * steps.iter().filter(|secs| self.presence.contains_key(secs)).count() > steps.len()
     }
 
@@ -275,7 +277,7 @@ impl Reading {
     /// The median before the fault, unless the metric was already climbing.
     pub fn find_normal(&self, healthy_end: Micros) -> Option<f64> {
         let steps = self.list_healthy_steps(healthy_end);
-        let mut levels = Vec::from_iter(steps.filter_map(|secs| self.level.get(&secs).copied()));
+        let mut levels: Vec<_> = steps.filter_map(|secs| self.level.get(&secs).copied()).collect();
         let pairs = || levels.iter().zip(levels.iter().skip(1));
         let rises = pairs().filter(|(one, next)| next > one).count();
         let falls = pairs().filter(|(one, next)| next < one).count();
@@ -300,7 +302,9 @@ impl Reading {
     pub fn find_usual_traffic(&self, onset: i64, fired: i64) -> f64 {
         let levels =
             [onset - USUAL_TRAFFIC_SECS..=onset, (onset + 1).min(fired)..=fired].map(|range| {
-                median(&mut Vec::from_iter(self.traffic.range(range).map(|(_, traffic)| *traffic)))
+                median(
+                    &mut self.traffic.range(range).map(|(_, traffic)| *traffic).collect::<Vec<_>>(),
+                )
             });
         levels.into_iter().flatten().reduce(f64::min).unwrap_or_default()
     }

@@ -195,11 +195,11 @@ impl Survey {
         let mut query = describe(&condition);
         let list_own = |position: usize| {
             let of_input = result.iter().filter(|series| Part::Input(position).is_of(0, series));
-            Vec::from_iter(of_input.filter(|series| scope.allows(&series.labels)))
+            of_input.filter(|series| scope.allows(&series.labels)).collect::<Vec<_>>()
         };
         let (inputs, errors) = (list_inputs(&condition), list_absent_when_healthy(&condition));
         let lasting = inputs.iter().enumerate().filter(|(_, input)| !errors.contains(input));
-        let lasting = Vec::from_iter(lasting.flat_map(|(position, _)| list_own(position)));
+        let lasting: Vec<_> = lasting.flat_map(|(position, _)| list_own(position)).collect();
         let mut scraped = Vec::new();
         for (position, mut input) in inputs.into_iter().enumerate() {
             let own = list_own(position);
@@ -236,7 +236,7 @@ impl Survey {
 
     /// Those targets gave the rule nothing, so they cast no doubt on its clearing.
     pub fn ignore_down_targets(query: &mut RuleQuery, down: &[Series]) {
-        let instances = Vec::from_iter(down.iter().filter_map(|series| series.label("instance")));
+        let instances: Vec<_> = down.iter().filter_map(|series| series.label("instance")).collect();
         let targets = query.targets.as_deref().and_then(|targets| parse(targets).ok());
         if let Some((mut targets, matcher)) = targets.zip(exclude_values("instance", &instances)) {
             narrow(&mut targets, &matcher);
@@ -253,7 +253,8 @@ impl Survey {
         let is_shared = |(name, value): &&(String, String)| {
             self.labels.get(name).is_some_and(|known| known.is_empty() || known.contains(value))
         };
-        let measured = Vec::from_iter(result.iter().filter(|series| Part::Level.is_of(0, series)));
+        let measured: Vec<_> =
+            result.iter().filter(|series| Part::Level.is_of(0, series)).collect();
         let closest = measured.iter().max_by_key(|series| {
             (series.labels.iter().filter(is_shared).count(), Reverse(series.labels.len()))
         })?;

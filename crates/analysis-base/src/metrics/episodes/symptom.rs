@@ -26,7 +26,7 @@ pub(super) fn write_query(condition: &Expr, names: &str) -> Option<String> {
         let holds = format!("max by ({names}) (count_over_time(({test}){EARLIER_RANGE}))");
         tag(0, Part::Input(position), &holds)
     };
-    Some(Vec::from_iter(tests.iter().enumerate().map(write)).join("\nor "))
+    Some(tests.iter().enumerate().map(write).collect::<Vec<_>>().join("\nor "))
 }
 
 /// `result` answers [`write_query`].

@@ -186,7 +186,7 @@ impl MetricHistory {
         let level = if self.form.is_filled || self.form.is_per_request {
             measure_level(since)?
         } else {
-            median(&mut Vec::from_iter(since.iter().map(|sample| sample.value)))?
+            median(&mut since.iter().map(|sample| sample.value).collect::<Vec<_>>())?
         };
         (self.start <= start.secs()).then(|| self.restore(level))
     }

@@ -125,7 +125,7 @@ pub(crate) fn list_error_inputs(metric: &Expr) -> Vec<VectorSelector> {
     let Some(traffic) = traffic.and_then(|found| parse(&found.text).ok()) else {
         return Vec::new();
     };
-    let list = |expr: &Expr| Vec::from_iter(selectors(expr).iter().map(choose_live_sibling));
+    let list = |expr: &Expr| selectors(expr).iter().map(choose_live_sibling).collect::<Vec<_>>();
     let counted = list(&traffic);
     list(metric).into_iter().filter(|input| !counted.contains(input)).collect()
 }

@@ -30,7 +30,7 @@ pub(super) fn list_levels(samples: &[Sample], length_secs: i64) -> Vec<f64> {
     let ends = samples.iter().map(|sample| sample.secs).filter(|end| *end >= first + length_secs);
     let levels = ends.filter_map(|end| measure_level(select(samples, end - length_secs, end)));
     let levels: Vec<f64> = levels.collect();
-    if levels.is_empty() { Vec::from_iter(measure_level(samples)) } else { levels }
+    if levels.is_empty() { measure_level(samples).into_iter().collect::<Vec<_>>() } else { levels }
 }
 
 /// The standard deviation of a sample around the line through its neighbours, which a slope does not
@@ -68,12 +68,12 @@ pub(super) fn find_usual_dip(levels: &[f64]) -> f64 {
         Some(*highest)
     };
     let before = levels.iter().scan(f64::NEG_INFINITY, keep_highest);
-    let after = Vec::from_iter(levels.iter().rev().scan(f64::NEG_INFINITY, keep_highest));
+    let after: Vec<_> = levels.iter().rev().scan(f64::NEG_INFINITY, keep_highest).collect();
     let rims = before.zip(after.into_iter().rev()).map(|(before, after)| before.min(after));
-    let depths = Vec::from_iter(rims.zip(levels).map(|(rim, level)| rim - level));
+    let depths: Vec<_> = rims.zip(levels).map(|(rim, level)| rim - level).collect();
     let find_deepest = |depths: &[f64]| depths.iter().copied().fold(0.0, f64::max);
     let shallow = RIM_SHARE * find_deepest(&depths);
-    let mut dips = Vec::from_iter(depths.split(|depth| *depth <= shallow).map(find_deepest));
+    let mut dips: Vec<_> = depths.split(|depth| *depth <= shallow).map(find_deepest).collect();
     dips.sort_by(|one, other| other.total_cmp(one));
     dips.get(1).copied().unwrap_or(0.0)
 }

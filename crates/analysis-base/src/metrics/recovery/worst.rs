@@ -28,19 +28,23 @@ impl MetricHistory {
         if self.count_series() < 2 {
             return Vec::new();
         }
-        let mut ranked = Vec::from_iter(self.written.iter().filter_map(|(labels, values)| {
-            let peak = values.values().copied().reduce(f64::max)?;
-            let newest = values.range(self.end - self.patience_secs..).next_back();
-            Some(Candidate { labels, values, peak, current: newest.map(|(_, value)| *value) })
-        }));
+        let mut ranked: Vec<_> = self
+            .written
+            .iter()
+            .filter_map(|(labels, values)| {
+                let peak = values.values().copied().reduce(f64::max)?;
+                let newest = values.range(self.end - self.patience_secs..).next_back();
+                Some(Candidate { labels, values, peak, current: newest.map(|(_, value)| *value) })
+            })
+            .collect();
         ranked.sort_by(|one, other| other.peak.total_cmp(&one.peak));
         let worst_now = ranked.iter().filter_map(|series| series.current).reduce(f64::max);
         if let Some(position) = ranked.iter().position(|series| series.current == worst_now) {
             let series = ranked.remove(position);
             ranked.insert(0, series);
         }
-        let mut worst =
-            Vec::from_iter(ranked.iter().take(MAX_SERIES).map(|one| self.describe_series(one)));
+        let mut worst: Vec<_> =
+            ranked.iter().take(MAX_SERIES).map(|one| self.describe_series(one)).collect();
         worst.sort_by(|one, other| one.name.cmp(&other.name));
         worst
     }
@@ -69,6 +73,7 @@ impl MetricHistory {
             if name == "instance" && !is_ambiguous { host } else { value.as_str() }
         });
         let mut seen = BTreeSet::new();
-        mask(&Vec::from_iter(values.filter(|value| seen.insert(*value))).join(", ")).into_owned()
+        mask(&values.filter(|value| seen.insert(*value)).collect::<Vec<_>>().join(", "))
+            .into_owned()
     }
 }

@@ -37,7 +37,7 @@ impl Alternative {
 /// Most specific first. `counts` holds the results of the first probe.
 pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
     let condition = &leaf.condition;
-    let mut alternatives = Vec::from_iter(search_unindexed(condition, counts));
+    let mut alternatives: Vec<_> = search_unindexed(condition, counts).into_iter().collect();
     if !counts.has(&leaf.clause) {
         alternatives.extend(split_at_equals_sign(condition));
         alternatives.extend(expand_wildcards(condition));

@@ -29,7 +29,7 @@ pub(super) fn inspect<'a>(
     let sample =
         search.count(&Checks { sample: Some(ignored(field)), ..Checks::of([match_all()]) })?;
     let fault = find_omitted_value(&leaf.condition, field, &sample, true);
-    Ok(Some(Vec::from_iter(fault.map(|fault| (leaf, fault)))))
+    Ok(Some(fault.map(|fault| (leaf, fault)).into_iter().collect::<Vec<_>>()))
 }
 
 /// A field that occurs at other times is valid: an error code is absent while there are no errors.

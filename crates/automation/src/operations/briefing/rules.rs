@@ -51,7 +51,7 @@ pub(super) struct RuleEpisode {
 
 /// Of too many rules, those that prevent a recovery are kept.
 pub(super) fn list_rules(lanes: &Lanes) -> Vec<FollowedRule> {
-    let mut rules = Vec::from_iter(&lanes.rules);
+    let mut rules: Vec<_> = lanes.rules.iter().collect();
     if rules.len() > MAX_RULES {
         rules.sort_by_key(|lane| (!lane.is_opening, !lane.is_open()));
     }

@@ -205,7 +205,12 @@ impl Case {
 
     pub(super) fn list_openings(&self, notifications: &[Notification]) -> Vec<i64> {
         if self.openings.is_empty() {
-            return Vec::from_iter(notifications.iter().map(|sent| sent.at - ORIGIN).min());
+            return notifications
+                .iter()
+                .map(|sent| sent.at - ORIGIN)
+                .min()
+                .into_iter()
+                .collect::<Vec<_>>();
         }
         self.openings.clone()
     }
@@ -219,7 +224,8 @@ impl Case {
         let end = self.find_last_look();
         let first_opening = self.list_openings(notifications).into_iter().min().unwrap();
         let notify = |sent: &Notification| (sent.at - ORIGIN, Step::Notify(sent.body.clone()));
-        let mut steps = Vec::from_iter(notifications.iter().map(notify).chain(self.steps.clone()));
+        let mut steps: Vec<_> =
+            notifications.iter().map(notify).chain(self.steps.clone()).collect();
         steps.retain(|(at, step)| match step {
             Step::Look { .. } => {
                 assert!(first_opening <= *at, "the incident opens only at {first_opening} s");

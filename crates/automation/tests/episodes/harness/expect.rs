@@ -117,7 +117,7 @@ impl Expect {
             Self::Doubted(doubt) => alert.rules.iter().any(|rule| rule.doubt == Some(*doubt)),
             Self::DistinctRules => {
                 let names = alert.rules.iter().map(|rule| (&rule.name, &rule.subject));
-                BTreeSet::from_iter(names).len() == alert.rules.len()
+                names.collect::<BTreeSet<_>>().len() == alert.rules.len()
             }
             Self::Episodes { ended, open } => {
                 episodes().count() == ended + open

@@ -36,7 +36,10 @@ pub fn counter<V: Into<Option<f64>>>(
 fn export(selector: &str, mut read: impl FnMut(Scrape) -> Option<f64> + 'static) -> Exporter {
     let selector = selector.to_owned();
     Box::new(move |scrape| {
-        Vec::from_iter(read(scrape).map(|value| Sample { selector: selector.clone(), value }))
+        read(scrape)
+            .map(|value| Sample { selector: selector.clone(), value })
+            .into_iter()
+            .collect::<Vec<_>>()
     })
 }
 

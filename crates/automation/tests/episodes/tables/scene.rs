@@ -56,7 +56,7 @@ pub fn shop_traffic(
 }
 
 pub fn combine(exporters: impl IntoIterator<Item = Exporter>) -> Exporter {
-    let mut exporters = Vec::from_iter(exporters);
+    let mut exporters: Vec<_> = exporters.into_iter().collect();
     Box::new(move |scrape| exporters.iter_mut().flat_map(|exporter| exporter(scrape)).collect())
 }
 

@@ -200,6 +200,8 @@ fn list_keys<'a>(
             states.entry(status.tone).or_default().insert(status.label);
         }
     }
-    let join = |(tone, labels): (Tone, BTreeSet<&str>)| (tone, Vec::from_iter(labels).join(" / "));
+    let join = |(tone, labels): (Tone, BTreeSet<&str>)| {
+        (tone, labels.into_iter().collect::<Vec<_>>().join(" / "))
+    };
     (shares, states.into_iter().rev().map(join).collect())
 }

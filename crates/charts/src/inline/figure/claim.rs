@@ -49,7 +49,7 @@ impl ClaimText {
     /// it, so `idle in transaction` does not name `idle`.
     pub fn count_mentions(&self, names: &[&str]) -> Vec<usize> {
         let values: BTreeSet<String> = names.iter().copied().flat_map(list_values).collect();
-        let mut values = Vec::from_iter(values);
+        let mut values: Vec<_> = values.into_iter().collect();
         values.sort_by_key(|value| Reverse(value.len()));
         let mut rest = self.text.clone();
         let mut mentioned = BTreeSet::new();

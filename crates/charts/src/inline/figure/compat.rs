@@ -28,9 +28,9 @@ impl LaneChart<'_> {
     ) -> Option<Figure> {
         let drawn = options.crop(self.axis())?;
         let axis = options.find_shared_axis().unwrap_or(drawn);
-        let shown = Vec::from_iter(self.lanes.iter().filter(|lane| !options.hides(lane.name)));
+        let shown: Vec<_> = self.lanes.iter().filter(|lane| !options.hides(lane.name)).collect();
         shown.first()?;
-        let states = Vec::from_iter(shown.iter().map(|lane| crop_states(lane, drawn)));
+        let states: Vec<_> = shown.iter().map(|lane| crop_states(lane, drawn)).collect();
         let lanes = shown.iter().zip(&states).map(|(lane, states)| Lane { states, ..**lane });
         let parts = LaneChart { lanes: lanes.collect(), ..*self }.draw_parts(limit, drawn, axis);
 
@@ -49,8 +49,10 @@ impl LaneChart<'_> {
 
         let is_cropped =
             self.window.start.millis() < drawn.start || drawn.end < self.window.end.millis();
-        let mut sentences =
-            Vec::from_iter(is_cropped.then(|| format!("Over all of {}:", self.window.text())));
+        let mut sentences: Vec<_> = is_cropped
+            .then(|| format!("Over all of {}:", self.window.text()))
+            .into_iter()
+            .collect();
         sentences.push(description.to_owned());
         sentences.extend(marks.describe());
         Some(Figure {

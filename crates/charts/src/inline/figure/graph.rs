@@ -153,8 +153,8 @@ impl Graph {
             let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, drawn));
             return add_strips(draw_lanes(&self.shown, &gaps.collect::<Vec<_>>(), axis, options));
         }
-        let mut shades =
-            Vec::from_iter(list_impact_bands(options, axis).into_iter().map(Shade::of_impact));
+        let mut shades: Vec<_> =
+            list_impact_bands(options, axis).into_iter().map(Shade::of_impact).collect();
         shades.extend(self.shade_gaps(drawn));
         let levels = options.threshold.map(|value| Level::of_threshold(value, axis));
         let plot = LinePlot {

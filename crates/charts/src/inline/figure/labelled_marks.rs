@@ -24,7 +24,7 @@ pub(super) struct LabelledMarks<'a> {
 impl<'a> LabelledMarks<'a> {
     pub fn new(options: &'a FigureOptions, axis: TimeAxis) -> Self {
         let is_inside = |time: &&LabelledTime| (axis.start..=axis.end).contains(&time.at.millis());
-        let mut shown = Vec::from_iter(options.labelled_times.iter().filter(is_inside));
+        let mut shown: Vec<_> = options.labelled_times.iter().filter(is_inside).collect();
         let added = options.presentation.figure.iter().flat_map(|figure| &figure.added_marks);
         let wanted = match options.presentation.find_chosen_marks() {
             Some(_) => options.labelled_times.len(),

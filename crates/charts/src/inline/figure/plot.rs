@@ -141,7 +141,7 @@ impl LinePlot<'_> {
         if has_changed && !has_bars && NEARLY_FLAT * high < low && low < high {
             let area = fit(ValueRange { low, high });
             let labels = area.label_ticks();
-            if BTreeSet::from_iter(&labels).len() == labels.len() {
+            if labels.iter().collect::<BTreeSet<_>>().len() == labels.len() {
                 return area;
             }
         }

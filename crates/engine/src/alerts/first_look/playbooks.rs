@@ -16,7 +16,7 @@ use playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 impl FirstLook {
     /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.
     pub(super) async fn run_playbooks(&self, metrics: &Target, window: Window) -> Result<(), Skip> {
-        let mut playbooks = Vec::from_iter(self.engine.playbooks());
+        let mut playbooks: Vec<_> = self.engine.playbooks().iter().collect();
         playbooks.retain(|playbook| metric_pattern(&[playbook]).contains("kafka"));
         let mut plan = self.plan_checks(metrics, &playbooks, window).await?;
         // What rules a match out comes first, so that an unfinished run suggests nothing wrongly.

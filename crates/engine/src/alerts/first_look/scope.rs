@@ -40,7 +40,7 @@ impl FirstLook {
         let derive = |latest: &State| {
             // What a person has chosen in the meantime stays.
             let is_news = latest.scope() == earlier && measured != earlier;
-            Vec::from_iter(is_news.then(|| measured.to_event()))
+            is_news.then(|| measured.to_event()).into_iter().collect::<Vec<_>>()
         };
         Ok(self.record(derive).await?)
     }

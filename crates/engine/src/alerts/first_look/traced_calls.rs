@@ -45,7 +45,7 @@ impl FirstLook {
         }
         // What a person has chosen in the meantime stays.
         let derive = |latest: &State| {
-            Vec::from_iter((latest.scope() == earlier).then(|| measured.to_event()))
+            (latest.scope() == earlier).then(|| measured.to_event()).into_iter().collect::<Vec<_>>()
         };
         self.record(derive).await?;
         Ok(self.read_scope().await == measured)

@@ -268,7 +268,7 @@ pub(super) mod tests {
 
     fn group(alerts: &[(&str, &[(i64, i64)])]) -> Vec<String> {
         let name = |episode: &FiringGroup<'_>| {
-            Vec::from_iter(episode.list_firings().map(Firing::rule)).join("+")
+            episode.list_firings().map(Firing::rule).collect::<Vec<_>>().join("+")
         };
         let history = build_history(alerts);
         let locations = locate_alerts(&history, &Roles::default());
@@ -339,6 +339,6 @@ pub(super) mod tests {
         let locations = locate_alerts(&history, &Roles::default());
         let episodes = list_episodes(&history, &locations);
         let known = episodes.iter().filter(|episode| episode.has_known_start(&history));
-        assert_eq!(Vec::from_iter(known.map(|episode| episode.first.rule())), ["New"]);
+        assert_eq!(known.map(|episode| episode.first.rule()).collect::<Vec<_>>(), ["New"]);
     }
 }

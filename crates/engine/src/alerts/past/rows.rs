@@ -54,7 +54,7 @@ pub(super) fn add_rows(
 ) {
     let locations = locate_alerts(history, roles);
     let all = list_episodes(history, &locations);
-    let mut wanted = Vec::from_iter(&all);
+    let mut wanted: Vec<_> = all.iter().collect();
     wanted.retain(|episode| episode.list_firings().any(|firing| filter.accepts(firing.labels)));
     list.filtered_out += all.len() - wanted.len();
     let subjects = Subjects::new(history, &locations);
@@ -106,7 +106,7 @@ fn list_times<'a>(
 ) -> BTreeMap<RowKey<'a>, Vec<&'a FiringGroup<'a>>> {
     let mut times = BTreeMap::<_, Vec<_>>::new();
     for episode in episodes {
-        for key in BTreeSet::from_iter(episode.list_firings().map(RowKey::of_workload)) {
+        for key in episode.list_firings().map(RowKey::of_workload).collect::<BTreeSet<_>>() {
             times.entry(key).or_default().push(episode);
         }
     }
@@ -117,7 +117,7 @@ fn list_times<'a>(
 fn count_alerts<'a>(key: &RowKey<'a>, episodes: &[&FiringGroup<'a>]) -> Option<String> {
     let firings = episodes.iter().flat_map(|episode| episode.list_firings());
     let own = firings.filter(|firing| RowKey::of_service(firing) == *key);
-    let alerts = BTreeSet::from_iter(own.map(|firing| firing.labels)).len();
+    let alerts = own.map(|firing| firing.labels).collect::<BTreeSet<_>>().len();
     (alerts > 1).then(|| format_count(alerts, "different alert"))
 }
 
@@ -126,7 +126,7 @@ fn name_pods(workload: &Workload<'_>, episodes: &[&FiringGroup<'_>]) -> Option<S
     let (label, name) = workload.iter().find(|(label, _)| LabelRole::Pod.includes(label))?;
     let firings = episodes.iter().flat_map(|episode| episode.list_firings());
     let own = firings.filter(|firing| firing.identify_workload() == *workload);
-    let pods = BTreeSet::from_iter(own.filter_map(|firing| firing.labels.get(*label))).len();
+    let pods = own.filter_map(|firing| firing.labels.get(*label)).collect::<BTreeSet<_>>().len();
     (pods > 1)
         .then(|| format!("{} of {}", format_count(pods, "pod"), shorten(name, MAX_NAME_CHARS)))
 }
@@ -156,7 +156,7 @@ fn name_others(subjects: &Subjects<'_>, episode: &FiringGroup<'_>) -> String {
     for firing in &episode.others {
         rules.entry(firing.rule()).or_default().push(firing);
     }
-    let mut rules = Vec::from_iter(rules);
+    let mut rules: Vec<_> = rules.into_iter().collect();
     rules.sort_by_key(|(_, firings)| firings.first().map(|first| first.evaluated.start));
     let name = |(rule, firings): &(&str, Vec<&Firing<'_>>)| {
         let rule = shorten(rule, MAX_NAME_CHARS);
@@ -168,7 +168,7 @@ fn name_others(subjects: &Subjects<'_>, episode: &FiringGroup<'_>) -> String {
             several => format!("{rule} ({} alerts)", several.len()),
         }
     };
-    let mut text = Vec::from_iter(rules.iter().take(MAX_NAMED_OTHERS).map(name)).join("; ");
+    let mut text = rules.iter().take(MAX_NAMED_OTHERS).map(name).collect::<Vec<_>>().join("; ");
     let unnamed = rules.len().saturating_sub(MAX_NAMED_OTHERS);
     text.extend((unnamed > 0).then(|| format!("; and {}", format_count(unnamed, "other rule"))));
     text
@@ -211,7 +211,7 @@ mod tests {
             ("Errors proxy=trips", &[(13 * DAY + 910, 13 * DAY + 950)]),
         ]);
         let [row] = rows.as_slice() else { panic!("{rows:?}") };
-        assert_eq!(Vec::from_iter((0..14).filter(|day| row.days[*day])), [1, 13]);
+        assert_eq!((0..14).filter(|day| row.days[*day]).collect::<Vec<_>>(), [1, 13]);
         let latest = &row.episodes[0];
         assert_eq!((row.count, latest.window.secs()), (2, 150));
         assert_eq!([&latest.subject, &latest.others], ["backend map", "Errors on backend trips"]);
@@ -228,7 +228,7 @@ mod tests {
             ("Slow", &[(3 * DAY, 3 * DAY + 900)]),
             ("Full pod=audit-0 instance=c", &[(2 * DAY, 2 * DAY + 900)]),
         ]);
-        let counts = Vec::from_iter(rows.iter().map(|row| (row.workload.as_deref(), row.count)));
+        let counts: Vec<_> = rows.iter().map(|row| (row.workload.as_deref(), row.count)).collect();
         assert_eq!(counts, [(Some("2 pods of kafka"), 3), (None, 1), (None, 1)]);
         assert_eq!(rows[0].episodes[1].window.secs(), 7_200);
     }
@@ -239,7 +239,7 @@ mod tests {
         let (rows, _) =
             arrange(&[("Ended", &[(end - 900, end - 600)]), ("Firing", &[(end - 7_200, end)])]);
         assert_eq!(
-            Vec::from_iter(rows.iter().map(|row| &row.episodes[0].name)),
+            rows.iter().map(|row| &row.episodes[0].name).collect::<Vec<_>>(),
             ["Firing", "Ended"]
         );
     }

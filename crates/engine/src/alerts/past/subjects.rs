@@ -73,5 +73,5 @@ impl<'a> Subjects<'a> {
 }
 
 fn name_usual_subject(labels: &AlertLabels) -> Option<String> {
-    name_subject(&Vec::from_iter(labels.clone()))
+    name_subject(&labels.clone().into_iter().collect::<Vec<_>>())
 }

@@ -222,7 +222,7 @@ fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
 fn list_affected(order: &OrderOfEvents, state: &State) -> BTreeSet<String> {
     let answers = order.list_answers().filter(|answer| answer.change.is_none());
     let texts = answers.flat_map(|answer| answer.objects.iter().chain([&answer.service]));
-    let mut names = BTreeSet::from_iter(texts.flat_map(|text| split_names(text)));
+    let mut names: BTreeSet<_> = texts.flat_map(|text| split_names(text)).collect();
     names.extend(state.incident.iter().flat_map(|incident| incident.labels.values().cloned()));
     let alert_labels = state.alert().and_then(|alert| alert.labels).unwrap_or_default();
     names.extend(alert_labels.into_iter().map(|(_, value)| value));

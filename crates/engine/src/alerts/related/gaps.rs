@@ -24,7 +24,7 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let Some(payload) = Payload::parse(payload) else { return Ok(()) };
         let visible = self.list_summaries(session).await?;
-        let involved = Vec::from_iter(visible.iter().filter(|one| one.alerts.has_group(group)));
+        let involved: Vec<_> = visible.iter().filter(|one| one.alerts.has_group(group)).collect();
         let is_missing = |alert: &Identity| {
             alert.is_firing() && !involved.iter().any(|one| one.alerts.has_firing(alert))
         };

@@ -295,13 +295,17 @@ fn split(
     let current = home.filter(|home| !firing().any(|alert| has_outlived(alert, home)));
     let current_start = (current.and_then(|current| current.alerts.first_fired))
         .or_else(|| firing().filter_map(Identity::find_start).min());
-    let others = Vec::from_iter(visible.iter().map(Arc::as_ref).filter(|other| {
-        other.alerts.has_group(group)
-            && other.alerts.transfers.find_merge().is_none()
-            && current.is_none_or(|current| current.ledger != other.ledger)
-    }));
+    let others: Vec<_> = visible
+        .iter()
+        .map(Arc::as_ref)
+        .filter(|other| {
+            other.alerts.has_group(group)
+                && other.alerts.transfers.find_merge().is_none()
+                && current.is_none_or(|current| current.ledger != other.ledger)
+        })
+        .collect();
 
-    let positions = Vec::from_iter(staying.keys().copied());
+    let positions: Vec<_> = staying.keys().copied().collect();
     let mut route =
         AlertRoute::new(current, if is_whole { None } else { payload.keep(&positions) });
     for (position_in_part, (position, alert)) in (1..).zip(&staying) {

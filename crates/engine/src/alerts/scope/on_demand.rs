@@ -75,7 +75,7 @@ impl Engine {
                 latest.scope() == earlier && latest.redactions.len() == state.redactions.len();
             let is_news =
                 is_current && scope != earlier && super::change::require_open(latest).is_ok();
-            Vec::from_iter(is_news.then(|| scope.to_event()))
+            is_news.then(|| scope.to_event()).into_iter().collect::<Vec<_>>()
         };
         self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         self.state(ledger).await

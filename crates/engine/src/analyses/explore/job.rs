@@ -120,7 +120,9 @@ impl Job {
         let planner =
             Planner { search: &search, window, schema: &schema, onset: None, all_indices: &[] };
 
-        let state = self.send_round(result, Vec::from_iter(companion.clone()), "part").await?;
+        let state = self
+            .send_round(result, companion.clone().into_iter().collect::<Vec<_>>(), "part")
+            .await?;
 
         // A recording has responses only to the requests of the release that made it.
         let is_live = self.engine.sources.is_live_source(&self.source);
@@ -139,7 +141,8 @@ impl Job {
         } else {
             hold_memory(planner.plan_remainder(&self.open(&state), result)).await
         };
-        let state = self.send_round(result, Vec::from_iter(next_sample), "sample").await?;
+        let state =
+            self.send_round(result, next_sample.into_iter().collect::<Vec<_>>(), "sample").await?;
 
         let counts = hold_memory(planner.plan_counts(&self.open(&state), result)).await;
         let state = self.send_round(result, counts, "count").await?;

@@ -110,7 +110,7 @@ impl<'a> ReportCheck<'a> {
             Some(check) if check.is_conclusive() || check_reads().is_ok() => check.into_traced(),
             _ => return Ok(None),
         };
-        let numbers = Vec::from_iter(traced.iter().filter_map(find_doubt));
+        let numbers: Vec<_> = traced.iter().filter_map(find_doubt).collect();
         if has_read_all() && traced.iter().all(|number| number.reason != Some(Reason::Unsearched)) {
             cache.insert(key, numbers.clone()).await;
         }

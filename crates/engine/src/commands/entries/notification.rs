@@ -83,7 +83,7 @@ fn describe(alert: &Identity) -> String {
     let name = labels.get("alertname").map_or("without a name", String::as_str);
     let others = labels.iter().filter(|(label, _)| *label != "alertname");
     let subject =
-        Vec::from_iter(others.map(|(label, value)| format!("{label} {value}"))).join(", ");
+        others.map(|(label, value)| format!("{label} {value}")).collect::<Vec<_>>().join(", ");
     let text = if subject.is_empty() {
         format!("Alert {name}")
     } else {

@@ -79,7 +79,7 @@ pub(crate) async fn prove_effect(
                 row.medians = levels.map(|level| level.map(|level| level.value));
                 row
             });
-            Vec::from_iter(row)
+            row.into_iter().collect::<Vec<_>>()
         }
         None => choose_series(before, after).into_iter().filter_map(build_row).collect(),
     };

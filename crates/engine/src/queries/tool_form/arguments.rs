@@ -51,7 +51,7 @@ pub(super) fn describe_field(parameter: &Parameter, given: Option<&Value>) -> To
 }
 
 fn write_note(parameter: &Parameter, is_required: bool) -> String {
-    let mut parts = Vec::from_iter(name_kind(&parameter.kind));
+    let mut parts: Vec<_> = name_kind(&parameter.kind).into_iter().collect();
     if !is_required {
         parts.push("optional");
     }

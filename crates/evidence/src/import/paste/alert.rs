@@ -128,7 +128,7 @@ pub(super) fn read(text: &str, context: &Context<'_>) -> Option<Pasted> {
     Some(Pasted::Alert {
         title: title::write_title(&json, &leading),
         onset,
-        labels: find_common_labels(leading.first, &Vec::from_iter(list_alerts(&json))),
+        labels: find_common_labels(leading.first, &list_alerts(&json).iter().collect::<Vec<_>>()),
         query,
         source: source.flatten(),
     })

@@ -44,7 +44,7 @@ impl Params {
         if !names.is_empty() {
             notes.push(format!(
                 "These parameters are not sent, so the result may differ: {}.",
-                Vec::from_iter(names).join(", ")
+                names.into_iter().collect::<Vec<_>>().join(", ")
             ));
         }
     }

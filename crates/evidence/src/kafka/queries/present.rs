@@ -154,7 +154,7 @@ impl PresentCounts {
         let (extremes, sampled): (Vec<_>, Vec<_>) = own.partition(|series| is_context(series));
         let read = |point: &Point| point.value.text().parse::<u64>().ok();
         let points = sampled.iter().flat_map(|series| &series.points);
-        let mut changes = BTreeMap::from_iter(points.map(|point| (point.at, read(point))));
+        let mut changes: BTreeMap<_, _> = points.map(|point| (point.at, read(point))).collect();
         for series in extremes {
             let Some(step_secs) = read_step_secs(series) else { continue };
             for point in &series.points {
@@ -203,7 +203,7 @@ fn read_step_secs(series: &Series) -> Option<i64> {
 
 /// The counts with just the context that their total needs, and just the labels that name a broker.
 fn write_counts(source: &Source<'_>, led: &str, places: &[String]) -> String {
-    let places = Vec::from_iter(places.iter().map(String::as_str));
+    let places: Vec<_> = places.iter().map(String::as_str).collect();
     let labels =
         [LabelRole::Broker.names(), LabelRole::KafkaCluster.names(), &places].concat().join(", ");
     let trim = |vector: &str| format!("max by ({labels}) ({vector})");

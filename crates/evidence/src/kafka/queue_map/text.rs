@@ -118,8 +118,8 @@ fn summarize_quota(shown: &str, delay: &QuotaDelay, brokers: &[Assessment<'_>]) 
     let request = &delay.request;
     let delays =
         brokers.iter().filter_map(|broker| broker.comparison.find_quota_delay(&broker.rows));
-    let peaks =
-        Vec::from_iter(delays.filter(|other| other.request == *request).map(|other| other.peak_ms));
+    let peaks: Vec<_> =
+        delays.filter(|other| other.request == *request).map(|other| other.peak_ms).collect();
     let place = match peaks.len() {
         ..=1 => shown.to_owned(),
         count => format!("{count} of {} brokers", brokers.len()),

@@ -29,9 +29,10 @@ pub fn narrow(expr: &mut Expr, matcher: &Matcher) {
         }
         Expr::Binary(binary) => {
             match binary.modifier.as_ref().and_then(|found| found.matching.as_ref()) {
-                Some(matching) if !keeps(matching, name) => {
-                    Vec::from_iter(takes_from_left(binary, name).then_some(&mut binary.lhs))
-                }
+                Some(matching) if !keeps(matching, name) => takes_from_left(binary, name)
+                    .then_some(&mut binary.lhs)
+                    .into_iter()
+                    .collect::<Vec<_>>(),
                 _ => vec![&mut binary.lhs, &mut binary.rhs],
             }
         }

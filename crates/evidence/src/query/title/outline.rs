@@ -115,7 +115,7 @@ impl<'a> Outline<'a> {
         let tokens = scanner::promql(strip_zero_fill(query));
         let code =
             tokens.filter(|token| !matches!(token.kind, TokenKind::Space | TokenKind::Comment));
-        let tokens = Vec::from_iter(code.map(|token| token.text));
+        let tokens: Vec<_> = code.map(|token| token.text).collect();
         let count = |symbol: &str| tokens.iter().filter(|token| **token == symbol).count();
         let measurement = strip_default(&tokens);
         let outline = Self { is_mean: is_mean(measurement), ..Self::read_tokens(measurement) };
@@ -223,7 +223,7 @@ impl<'a> Outline<'a> {
             return None;
         }
         let is_kept = |name: &&str| !CHOICES.contains(name) && !NEUTRAL.contains(name);
-        let mut functions = Vec::from_iter(self.functions.iter().copied().filter(is_kept));
+        let mut functions: Vec<_> = self.functions.iter().copied().filter(is_kept).collect();
         // A sum of percentiles is no percentile, but a sum of their buckets gives one.
         let is_percentile = functions.first() == Some(&QUANTILE) && self.quantile.is_some();
         functions.retain(|name| *name != "sum");
@@ -260,7 +260,7 @@ impl<'a> Outline<'a> {
         let has_only = |is_allowed: fn(&str) -> bool| {
             self.operations.iter().all(|operation| is_allowed(operation))
         };
-        match (Vec::from_iter(functions).as_slice(), self.metrics.len()) {
+        match (functions.collect::<Vec<_>>().as_slice(), self.metrics.len()) {
             ([function], 1) if *function != QUANTILE && has_only(is_number) => {
                 format!("{metrics}, {function}")
             }

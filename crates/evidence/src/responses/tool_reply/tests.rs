@@ -380,5 +380,5 @@ fn rows_are_limited() {
 #[test]
 fn a_time_in_yaml_makes_no_log_line() {
     let reading = read_text("job:\n  startedAt: \"2026-09-10T13:00:00Z\"\n  owner: desk");
-    assert_eq!(Vec::from_iter(list_lines(&reading).iter().map(|line| line.at)), [None; 3]);
+    assert_eq!(list_lines(&reading).iter().map(|line| line.at).collect::<Vec<_>>(), [None; 3]);
 }

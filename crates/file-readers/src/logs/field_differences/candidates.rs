@@ -119,7 +119,7 @@ fn list_for_field(
         && !is_identifier(field)
         && let Some(numbers) = parse_numbers(occurrences)
     {
-        return Vec::from_iter(find_best_range(field, &numbers, population));
+        return find_best_range(field, &numbers, population).into_iter().collect::<Vec<_>>();
     }
     if by_value.len() as f64 > MAX_DISTINCT_SHARE * occurrences.len() as f64 {
         return Vec::new();

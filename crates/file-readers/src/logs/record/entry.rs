@@ -301,7 +301,7 @@ impl Entry {
         }
         let is_in_trace = self.is_fragment && self.level.is_none() && is_trace_fragment(content);
         let mut text = if is_in_trace {
-            let fields = Vec::from_iter(find_program_field(line, header));
+            let fields: Vec<_> = find_program_field(line, header).into_iter().collect();
             Text { message: content.to_owned(), fields }
         } else {
             read_text(line, header, is_wanted)

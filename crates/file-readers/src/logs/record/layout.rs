@@ -86,7 +86,8 @@ impl Layout {
         if form == Form::Untimed && !survey.confirms_prefix() {
             input.prefix = Prefix::default();
         }
-        let mut warnings = Vec::from_iter(input.times.parser.describe_ambiguous_date());
+        let mut warnings: Vec<_> =
+            input.times.parser.describe_ambiguous_date().into_iter().collect();
         if input.options.zone.is_none() {
             warnings.extend(survey.clocks.describe_gap());
         }

@@ -24,7 +24,7 @@ pub(super) fn check_report_size(
 ) -> Result<(), Refusal> {
     let written = context.state.list_written_sections();
     let others = written.iter().filter(|edits| edits.key != *key);
-    let texts = Vec::from_iter(others.filter_map(|edits| edits.text.as_deref()).chain([text]));
+    let texts: Vec<_> = others.filter_map(|edits| edits.text.as_deref()).chain([text]).collect();
     let check = |count: usize, limit: usize, unit: &str| {
         if count <= limit {
             return Ok(());

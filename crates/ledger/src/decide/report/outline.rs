@@ -18,7 +18,7 @@ pub(super) fn name_next_section(context: &Context<'_>) -> SectionKey {
 pub(super) fn find_entry(context: &Context<'_>, key: &SectionKey) -> Result<OutlineEntry, Refusal> {
     let outline = context.state.read_outline();
     outline.find(key).cloned().ok_or_else(|| {
-        let keys = Vec::from_iter(outline.entries.iter().map(|entry| entry.key.as_str()));
+        let keys: Vec<_> = outline.entries.iter().map(|entry| entry.key.as_str()).collect();
         context.missing(
             format!("the report has no section \"{key}\" that can be written"),
             format!("Choose one of: {}.", keys.join(", ")),
@@ -33,7 +33,7 @@ pub(super) fn read_heading(context: &Context<'_>, typed: &str) -> Result<Option<
         let why = format!("the heading cites {id}, and could not warn of its retraction");
         return Err(context.invalid(why, "Cite it in the section's text."));
     }
-    let words = Vec::from_iter(heading.split_whitespace());
+    let words: Vec<_> = heading.split_whitespace().collect();
     Ok((!words.is_empty()).then(|| words.join(" ")))
 }
 
@@ -122,5 +122,5 @@ pub(super) fn change_entry(
 
 fn save(context: &Context<'_>, outline: &Outline) -> Vec<Event> {
     let is_changed = *outline != context.state.read_outline();
-    Vec::from_iter(is_changed.then(|| store(Attribute::ReportOutline, outline)))
+    is_changed.then(|| store(Attribute::ReportOutline, outline)).into_iter().collect()
 }

@@ -114,7 +114,7 @@ pub(super) fn keep_conflicting_text(
 
 pub(super) fn dismiss(context: &Context<'_>, key: &str) -> Vec<Event> {
     let is_open = list_open(context).any(|open| open.key == key);
-    Vec::from_iter(is_open.then(|| remove(Attribute::ReportSuggestion, key)))
+    is_open.then(|| remove(Attribute::ReportSuggestion, key)).into_iter().collect()
 }
 
 pub(super) fn ask_for_review(
@@ -133,5 +133,5 @@ pub(super) fn ask_for_review(
 pub(super) fn finish_review(context: &Context<'_>) -> Vec<Event> {
     let reviewer = &context.permit.actor().id;
     let is_asked = context.state.list_reviewers().iter().any(|asked| asked.value == *reviewer);
-    Vec::from_iter(is_asked.then(|| remove(Attribute::ReviewRequest, &reviewer.0)))
+    is_asked.then(|| remove(Attribute::ReviewRequest, &reviewer.0)).into_iter().collect()
 }

@@ -96,7 +96,7 @@ impl State {
         let find_position = |edits: &SectionEdits| {
             outline.entries.iter().position(|entry| entry.key == edits.key && !entry.is_removed)
         };
-        let mut written = Vec::from_iter(self.list_section_edits().map(|stored| stored.value));
+        let mut written: Vec<_> = self.list_section_edits().map(|stored| stored.value).collect();
         written.retain(|edits| edits.text.is_some() && find_position(edits).is_some());
         written.sort_by_key(find_position);
         written

@@ -251,7 +251,7 @@ pub(in crate::post_mortem) fn tag_dispute(
 }
 
 fn list_doubts(state: &State, row: &StepRow) -> Vec<Tag> {
-    let mut tags = Vec::from_iter(tag_dispute(state, row.finding));
+    let mut tags: Vec<_> = tag_dispute(state, row.finding).into_iter().collect();
     if row.is_flagged {
         tags.push(tag_dependency());
     }

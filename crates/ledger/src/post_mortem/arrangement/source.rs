@@ -52,7 +52,7 @@ impl<'a> SourceWriter<'a> {
     pub fn write(&self, key: &SectionKey, generated: &[Content]) -> String {
         let blocks = generated.iter().flat_map(|content| self.write_content(key, content));
         let blocks = blocks.map(|block| block.trim().to_owned()).filter(|block| !block.is_empty());
-        Vec::from_iter(blocks).join("\n\n")
+        blocks.collect::<Vec<_>>().join("\n\n")
     }
 
     fn write_content(&self, key: &SectionKey, content: &Content) -> Vec<String> {
@@ -66,7 +66,7 @@ impl<'a> SourceWriter<'a> {
             Content::KeyFigures(figures) => {
                 let lines =
                     figures.iter().map(|figure| format!("{} | {}", figure.value.0, figure.label.0));
-                vec![Vec::from_iter(lines).join("\n")]
+                vec![lines.collect::<Vec<_>>().join("\n")]
             }
             Content::Proof(placed) => vec![self.write_figure(Some(placed))],
             Content::Steps(steps) => steps.iter().flat_map(|step| self.write_step(step)).collect(),
@@ -116,7 +116,7 @@ impl<'a> SourceWriter<'a> {
 
     /// The findings whose words and evidence `text` has, without citing them.
     fn list_quoted_findings(&self, text: &str) -> BTreeSet<FindingId> {
-        let cited = BTreeSet::from_iter(citations(text).into_iter().map(|(id, _)| id));
+        let cited: BTreeSet<_> = citations(text).into_iter().map(|(id, _)| id).collect();
         let has_evidence_of = |id: &FindingId| {
             let finding = self.state.findings.get(id).into_iter();
             let mut evidence =

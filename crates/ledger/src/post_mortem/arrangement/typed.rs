@@ -150,7 +150,7 @@ impl Compiler<'_> {
                 Content::Summary(mut rows) => {
                     let statements = rows.iter_mut().flat_map(|row| &mut row.statements);
                     let figures = statements.flat_map(|found| self.take_figures(&mut found.text));
-                    let figures = Vec::from_iter(figures);
+                    let figures: Vec<_> = figures.collect();
                     drawn.push(Content::Summary(rows));
                     drawn.extend(figures);
                 }

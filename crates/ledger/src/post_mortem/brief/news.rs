@@ -93,7 +93,7 @@ impl News {
     }
 
     pub(super) fn to_section(&self) -> Section {
-        let mut shown = Vec::from_iter(self.items.iter().take(self.shown));
+        let mut shown: Vec<_> = self.items.iter().take(self.shown).collect();
         shown.sort_by_key(|item| Reverse((item.at, item.seq)));
         let rows = shown
             .iter()
@@ -158,8 +158,8 @@ fn find_handover(state: &State, newest: u64, now: Micros) -> Option<&Stamp> {
 
 /// Takes the first item of each kind, then the second, and so on, so that no kind crowds out the rest.
 fn interleave(kinds: impl IntoIterator<Item = Vec<Item>>) -> Vec<Item> {
-    let mut ranked =
-        Vec::from_iter(kinds.into_iter().flat_map(|items| items.into_iter().enumerate()));
+    let mut ranked: Vec<_> =
+        kinds.into_iter().flat_map(|items| items.into_iter().enumerate()).collect();
     ranked.sort_by_key(|(rank, item)| match item.id {
         AnyId::ActionId(_) => rank.saturating_sub(LEADING_ACTIONS - 1),
         _ => *rank,

@@ -38,7 +38,7 @@ pub fn outline_draft(
         retracted: Retracted::of(state),
     };
     let arranged = for_audience.as_ref().unwrap_or(&internal).iter();
-    let mut sections = Vec::from_iter(arranged.map(|section| describer.describe(section)));
+    let mut sections: Vec<_> = arranged.map(|section| describer.describe(section)).collect();
     add_suggestions(&mut sections, state, &ViewContext::new(state, names, viewer));
     sections.extend(list_appendices(state));
     sections
@@ -155,7 +155,7 @@ fn compute_basis(generated: &[Content]) -> String {
             citations(&text.0).iter().for_each(|(id, _)| hasher.update(id.to_string()));
             hasher.update(text.0.len().to_string());
         }
-        let mut tags = Vec::from_iter(content.statements().flat_map(|statement| &statement.tag));
+        let mut tags: Vec<_> = content.statements().flat_map(|statement| &statement.tag).collect();
         match content {
             Content::Verdicts { rows, .. } => tags.extend(rows.iter().flat_map(|row| &row.tag)),
             Content::Steps(steps) => tags.extend(steps.iter().flat_map(|step| &step.tags)),

@@ -119,7 +119,7 @@ fn remove_empty_figures(section: &mut DraftSection, report: &Report, proofs: &Pr
         let proof = proofs.get(&placed.request);
         proof.is_none_or(|proof| proof.content == ProofContent::NoMatchingLines)
     });
-    let slots = Vec::from_iter(empty.filter_map(|placed| placed.slot.clone()));
+    let slots: Vec<_> = empty.filter_map(|placed| placed.slot.clone()).collect();
     for found in find_figures(&section.source).into_iter().rev() {
         if slots.contains(&FigureSlot::Generated(found.figure.subject)) {
             let before = section.source.get(..found.range.start).unwrap_or_default();

@@ -26,18 +26,19 @@ pub(super) fn list_unused(
     proofs: &Proofs,
 ) -> Vec<UnusedItem> {
     let printed = sections.iter().filter(|section| !section.is_removed);
-    let cited = BTreeSet::from_iter(
-        printed.flat_map(|section| citations(&section.source)).map(|(id, _)| id),
-    );
+    let cited: BTreeSet<_> =
+        printed.flat_map(|section| citations(&section.source)).map(|(id, _)| id).collect();
     let findings = active_findings(state).filter(|finding| !cited.contains(&finding.id.into()));
-    let mut items = Vec::from_iter(findings.map(|finding| {
-        let sentence = to_sentence(&finding.text);
-        UnusedItem {
-            id: finding.id.into(),
-            label: one_line(&sentence, MAX_LABEL_CHARS),
-            markdown: format!("{}{}.", sentence.trim_end_matches('.'), cite([finding.id])),
-        }
-    }));
+    let mut items: Vec<_> = findings
+        .map(|finding| {
+            let sentence = to_sentence(&finding.text);
+            UnusedItem {
+                id: finding.id.into(),
+                label: one_line(&sentence, MAX_LABEL_CHARS),
+                markdown: format!("{}{}.", sentence.trim_end_matches('.'), cite([finding.id])),
+            }
+        })
+        .collect();
     items.extend(measured_actions(state).map(|action| {
         let label = format!("Effect: {}", one_line(&action.text, MAX_LABEL_CHARS));
         offer_figure(action.id.into(), label)

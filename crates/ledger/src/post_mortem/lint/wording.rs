@@ -80,7 +80,7 @@ pub(in crate::post_mortem) fn check_typed_section(
     let text = section.text.as_deref().unwrap_or_default();
     let to_cite = |(id, line)| Cite { id, line, how: CitationKind::RestsOn };
     let mut faults =
-        check_own_words(state, text, &Vec::from_iter(citations(text).into_iter().map(to_cite)));
+        check_own_words(state, text, &citations(text).into_iter().map(to_cite).collect::<Vec<_>>());
     let images = convert_document(text, &Footnotes::default()).missing_images;
     faults.extend(images.into_iter().map(WordingFault::MissingImage));
     faults.dedup();

@@ -123,7 +123,7 @@ fn summarize(state: &State, incident: &Incident) -> String {
 fn list_summary(state: &State) -> Vec<Block> {
     let Some(incident) = &state.incident else { return Vec::new() };
     let texts = [summarize(state, incident), incident.description.clone()];
-    Vec::from_iter(texts.into_iter().find(|text| !text.is_empty()).map(prose))
+    texts.into_iter().find(|text| !text.is_empty()).map(prose).into_iter().collect()
 }
 
 /// The sentences of the steps, without their proofs.

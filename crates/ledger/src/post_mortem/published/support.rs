@@ -74,12 +74,13 @@ fn list_printed(state: &State, names: &Names, profile: Profile) -> Vec<AnyId> {
     let report =
         build_report(state, names, Profile::Internal, &appendices, &NumberPoints::default());
     let Some(report) = report else { return Vec::new() };
-    let listed = BTreeSet::from_iter(report.references.iter().map(|reference| reference.evidence));
+    let listed: BTreeSet<_> =
+        report.references.iter().map(|reference| reference.evidence).collect();
     let findings = state.findings.values().filter(|finding| {
         let evidence = evidence_behind(state, &finding.cites);
         evidence.is_empty() || evidence.iter().any(|id| listed.contains(id))
     });
-    let mut printed = Vec::from_iter(findings.map(|finding| AnyId::from(finding.id)));
+    let mut printed: Vec<_> = findings.map(|finding| AnyId::from(finding.id)).collect();
     printed.extend(listed.into_iter().map(AnyId::from));
     printed.extend(report.texts().flat_map(|text| citations(&text.0)).map(|(id, _)| id));
     printed

@@ -67,7 +67,7 @@ impl Retracted {
             [Doubt::Absent, Doubt::Reported].iter().fold(sentence.words.clone(), |words, doubt| {
                 words.replace(&format!(" ({})", doubt.label()), "")
             });
-        PastBelief { sentence: words.trim().to_owned(), retracted: Vec::from_iter(retracted) }
+        PastBelief { sentence: words.trim().to_owned(), retracted: retracted.into_iter().collect() }
     }
 }
 
@@ -140,7 +140,7 @@ mod tests {
         let mut sentences = split_sentences(&tokenize(text));
         sentences.retain(|sentence| !sentence.citations.is_empty());
         assert_eq!(
-            Vec::from_iter(sentences.iter().map(|sentence| sentence.words.trim())),
+            sentences.iter().map(|sentence| sentence.words.trim()).collect::<Vec<_>>(),
             ["It took 7.5 s (F-1).", "F-2 says so.", "broker-a stalled. (F-3)", "It healed. F-4"]
         );
     }

@@ -81,7 +81,8 @@ impl Rewriter<'_> {
 
     /// An ID that starts a row must stay alone in its cell, so its cautions join the row's text.
     pub(super) fn caution_row(&self, id: AnyId, cells: &mut [Prose], options: CautionOptions) {
-        let mut cautions = Vec::from_iter(mark_dispute(self.state, id).map(str::to_owned));
+        let mut cautions: Vec<_> =
+            mark_dispute(self.state, id).map(str::to_owned).into_iter().collect();
         // Other rows cite their evidence, and have the caution there.
         if matches!(id, AnyId::EvidenceId(_)) {
             cautions.extend(self.describe_supplies(&[id], true, options));

@@ -66,7 +66,7 @@ impl Converter<'_> {
                 let rows = figures.iter().map(|figure| [&figure.label.0, &figure.value.0]);
                 table(["Measure", "Value"], rows.map(|row| row.map(String::clone)).collect())
             }
-            Content::Proof(proof) => Vec::from_iter(self.convert_proof(proof)),
+            Content::Proof(proof) => self.convert_proof(proof).into_iter().collect::<Vec<_>>(),
             Content::Steps(steps) => {
                 let numbered = steps.iter().zip(1..);
                 numbered.flat_map(|(step, number)| self.convert_step(step, number)).collect()

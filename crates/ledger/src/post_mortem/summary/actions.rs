@@ -90,7 +90,7 @@ pub(in crate::post_mortem) fn list_attempt_details(
         return Vec::new();
     }
     let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote).map(single_line);
-    let details = Vec::from_iter(note.into_iter().chain(action.command.lines().map(code_span)));
+    let details: Vec<_> = note.into_iter().chain(action.command.lines().map(code_span)).collect();
     if details.is_empty() || leaves_attempts_to_timeline(state) { details } else { Vec::new() }
 }
 

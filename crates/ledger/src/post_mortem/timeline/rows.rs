@@ -242,11 +242,11 @@ fn word_entry(state: &State, entry: &TimelineEntry) -> String {
         return single_line(&entry.text);
     };
     let alike = state.timeline_entries().filter_map(|other| split_labels(&other.text));
-    let others =
-        Vec::from_iter(alike.filter(|(other, _)| *other == summary).map(|(_, labels)| labels));
+    let others: Vec<_> =
+        alike.filter(|(other, _)| *other == summary).map(|(_, labels)| labels).collect();
     let is_shared =
         |label: &str| others.iter().all(|other| other.split(", ").any(|known| known == label));
-    let own = Vec::from_iter(labels.split(", ").filter(|label| !is_shared(label)));
+    let own: Vec<_> = labels.split(", ").filter(|label| !is_shared(label)).collect();
     if own.is_empty() || state.predates_editor() {
         single_line(summary)
     } else {

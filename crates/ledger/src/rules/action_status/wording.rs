@@ -132,7 +132,8 @@ impl ActionVerdict<'_> {
 
     /// `list_remarks` chooses what the notes tell of an assessment.
     pub(crate) fn list_notes(&self, list_remarks: fn(&Assessment) -> Vec<String>) -> Vec<String> {
-        let mut notes = Vec::from_iter(self.caveat.map(|caveat| caveat.label().to_owned()));
+        let mut notes: Vec<_> =
+            self.caveat.map(|caveat| caveat.label().to_owned()).into_iter().collect();
         if let Some(assessment) = &self.assessment {
             notes.extend(assessment.is_early().then(|| assessment.describe_extent()));
             notes.extend(list_remarks(assessment));

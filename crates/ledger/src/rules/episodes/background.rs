@@ -69,14 +69,14 @@ impl Background {
     /// Plain text, such as `QueueFull: 9 episodes since 22 Dec`. `None` unless it is notable.
     pub fn summarize(&self) -> Option<String> {
         let count = self.describe_episodes();
-        let facts = Vec::from_iter(count.into_iter().chain(self.drift.map(Drift::describe)));
+        let facts: Vec<_> = count.into_iter().chain(self.drift.map(Drift::describe)).collect();
         self.is_notable().then(|| format!("{}: {}", self.lane.name, facts.join(". ")))
     }
 
     pub fn list_evidence(&self) -> Vec<EvidenceId> {
         let chart = self.drift.map(|drift| drift.chart);
         let episodes = self.evidence.filter(|_| self.recurrence.is_some() || chart.is_none());
-        let mut evidence = Vec::from_iter(episodes.into_iter().chain(chart));
+        let mut evidence: Vec<_> = episodes.into_iter().chain(chart).collect();
         evidence.dedup();
         evidence
     }
@@ -141,8 +141,10 @@ fn list_caveats(lookback: &Lookback) -> Vec<String> {
         return vec![format!("The earlier history was not read{}.", reason.unwrap_or_default())];
     };
     let length = format_duration(window.end.0 - window.start.0);
-    let mut caveats =
-        Vec::from_iter(reason.map(|reason| format!("The history covers only {length}{reason}.")));
+    let mut caveats: Vec<_> = reason
+        .map(|reason| format!("The history covers only {length}{reason}."))
+        .into_iter()
+        .collect();
     if lookback.healthy.is_none() {
         caveats.push("The fault may be older.".to_owned());
     }

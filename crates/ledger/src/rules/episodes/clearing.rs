@@ -110,7 +110,7 @@ impl History {
     /// Gives each alert's end the time of its notification, so that every screen shows one time. If the
     /// source cannot tell whether the alert still fires, the notification decides that too.
     pub(super) fn take_notified_ends(&mut self, spans: &[Span<'_>]) {
-        let mut ends = Vec::from_iter(spans.iter().filter_map(|span| span.end));
+        let mut ends: Vec<_> = spans.iter().filter_map(|span| span.end).collect();
         ends.sort_unstable();
         align_ends(&mut self.episodes, &ends);
         let is_told = self.status == RuleStatus::NoData
@@ -130,7 +130,7 @@ impl State {
         if !history.episodes.iter().any(Episode::awaits_metric) {
             return false;
         }
-        let entries = Vec::from_iter(self.list_confirmations());
+        let entries: Vec<_> = self.list_confirmations().collect();
         let (mut is_confirmed, mut unbroken_since) = (false, None);
         let mut read = std::mem::take(&mut history.episodes).into_iter().peekable();
         while let Some(mut episode) = read.next() {

@@ -156,8 +156,8 @@ impl Lanes {
     /// What stands in the way of a recovery, such as `DiskFull still fires`.
     pub fn describe_open(&self) -> Option<String> {
         let open = self.rules.iter().filter(|lane| lane.is_open());
-        let mut parts =
-            Vec::from_iter(open.map(|lane| format!("{} {}", lane.name, lane.describe_status())));
+        let mut parts: Vec<_> =
+            open.map(|lane| format!("{} {}", lane.name, lane.describe_status())).collect();
         if parts.len() > MAX_NAMED_RULES {
             let others = parts.split_off(MAX_NAMED_RULES - 1).len();
             parts.push(format!("{others} more rules have not cleared"));
@@ -181,7 +181,7 @@ impl State {
         let rules = self.list_alert_rules();
         for (&id, rule) in &rules {
             let own = rule.alerts.iter().filter_map(|alert| unassigned.remove(alert));
-            let spans = Vec::from_iter(own.flatten());
+            let spans: Vec<_> = own.flatten().collect();
             // A pasted alert has no span. Notified ones lose theirs when they move out.
             let is_pasted = rule.notifications.is_empty() && !self.is_retracted(id);
             if is_pasted || !spans.is_empty() {
@@ -289,7 +289,7 @@ impl State {
             end_by_notifications(&mut history, spans);
         }
         let unseen = spans.iter().filter(|span| find_covering(&history, span).is_none());
-        let reported = self.follow_notifications(&Vec::from_iter(unseen));
+        let reported = self.follow_notifications(&unseen.collect::<Vec<_>>());
         let mut episodes = reported.episodes;
         let is_read = rule.is_surveyed
             && history.status != RuleStatus::NotRead

@@ -29,9 +29,9 @@ pub fn record_end_reason(entry: TimelineEntryId, reason: String) -> Event {
 
 impl State {
     pub(super) fn follow_notifications(&self, spans: &[&Span<'_>]) -> Reported {
-        let mut episodes =
-            Vec::from_iter(spans.iter().map(|span| Episode::new(span.entry.occurred.at, span.end)));
-        let doubted = Vec::from_iter(spans.iter().filter(|span| self.doubt_end(span).is_some()));
+        let mut episodes: Vec<_> =
+            spans.iter().map(|span| Episode::new(span.entry.occurred.at, span.end)).collect();
+        let doubted: Vec<_> = spans.iter().filter(|span| self.doubt_end(span).is_some()).collect();
         let Some(last_doubted) = doubted.iter().max_by_key(|span| span.end) else {
             return Reported { episodes, doubt: None, is_confirmed: false };
         };

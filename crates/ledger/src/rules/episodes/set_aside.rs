@@ -32,7 +32,9 @@ impl SetAside {
     pub fn to_value(&self) -> String {
         match self {
             Self::Rule => WHOLE_RULE.to_owned(),
-            Self::Episodes(times) => Vec::from_iter(times.iter().map(|at| at.rfc3339())).join(" "),
+            Self::Episodes(times) => {
+                times.iter().map(|at| at.rfc3339()).collect::<Vec<_>>().join(" ")
+            }
         }
     }
 
@@ -44,7 +46,7 @@ impl SetAside {
                 "All episodes of the alert rule count again.".to_owned()
             }
             Self::Episodes(times) => {
-                let times = Vec::from_iter(times.iter().map(|at| at.short()));
+                let times: Vec<_> = times.iter().map(|at| at.short()).collect();
                 format!("Unrelated episodes: {} UTC.", times.join(", "))
             }
         }

@@ -121,7 +121,7 @@ impl Lanes {
     /// The rules by which an action can be measured, the best first: one that held at the action and
     /// stopped in the window after it, then any that held, and then the others.
     pub fn rank_for_action(&self, done: Micros, after: Window) -> Vec<&Lane> {
-        let mut lanes = Vec::from_iter(self.list_counted());
+        let mut lanes: Vec<_> = self.list_counted().collect();
         let soon_after = done.plus_secs(-UNTIMED_SECS)..=after.end;
         lanes.sort_by_key(|lane| {
             let episode = lane.find_episode_at(done);

@@ -30,7 +30,7 @@ impl Scope {
         }
         let match_if_present =
             |place: &Place| match_values(&place.label, place.list_values().chain([""]));
-        let mut matchers = Vec::from_iter(self.places.iter().map(match_if_present));
+        let mut matchers: Vec<_> = self.places.iter().map(match_if_present).collect();
         matchers.extend(self.match_namespaces(Some("")).or_else(|| self.match_services()));
         matchers.extend(self.exclude_other_stages());
         matchers.push(self.label_filter.clone());
@@ -54,9 +54,9 @@ impl Scope {
 
     /// `None` if every member is a whole namespace, or if the services in those are unknown.
     fn match_services(&self) -> Option<String> {
-        let single = Vec::from_iter(self.members.iter().filter_map(|one| one.service.as_deref()));
+        let single: Vec<_> = self.members.iter().filter_map(|one| one.service.as_deref()).collect();
         let measured = self.contents.iter().flat_map(|contents| &contents.service_values);
-        let in_namespaces = Vec::from_iter(measured.map(String::as_str));
+        let in_namespaces: Vec<_> = measured.map(String::as_str).collect();
         let are_known = single.len() == self.members.len() || !in_namespaces.is_empty();
         (!single.is_empty() && are_known)
             .then(|| match_values(self.service_label(), single.into_iter().chain(in_namespaces)))
@@ -72,7 +72,7 @@ impl Scope {
 
 /// A PromQL matcher for any of the values. An empty value matches the series without the label.
 pub fn match_values<'a>(label: &str, values: impl IntoIterator<Item = &'a str>) -> String {
-    let values = BTreeSet::from_iter(values);
+    let values: BTreeSet<_> = values.into_iter().collect();
     match values.first() {
         // A JSON string is also a valid PromQL string.
         Some(only) if values.len() == 1 => format!("{label}={}", Value::from(*only)),
@@ -82,7 +82,7 @@ pub fn match_values<'a>(label: &str, values: impl IntoIterator<Item = &'a str>) 
 
 pub(super) fn write_pattern(values: &BTreeSet<&str>) -> Value {
     let present = values.iter().filter(|value| !value.is_empty());
-    let alternatives = Vec::from_iter(present.chain(values.get("")).map(|value| escape(value)));
+    let alternatives: Vec<_> = present.chain(values.get("")).map(|value| escape(value)).collect();
     alternatives.join("|").into()
 }
 

@@ -9,7 +9,7 @@ impl Scope {
     /// Such as `cart and postgres in prod`. `mark` writes each name, and must escape it if necessary.
     pub fn describe(&self, mark: &dyn Fn(&str) -> String) -> String {
         let named = self.members.iter().take(MAX_NAMED_MEMBERS);
-        let mut names = Vec::from_iter(named.map(|member| mark(&member.to_string())));
+        let mut names: Vec<_> = named.map(|member| mark(&member.to_string())).collect();
         if self.members.len() > names.len() {
             names.push(format!("{} more", self.members.len() - names.len()));
         }
@@ -20,7 +20,7 @@ impl Scope {
             [others @ .., last] => format!("{} and {last}", others.join(", ")),
         };
         if !self.places.is_empty() {
-            let places = Vec::from_iter(self.places.iter().map(|place| mark(&place.value)));
+            let places: Vec<_> = self.places.iter().map(|place| mark(&place.value)).collect();
             text += &format!(" in {}", places.join(", "));
         }
         if self.members.is_empty()

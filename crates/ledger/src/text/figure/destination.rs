@@ -61,12 +61,15 @@ impl Figure {
         let write_marks = |marks: &Vec<MarkName>| match marks.as_slice() {
             [] => format!("marks={NO_MARKS}"),
             _ => {
-                format!("marks={}", Vec::from_iter(marks.iter().map(MarkName::to_string)).join(","))
+                format!(
+                    "marks={}",
+                    marks.iter().map(MarkName::to_string).collect::<Vec<_>>().join(",")
+                )
             }
         };
         let write_mark =
             |mark: &LabelledTime| format!("mark={},{}", mark.at.rfc3339(), encode(&mark.label));
-        let mut options = Vec::from_iter(self.evidence.map(|id| format!("of={id}")));
+        let mut options: Vec<_> = self.evidence.map(|id| format!("of={id}")).into_iter().collect();
         options.extend(self.is_key_chart.then(|| "style=key".to_owned()));
         options.extend(self.from.map(|at| format!("from={}", at.rfc3339())));
         options.extend(self.to.map(|at| format!("to={}", at.rfc3339())));
@@ -128,7 +131,7 @@ pub fn parse_lines(text: &str) -> Result<Vec<u32>, String> {
             return Err(format!("at most {MAX_LINES} lines can be shown"));
         }
     }
-    Ok(Vec::from_iter(lines))
+    Ok(lines.into_iter().collect::<Vec<_>>())
 }
 
 /// Writes ascending lines as ranges, such as `4-9,12`.

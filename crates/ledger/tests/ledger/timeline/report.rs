@@ -191,7 +191,7 @@ fn an_unmeasured_action_is_the_fix_only_once_the_incident_is_over() {
     fixture.advance_secs(600);
     log_action(&mut fixture, 900, "Clear the old queue");
     let fixes = list_fixes(&fixture.state);
-    assert_eq!(Vec::from_iter(fixes.iter().map(|fix| &fix.text)), ["Roll back to 4.1"]);
+    assert_eq!(fixes.iter().map(|fix| &fix.text).collect::<Vec<_>>(), ["Roll back to 4.1"]);
 }
 
 #[test]
@@ -316,7 +316,7 @@ fn the_relapses_of_a_flapping_alert_are_counted_instead_of_listed() {
         Content::Timeline(rows) => Some(rows),
         _ => None,
     });
-    let texts = Vec::from_iter(rows.expect("a timeline").into_iter().map(|row| row.text.0));
+    let texts: Vec<_> = rows.expect("a timeline").into_iter().map(|row| row.text.0).collect();
     assert!(texts.len() < 20, "{texts:?}");
     assert!(texts.iter().any(|text| text == "**Impact began again 40 times**"), "{texts:?}");
     let draft = draft_for_customers(&fixture.state);
@@ -365,11 +365,11 @@ fn only_the_first_edition_drafts_a_fix_for_each_period() {
     log_action(&mut fixture, 8_700, "Roll back to 4.1");
     set_status(&mut fixture, IncidentState::Resolved);
     let drafted = list_fixes(&fixture.state);
-    assert_eq!(Vec::from_iter(drafted.iter().map(|fix| &fix.text)), ["Roll back to 4.1"]);
+    assert_eq!(drafted.iter().map(|fix| &fix.text).collect::<Vec<_>>(), ["Roll back to 4.1"]);
 
     restore_edition(&mut fixture.state);
     let fixes = list_fixes(&fixture.state);
-    let texts = Vec::from_iter(fixes.iter().map(|fix| &fix.text));
+    let texts: Vec<_> = fixes.iter().map(|fix| &fix.text).collect();
     assert_eq!(texts, ["Restart the gateway", "Roll back to 4.1"]);
 }
 

@@ -78,7 +78,7 @@ impl Index {
         Self {
             is_tally,
             step_secs: step_of(query).unwrap_or(0),
-            drafts: Vec::from_iter((!is_tally).then(|| Draft::new(headline, evidence, None))),
+            drafts: (!is_tally).then(|| Draft::new(headline, evidence, None)).into_iter().collect(),
             ..builder.finish(evidence, text)
         }
     }

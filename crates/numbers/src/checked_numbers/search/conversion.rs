@@ -118,7 +118,7 @@ fn list_factors(
         (Percentage, Plain) if column.highest <= MAX_SHARE && !is_rescaled() => vec![100.0],
         (Rate, Plain) => vec![1.0, 1.0 / unit.scale],
         (_, Plain) => vec![1.0],
-        _ => Vec::from_iter(stored.factor_to(unit)),
+        _ => stored.factor_to(unit).into_iter().collect::<Vec<_>>(),
     }
 }
 

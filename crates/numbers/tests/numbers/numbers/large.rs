@@ -172,7 +172,8 @@ fn score_ticket_log() -> Rates {
             let same = requests.iter().filter(|it| (&it.1, &it.2) == (service, path));
             same.filter(|it| !is_timed || it.3 == *time).map(|it| it.4).collect()
         };
-        scorer.cited.lines = Vec::from_iter((round % 5 == 2).then_some((EvidenceId(1), *line)));
+        scorer.cited.lines =
+            (round % 5 == 2).then_some((EvidenceId(1), *line)).into_iter().collect();
         let (kind, sentence, others) = match round % 5 {
             0 => (
                 "at a time",

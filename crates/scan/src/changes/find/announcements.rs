@@ -51,8 +51,8 @@ pub(super) fn join_changes(
     known: &mut Vec<Event>,
 ) -> Vec<String> {
     let reader = Reader::new(lines, instances);
-    let mut quoted = Vec::from_iter(lines.announced.iter().filter_map(|line| reader.guess(line)));
-    let mut skipped = Vec::from_iter(remove_frequent(&mut quoted));
+    let mut quoted: Vec<_> = lines.announced.iter().filter_map(|line| reader.guess(line)).collect();
+    let mut skipped: Vec<_> = remove_frequent(&mut quoted).into_iter().collect();
     quoted.extend(lines.declared.iter().filter_map(|line| reader.read(line)));
     let outside = quoted.extract_if(.., |line| !line.is_inside).count();
     skipped.extend(describe_left_out(outside, "announcement"));
@@ -64,7 +64,7 @@ pub(super) fn join_changes(
             quoted.remove(position);
         }
     }
-    let mut found = Vec::from_iter(quoted.into_iter().map(|line| line.event));
+    let mut found: Vec<_> = quoted.into_iter().map(|line| line.event).collect();
     sort_events(&mut found, onset);
     if found.len() > MAX_CHANGES {
         let count = format_count(found.len() - MAX_CHANGES, "more distant change");
@@ -140,7 +140,7 @@ impl<'a> Reader<'a> {
             && declared.iter().all(|other| other.id != line.id);
         scope.has_service(subject)
             && !is_namesake
-            && !scope.is_of_other_stage(line, &Vec::from_iter(words.list_names()))
+            && !scope.is_of_other_stage(line, &words.list_names().collect::<Vec<_>>())
     }
 
     /// The first service that the message names, other than the tool that logged it.

@@ -348,7 +348,7 @@ impl HealthSearch<'_> {
             "{objects}" => join_names(&objects),
             _ => word.to_owned(),
         };
-        let words = Vec::from_iter(normal.statement.split(' ').map(fill));
+        let words: Vec<_> = normal.statement.split(' ').map(fill).collect();
         let is_low = normal.figure == Figure::Lowest || normal.expect == Expectation::OneMember;
         let statement = if !words.iter().any(String::is_empty) {
             words.join(" ")

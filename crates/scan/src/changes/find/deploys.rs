@@ -130,8 +130,8 @@ impl<'a> VersionLabels<'a> {
         let is_version = |name: &&str| {
             *name != "resource_version" && listing.roles.rank_version_label(name).is_some()
         };
-        let mut versions =
-            Vec::from_iter(listing.list_labels().filter(is_version).take(MAX_VERSION_LABELS));
+        let mut versions: Vec<_> =
+            listing.list_labels().filter(is_version).take(MAX_VERSION_LABELS).collect();
         versions.extend(VERSION_WORDS);
         let mut units: Vec<&str> = LabelRole::Deployable.names().to_vec();
         units.extend(listing.roles.service.as_deref());
@@ -270,8 +270,14 @@ fn load_histories(
     let list_versions = |selector: &str, secs: i64| {
         listing.group("count", &labels, &format!("last_over_time({selector}[{secs}s])"))
     };
-    let by_unit =
-        Vec::from_iter(units.iter().copied().map(write_label).collect::<BTreeSet<_>>()).join(", ");
+    let by_unit = units
+        .iter()
+        .copied()
+        .map(write_label)
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .collect::<Vec<_>>()
+        .join(", ");
     let find_changed = |selector: &str| {
         let versions = list_versions(selector, end - start);
         format!(

@@ -28,7 +28,7 @@ pub(super) fn name_hosts<'a>(
     instances: &[Instance],
 ) -> String {
     let known = hosts.filter(|host| !host.is_empty());
-    let names = Vec::from_iter(known.map(|host| name_instance(host, instances)));
+    let names: Vec<_> = known.map(|host| name_instance(host, instances)).collect();
     if names.len() > MAX_NAMED_INSTANCES {
         format!("{} instances", names.len())
     } else {

@@ -144,7 +144,7 @@ pub(in crate::changes) async fn add_leads(
         skipped.extend(doubt_baseline(&patterns));
         let data_end = patterns.patterns.iter().filter_map(|row| row.current.last).max();
         let mut rows = choose_patterns(&patterns.patterns);
-        let chosen = Vec::from_iter(rows.iter().map(|row| row.id.clone()));
+        let chosen: Vec<_> = rows.iter().map(|row| row.id.clone()).collect();
         let mut others = patterns.patterns;
         others.retain(|row| is_new(row) && !chosen.contains(&row.id));
         // A start logs dozens of new lines once each, which must not crowd out an error or a flood.
@@ -207,7 +207,8 @@ pub(in crate::changes) fn add_gaps(
 ) {
     for scan in scans.iter().filter(|scan| scan.kind == ScanKind::Logs) {
         if let Some(missing) = describe_missing(state, scan.evidence) {
-            let sentences = Vec::from_iter(gaps.remove(&scan.source).into_iter().chain([missing]));
+            let sentences: Vec<_> =
+                gaps.remove(&scan.source).into_iter().chain([missing]).collect();
             gaps.insert(scan.source.clone(), sentences.join(" "));
         }
     }
@@ -266,7 +267,7 @@ fn doubt_baseline(view: &PatternsView) -> Option<String> {
     errors.peek()?;
     let services: BTreeSet<&str> =
         errors.flat_map(|row| &row.services).map(String::as_str).collect();
-    let names = Vec::from_iter(services).join(" and ");
+    let names = services.into_iter().collect::<Vec<_>>().join(" and ");
     let origin = if names.is_empty() { names } else { format!(" They come from {names}.") };
     Some(format!("{UNHEALTHY_BASELINE}{origin} Choose a baseline without them."))
 }

@@ -27,12 +27,12 @@ pub(super) fn follow_instances(
     search: &Search<'_>,
     found: &mut Vec<Merged>,
 ) {
-    let instances = BTreeSet::from_iter(found.iter().filter_map(|merged| merged.target.clone()));
+    let instances: BTreeSet<_> = found.iter().filter_map(|merged| merged.target.clone()).collect();
     let Some(scrapes) = Scrapes::load(client, search, &instances) else { return };
     for instance in &instances {
         let address_periods = scrapes.list_address_periods(instance);
         let is_own = |merged: &mut Merged| merged.target.as_ref() == Some(instance);
-        let mut own = Vec::from_iter(found.extract_if(.., is_own));
+        let mut own: Vec<_> = found.extract_if(.., is_own).collect();
         for (old, new) in address_periods.iter().zip(address_periods.iter().skip(1)) {
             Replacement { old, new, search }.rewrite(&mut own);
         }
@@ -109,7 +109,7 @@ pub(super) fn join_turns(changes: &mut Vec<Untitled>) {
             && change.variant == Variant::Plain
             && change.find_end().is_some()
     };
-    let mut restarts = Vec::from_iter(changes.extract_if(.., has_ended));
+    let mut restarts: Vec<_> = changes.extract_if(.., has_ended).collect();
     restarts.sort_by_cached_key(|change| (change.event.subject.clone(), change.event.at));
     restarts.dedup_by(|next, kept| {
         let is_next_turn = next.event.subject == kept.event.subject
@@ -121,7 +121,8 @@ pub(super) fn join_turns(changes: &mut Vec<Untitled>) {
         is_next_turn
     });
     for restart in &mut restarts {
-        let outages = Vec::from_iter(changes.extract_if(.., |change| is_turn_of(change, restart)));
+        let outages: Vec<_> =
+            changes.extract_if(.., |change| is_turn_of(change, restart)).collect();
         for mut outage in outages {
             if outage.event.at < restart.event.at {
                 restart.event.at = outage.event.at;

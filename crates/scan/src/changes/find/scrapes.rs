@@ -29,7 +29,7 @@ pub(super) struct AddressPeriod {
 
 impl AddressPeriod {
     fn read(all: &[&Series]) -> Option<Self> {
-        let ports = BTreeSet::from_iter(all.iter().map(|series| series.labels.get("instance")));
+        let ports: BTreeSet<_> = all.iter().map(|series| series.labels.get("instance")).collect();
         let mut steps: BTreeMap<Micros, BTreeSet<Option<&String>>> = BTreeMap::new();
         for series in all {
             for &(at, value) in &series.points {
@@ -67,7 +67,7 @@ impl<'a> Scrapes<'a> {
             let matchers = join_matchers(&match_any(label, names, ""), &search.request.matchers);
             format!("last_over_time({}[{}s])", select("up", &matchers), search.near.step)
         });
-        let text = Vec::from_iter(parts).join(" or ");
+        let text = parts.collect::<Vec<_>>().join(" or ");
         let series = client.query_range("the ends of restarts", &text, search.near)?;
         Some(Self { search, series })
     }
@@ -84,8 +84,8 @@ impl<'a> Scrapes<'a> {
                 by_host.entry(host).or_default().push(series);
             }
         }
-        let mut address_periods =
-            Vec::from_iter(by_host.values().filter_map(|all| AddressPeriod::read(all)));
+        let mut address_periods: Vec<_> =
+            by_host.values().filter_map(|all| AddressPeriod::read(all)).collect();
         address_periods.sort_by_key(|address_period| address_period.first_scraped);
         if address_periods.iter().flat_map(|address_period| &address_period.answers).is_sorted() {
             address_periods

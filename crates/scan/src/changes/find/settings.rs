@@ -101,12 +101,15 @@ fn read_lines(
     SettingLines { lines, roles, .. }: &SettingLines,
     instances: &[Instance],
 ) -> Statements {
-    let mut lines = Vec::from_iter(lines.iter().filter(|line| line.severity != Severity::Error));
+    let mut lines: Vec<_> = lines.iter().filter(|line| line.severity != Severity::Error).collect();
     lines.sort_by_key(|line| line.at);
-    let startups = Vec::from_iter(lines.iter().filter_map(|line| {
-        let end = line.at?.plus_secs(find_startup_secs(&line.message)?);
-        Some(Startup { origin: find_origin(line, roles, instances)?, end })
-    }));
+    let startups: Vec<_> = lines
+        .iter()
+        .filter_map(|line| {
+            let end = line.at?.plus_secs(find_startup_secs(&line.message)?);
+            Some(Startup { origin: find_origin(line, roles, instances)?, end })
+        })
+        .collect();
     let mut found = Statements::default();
     for line in lines {
         let Some(origin) = find_origin(line, roles, instances) else { continue };

@@ -61,7 +61,7 @@ impl Untitled {
 
     /// Whether it restarted several instances, each after the previous one answered again.
     fn is_rolling(&self) -> bool {
-        let mut turns = Vec::from_iter(self.outages.values());
+        let mut turns: Vec<_> = self.outages.values().collect();
         turns.sort_by_key(|turn| turn.start);
         self.event.kind == EventKind::Restart
             && self.variant == Variant::Plain
@@ -95,7 +95,8 @@ impl Untitled {
         let shorten = |place: &String| {
             if is_of_instances { name_instance(place, instances) } else { place.clone() }
         };
-        let names = Vec::from_iter(places.iter().map(shorten).collect::<BTreeSet<_>>());
+        let names: Vec<_> =
+            places.iter().map(shorten).collect::<BTreeSet<_>>().into_iter().collect();
         if let Some(host) = find_host(&event, &places, instances) {
             event.subject.clone_from(&host.service);
             event.title = write_title(&event, variant, &format!("The host {}", name_host(host)), 1);

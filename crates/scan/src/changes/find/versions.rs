@@ -105,7 +105,7 @@ fn load_arrivals(
     for range in search.ranges().filter(|range| range.end >= first.event.at.secs()) {
         let parts: BTreeSet<String> =
             deploys.iter().map(|deploy| write_arrivals(deploy, &by, range)).collect();
-        for text in join_with_or(&Vec::from_iter(parts)) {
+        for text in join_with_or(&parts.into_iter().collect::<Vec<_>>()) {
             for series in client.query_range(SUBJECT, &text, range).unwrap_or_default() {
                 let identity = search.listing.identify(&series.name, &series.labels);
                 arrivals.extend(series.points.iter().map(|(at, _)| Arrival {
@@ -141,7 +141,7 @@ fn write_grouping(search: &Search<'_>, labels: &VersionLabels<'_>) -> String {
     let is_wanted = |label: &&str| names.iter().any(|name| is_named(label, name));
     let spelled = listing.list_labels().filter(is_wanted);
     let written: BTreeSet<String> = names.iter().copied().chain(spelled).map(write_label).collect();
-    Vec::from_iter(written).join(", ")
+    written.into_iter().collect::<Vec<_>>().join(", ")
 }
 
 /// `deploys` is in the order of time.

@@ -125,7 +125,7 @@ fn list_families(metrics: &[ReadMetric<'_>]) -> Vec<String> {
             }
         }
     }
-    let mut families = Vec::from_iter(families);
+    let mut families: Vec<_> = families.into_iter().collect();
     families.sort_by_key(|family| family.to_lowercase());
     families
 }

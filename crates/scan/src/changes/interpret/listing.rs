@@ -183,7 +183,7 @@ impl Listing {
             self.list_labels().filter(|label| names.iter().any(|name| is_named(label, name)));
         let labels: BTreeSet<String> =
             names.iter().copied().chain(spelled).map(write_label).collect();
-        let labels = Vec::from_iter(labels).join(", ");
+        let labels = labels.into_iter().collect::<Vec<_>>().join(", ");
         format!("{operator} by ({WORKLOAD_LABEL}, {labels}) ({})", add_workload(expression, pod))
     }
 

@@ -83,7 +83,7 @@ impl Screen<'_> {
     /// The labels that a total must keep to be read like the metric's own series.
     fn list_total_labels(&self, name: &str) -> Vec<&str> {
         let metric = self.listing.describe(name);
-        let mut needed = Vec::from_iter(metric.list_deciding_labels());
+        let mut needed: Vec<_> = metric.list_deciding_labels().collect();
         needed.extend(RELAYED_SERVICE_LABELS);
         for entry in metric.list_entries() {
             needed.extend(entry.list_failure_labels());
@@ -92,7 +92,7 @@ impl Screen<'_> {
             // The pod is replaced by its workload.
             needed.extend(naming.map(String::as_str).filter(|label| *label != "pod"));
         }
-        let mut labels = Vec::from_iter(self.listing.roles.list_labels(LabelRole::Service));
+        let mut labels: Vec<_> = self.listing.roles.list_labels(LabelRole::Service).collect();
         labels.extend(LabelRole::AlertPlace.names());
         labels.extend(guess::list_common_labels());
         let is_needed = |label: &&str| needed.iter().any(|name| is_named(label, name));
@@ -235,7 +235,7 @@ impl Screen<'_> {
                 }
             }
         }
-        Vec::from_iter(queries)
+        queries.into_iter().collect()
     }
 
     /// The same series on all instances of its service.

@@ -159,7 +159,7 @@ fn combine_busiest(members: &[Member<'_>]) -> Values {
         instances.entry(member.identity.instance.value).or_default().push(&member.values);
     }
     let add_up = |parts: Vec<&Values>| combine(Measure::Rate, parts.into_iter());
-    combine(Measure::Level, Vec::from_iter(instances.into_values().map(add_up)).iter())
+    combine(Measure::Level, instances.into_values().map(add_up).collect::<Vec<_>>().iter())
 }
 
 /// Several instances report on one cluster. It has their highest alarm, and is down only if all say so.

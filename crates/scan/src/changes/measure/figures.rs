@@ -99,7 +99,7 @@ impl Answer {
     /// What the query of these values would roughly return, for results so far or without an answer.
     pub fn estimate(track: &Track<'_>, values: &Values, grid: Grid) -> Self {
         let slots = grid.find_slots();
-        let times = Vec::from_iter(grid.times());
+        let times: Vec<_> = grid.times().collect();
         let scale = Scale::new(track, grid);
         let is_rate = matches!(track.key.measure, Measure::Rate | Measure::Mean | Measure::Share);
         let width = if is_rate { grid.count_slots(grid.figure_secs()) } else { 1 };

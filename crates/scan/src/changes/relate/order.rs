@@ -90,7 +90,7 @@ pub(in crate::changes) fn finish(
     let analysis_count = of_analyses.count();
     let mut listed = BTreeSet::new();
     let is_second = |one: &mut Answer| one.page.is_none() && !listed.insert(one.service.clone());
-    let mut seconds = Vec::from_iter(order.moved.extract_if(.., is_second));
+    let mut seconds: Vec<_> = order.moved.extract_if(.., is_second).collect();
     let mut places = 0..MAX_IN_GROUP.saturating_sub(analysis_count);
     order.moved.retain(|answer| answer.page.is_some() || places.next().is_some());
     line::remove_measured_outages(order);

@@ -58,7 +58,7 @@ impl<'a> AlertLocation<'a> {
         let naming = roles.list_labels(LabelRole::Workload).filter(|label| *label != "container");
         let mut values = naming.filter_map(|label| labels.get(label).map(String::as_str));
         let service = values.find(|name| !SHARED_NAMES.contains(name));
-        let mut names = Vec::from_iter(service.into_iter().chain(list_reported_services(labels)));
+        let mut names: Vec<_> = service.into_iter().chain(list_reported_services(labels)).collect();
         names.extend(find(LabelRole::Pod).map(workload_of_pod));
         if namespace.is_none() {
             let machines = ["instance", "node"].into_iter().filter_map(|label| labels.get(label));
@@ -102,7 +102,7 @@ impl<'a> AlertLocation<'a> {
     }
 
     fn measure_reach(&self, targets: &BTreeMap<Labels, usize>) -> Reach<'a> {
-        let mut jobs = Vec::from_iter(targets.keys().filter(|job| self.allows(job)));
+        let mut jobs: Vec<_> = targets.keys().filter(|job| self.allows(job)).collect();
         let is_small = |jobs: &[&Labels]| {
             jobs.iter().filter_map(|job| targets.get(*job)).sum::<usize>() <= MAX_TARGETS_READ_WHOLE
         };

@@ -75,7 +75,7 @@ impl ScopeFinder<'_> {
 
     fn list_traced_calls(&self) -> Vec<Call> {
         let own = self.scope.members.iter().filter_map(|member| member.namespace.as_deref());
-        let own = Vec::from_iter(own);
+        let own: Vec<_> = own.collect();
         let mut calls = Vec::new();
         for (name, caller) in &self.search.traced_calls {
             let is_inside = |part: &Member| self.scope.contains(part) && !self.is_ingress(part);
@@ -105,11 +105,11 @@ impl ScopeFinder<'_> {
         let mut names = Vec::new();
         let is_kept =
             |label: &&str| is_namespace_hint(label) || self.search.labels.contains_key(*label);
-        let mut kept = BTreeSet::from_iter(listing.list_labels().filter(is_kept));
+        let mut kept: BTreeSet<_> = listing.list_labels().filter(is_kept).collect();
         for name in listing.names.iter().filter(|name| counts_events(listing, name)) {
             let metric = listing.describe(name);
             let naming = metric.list_entries().filter(|entry| entry.meaning.is_traffic());
-            let callees = Vec::from_iter(naming.flat_map(|entry| &entry.callee));
+            let callees: Vec<_> = naming.flat_map(|entry| &entry.callee).collect();
             let is_callee = |label: &str| callees.iter().any(|callee| is_named(label, callee));
             if listing.list_labels().any(is_callee) {
                 names.push(name.as_str());
@@ -136,12 +136,12 @@ impl ScopeFinder<'_> {
         matchers: &str,
         kept: impl IntoIterator<Item = &'a str>,
     ) -> Vec<Series> {
-        let mut kept = BTreeSet::from_iter(kept.into_iter().map(write_label));
+        let mut kept: BTreeSet<_> = kept.into_iter().map(write_label).collect();
         kept.extend([
             self.target_list.namespace_label.clone(),
             self.target_list.service_label.clone(),
         ]);
-        let kept = Vec::from_iter(kept).join(", ");
+        let kept = kept.into_iter().collect::<Vec<_>>().join(", ");
         let group = |selector: &str| format!("count by (__name__, {kept}) ({selector})");
         let texts = listing.write_for_all(names, matchers, &group);
         texts.iter().flat_map(|text| self.query_labels(text)).collect()
@@ -154,8 +154,8 @@ impl ScopeFinder<'_> {
         let entry = metric.find_entry(labels);
         let own_namespace = labels.get(&self.target_list.namespace_label).map(String::as_str);
         let stated = self.find_called_namespace(listing, series);
-        let likely = Vec::from_iter(stated.as_deref().into_iter().chain(own_namespace));
-        let prefixes = BTreeSet::from_iter(stated.clone());
+        let likely: Vec<_> = stated.as_deref().into_iter().chain(own_namespace).collect();
+        let prefixes: BTreeSet<_> = stated.clone().into_iter().collect();
         let callee = entry.list_peers(&entry.callee, labels).iter().find_map(|peer| {
             // Normalizing alone would only take the namespace from a DNS name.
             let extracted = Some(peer.strip_namespace(&prefixes))
@@ -209,7 +209,7 @@ impl ScopeFinder<'_> {
     fn resolve_interfaces(&mut self, listing: &Listing, label: &str, of: &[Labels]) -> Vec<Call> {
         let interfaces = of.iter().filter_map(|client| client.get(label).map(String::as_str));
         // Every server has gRPC's own interfaces, such as that for health checks.
-        let interfaces = Vec::from_iter(interfaces.filter(|name| !name.starts_with("grpc.")));
+        let interfaces: Vec<_> = interfaces.filter(|name| !name.starts_with("grpc.")).collect();
         if interfaces.is_empty() {
             return Vec::new();
         }
@@ -250,9 +250,9 @@ impl ScopeFinder<'_> {
     fn list_distinct_names(&self, members: &[Member]) -> Vec<String> {
         let (inside, outside): (Vec<_>, Vec<_>) = (self.target_list.list_own_stage())
             .partition(|target| members.iter().any(|member| member.contains(&target.part)));
-        let taken = BTreeSet::from_iter(outside.iter().flat_map(|target| &target.names));
-        let names = BTreeSet::from_iter(inside.iter().flat_map(|target| &target.names));
-        let addresses = BTreeSet::from_iter(inside.iter().flat_map(|target| &target.addresses));
+        let taken: BTreeSet<_> = outside.iter().flat_map(|target| &target.names).collect();
+        let names: BTreeSet<_> = inside.iter().flat_map(|target| &target.names).collect();
+        let addresses: BTreeSet<_> = inside.iter().flat_map(|target| &target.addresses).collect();
         let distinct = names.difference(&taken).chain(&addresses);
         let usable =
             distinct.filter(|name| !["", "localhost", "127.0.0.1"].contains(&name.as_str()));
@@ -272,7 +272,7 @@ impl ScopeFinder<'_> {
         let group = |selector: String| format!("count by ({kept}) ({selector})");
         let of_any = alternatives.iter().map(|matchers| group(format!("{{{matchers}}}")));
         let all =
-            self.query_any_metric(&Vec::from_iter(of_any).join(" or ")).unwrap_or_else(|| {
+            self.query_any_metric(&of_any.collect::<Vec<_>>().join(" or ")).unwrap_or_else(|| {
                 let mut parts = Vec::new();
                 for name in
                     CLIENT_CONNECTION_METRICS.iter().chain([&GroupExporter::STANDARD.members])

@@ -59,7 +59,7 @@ impl ScopeSearch {
 /// Leaves out a label on which the selectors disagree, as in a rule that compares two clusters.
 fn list_matchers(expression: &str) -> Vec<Matcher> {
     let selectors = parse(expression).map(|parsed| selectors(&parsed)).unwrap_or_default();
-    let lists = Vec::from_iter(selectors.into_iter().map(|selector| selector.matchers.matchers));
+    let lists: Vec<_> = selectors.into_iter().map(|selector| selector.matchers.matchers).collect();
     let is_agreed = |matcher: &&Matcher| {
         (lists.iter())
             .all(|list| list.contains(matcher) || list.iter().all(|one| one.name != matcher.name))

@@ -29,7 +29,8 @@ impl ScopeFinder<'_> {
             self.scope.contents = Some(contents.clone());
             self.name_services_and_hosts(&mut contents);
             contents.clients =
-                &BTreeSet::from_iter(self.list_clients_of_alerting()) - &contents.services;
+                &self.list_clients_of_alerting().into_iter().collect::<BTreeSet<_>>()
+                    - &contents.services;
             contents.services.extend(contents.clients.iter().cloned());
             contents.nodes = self.list_nodes();
             // Kubernetes' own series have `namespace`, and one selector cannot accept either spelling.
@@ -80,10 +81,13 @@ impl ScopeFinder<'_> {
         if others.is_empty() {
             return String::new();
         }
-        let names =
-            Vec::from_iter(others.into_iter().take(MAX_EXCLUDED_WORKLOADS).map(regex::escape))
-                .join("|")
-                .replace("\\-", "-");
+        let names = others
+            .into_iter()
+            .take(MAX_EXCLUDED_WORKLOADS)
+            .map(regex::escape)
+            .collect::<Vec<_>>()
+            .join("|")
+            .replace("\\-", "-");
         let (pods, names) = (quote(&format!("({names}){POD_SUFFIX}")), quote(&names));
         format!("pod!~{pods}, deployment!~{names}, statefulset!~{names}")
     }
@@ -134,7 +138,7 @@ impl ScopeFinder<'_> {
 
     fn list_nodes(&mut self) -> BTreeSet<String> {
         let namespaces = self.scope.members.iter().filter_map(|member| member.namespace.as_deref());
-        let namespaces = Vec::from_iter(namespaces);
+        let namespaces: Vec<_> = namespaces.collect();
         if namespaces.is_empty() {
             return BTreeSet::new();
         }

@@ -54,7 +54,7 @@ impl ScopeFinder<'_> {
             // A client precedes its namespace, so nothing is counted for both.
             let take_own = |all: &mut Vec<Occurrence>| {
                 let own = all.extract_if(.., |one| neighbour.member.contains(&one.part));
-                BTreeSet::from_iter(own.map(|one| one.name))
+                own.map(|one| one.name).collect::<BTreeSet<_>>()
             };
             neighbour.changed = changes.as_mut().map(take_own);
             neighbour.alerts = alerts.as_mut().map(take_own);

@@ -36,7 +36,7 @@ pub(super) fn survey_places(
 ) -> Result<(), Reason> {
     let candidates = list_candidates(scope, &search.labels);
     let labels = scope.places.iter().chain(&candidates).map(|place| place.label.clone());
-    let labels = BTreeSet::from_iter(labels);
+    let labels: BTreeSet<_> = labels.collect();
     if labels.is_empty() {
         return Ok(());
     }
@@ -159,18 +159,19 @@ fn list_open_places(
 ) -> Vec<OpenPlace> {
     let suspects = list_suspects(scope, target_list, search);
     let own_stage = find_stage_of_places(scope);
-    let mut labels =
-        BTreeSet::from_iter(target_list.targets.iter().flat_map(|target| target.labels.keys()));
+    let mut labels: BTreeSet<_> =
+        target_list.targets.iter().flat_map(|target| target.labels.keys()).collect();
     labels.retain(|label| suggests_place(label, "") || search.roles.names_place(label));
     labels.retain(|label| scope.places.iter().all(|place| place.label != **label));
     let mut open = Vec::new();
     for label in labels {
-        let all = BTreeSet::from_iter(target_list.targets.iter().map(|target| target.read(label)));
+        let all: BTreeSet<_> =
+            target_list.targets.iter().map(|target| target.read(label)).collect();
         let divides_stages = all
             .iter()
             .any(|value| find_other_stage(value) != own_stage && find_stage(value).is_some());
         let is_in_rule = search.rule_conditions.iter().any(|condition| condition.label == *label);
-        let mut values = BTreeSet::from_iter(suspects.iter().map(|target| target.read(label)));
+        let mut values: BTreeSet<_> = suspects.iter().map(|target| target.read(label)).collect();
         if divides_stages && values.iter().any(|value| find_other_stage(value) == own_stage) {
             values.retain(|value| find_other_stage(value) == own_stage);
         }
@@ -194,7 +195,7 @@ fn list_suspects<'a>(
     target_list: &'a TargetList,
     search: &ScopeSearch,
 ) -> Vec<&'a Target> {
-    let mut suspects = Vec::from_iter(&target_list.targets);
+    let mut suspects: Vec<_> = target_list.targets.iter().collect();
     let mut narrow = |fits: &dyn Fn(&Target) -> bool| {
         if suspects.iter().any(|target| fits(target)) {
             suspects.retain(|target| fits(target));
@@ -229,11 +230,10 @@ pub(super) fn find_stage_of_namespace(
         return StagedName::parse(namespace).stage;
     }
     let suspects = list_suspects(scope, target_list, search);
-    let stages = BTreeSet::from_iter(
-        suspects
-            .iter()
-            .map(|target| StagedName::parse(target.read(&target_list.namespace_label)).stage),
-    );
+    let stages: BTreeSet<_> = suspects
+        .iter()
+        .map(|target| StagedName::parse(target.read(&target_list.namespace_label)).stage)
+        .collect();
     let only = stages.first().copied().filter(|_| stages.len() == 1);
     only.flatten().or_else(|| find_stage_of_places(scope))
 }
@@ -249,7 +249,7 @@ pub(super) fn list_other_stages(
     own_stage: Option<&str>,
 ) -> BTreeSet<String> {
     let namespaces = target_list.list_namespaces();
-    let names = Vec::from_iter(namespaces.iter().map(|namespace| StagedName::parse(namespace)));
+    let names: Vec<_> = namespaces.iter().map(|namespace| StagedName::parse(namespace)).collect();
     let is_other = |name: &&StagedName<'_>| {
         let has_twin = names.iter().any(|twin| twin.stem == name.stem && twin.stage == own_stage);
         name.stage != own_stage && (has_twin || name.stem.is_empty() && names.len() > 1)
@@ -272,7 +272,7 @@ struct StagedName<'a> {
 
 impl<'a> StagedName<'a> {
     fn parse(whole: &'a str) -> Self {
-        let mut stem = Vec::from_iter(whole.split(['-', '_']));
+        let mut stem: Vec<_> = whole.split(['-', '_']).collect();
         let stage =
             stem.iter().filter_map(|word| parse_stage(word)).find(|stage| *stage != PRODUCTION);
         stem.retain(|word| parse_stage(word).is_none());
@@ -294,7 +294,7 @@ mod tests {
             "namespace=dev",
             "namespace=data",
         ]);
-        let list = |stage| Vec::from_iter(list_other_stages(&target_list, stage));
+        let list = |stage| list_other_stages(&target_list, stage).into_iter().collect::<Vec<_>>();
         assert_eq!(list(None), ["books-staging", "dev"]);
         assert_eq!(list(Some("staging")), ["books-prod", "dev"]);
     }

@@ -38,7 +38,7 @@ impl ScopeFinder<'_> {
 
     /// `None` unless the name or address stands for a service outside the scope.
     fn resolve_client(&self, written: &str, server: &Member) -> Option<&Member> {
-        let likely = Vec::from_iter(server.namespace.as_deref());
+        let likely: Vec<_> = server.namespace.as_deref().into_iter().collect();
         self.target_list.resolve(written, &likely).filter(|client| !self.scope.contains(client))
     }
 
@@ -48,7 +48,7 @@ impl ScopeFinder<'_> {
             format!("{}, {}", self.target_list.write_locating_labels(), CLIENT_LABELS.join(", "));
         let add_up =
             |name: &&str| tag(&format!("sum by ({kept}) ({})", select(name, &matchers)), name);
-        let text = Vec::from_iter(CLIENT_CONNECTION_METRICS.iter().map(add_up)).join(" or ");
+        let text = CLIENT_CONNECTION_METRICS.iter().map(add_up).collect::<Vec<_>>().join(" or ");
         let mut all = self.query_labels(&text);
         // Two metrics may count the same connections, by host and by user.
         let identify = |series: &Series| {

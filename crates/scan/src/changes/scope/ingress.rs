@@ -40,9 +40,8 @@ impl ScopeFinder<'_> {
     pub(super) fn is_ingress(&self, member: &Member) -> bool {
         // In a mesh, the job of every pod is named after its sidecar.
         let targets = self.target_list.list_in(member);
-        let services = BTreeSet::from_iter(
-            targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())),
-        );
+        let services: BTreeSet<_> =
+            targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())).collect();
         let proxies = services.iter().filter(|name| is_proxy_name(name)).count();
         is_proxy_name(member.name())
             || member.name() == "istio-system"
@@ -81,9 +80,12 @@ impl ScopeFinder<'_> {
             rise.part = self.target_list.widen(&rise.part, MAX_SERVICES_OF_TEAM);
         }
         // An ingress that counts its failures by namespace leaves nothing to infer.
-        let stated = Vec::from_iter(own.into_iter().filter_map(|rise| {
-            Some(Rise { part: Member::new(Some(rise.destination.as_deref()?), None), ..rise })
-        }));
+        let stated: Vec<_> = own
+            .into_iter()
+            .filter_map(|rise| {
+                Some(Rise { part: Member::new(Some(rise.destination.as_deref()?), None), ..rise })
+            })
+            .collect();
         let mut rises = if stated.is_empty() { others } else { stated };
         rises.retain(|rise| self.target_list.is_of_own_stage(&rise.part));
         let failing = choose_failing(rises, at_ingress);
@@ -109,15 +111,17 @@ impl ScopeFinder<'_> {
         {
             let metric = listing.describe(name);
             let conditions = metric.list_entries().flat_map(|entry| &entry.failure);
-            let rates = BTreeSet::from_iter(conditions.filter_map(|condition| {
-                let failed = condition.write(spell).filter(|matchers| !matchers.is_empty())?;
-                Some(format!(
-                    "rate({}[{secs}s])",
-                    select(name, &join_matchers(&failed, &environment))
-                ))
-            }));
+            let rates: BTreeSet<_> = conditions
+                .filter_map(|condition| {
+                    let failed = condition.write(spell).filter(|matchers| !matchers.is_empty())?;
+                    Some(format!(
+                        "rate({}[{secs}s])",
+                        select(name, &join_matchers(&failed, &environment))
+                    ))
+                })
+                .collect();
             if !rates.is_empty() {
-                let rates = Vec::from_iter(rates).join(" or ");
+                let rates = rates.into_iter().collect::<Vec<_>>().join(" or ");
                 parts.push(tag(&format!("sum by ({by}) ({rates}) > 0"), name));
             }
         }
@@ -162,7 +166,7 @@ impl ScopeFinder<'_> {
         let mut matchers = Vec::new();
         for label in hints.chain(&metric.find_entry(&example.labels).callee) {
             let values = own.iter().filter_map(|series| series.labels.get(label));
-            let mut kept = BTreeSet::from_iter(values.chain(self.search.labels.get(label)));
+            let mut kept: BTreeSet<_> = values.chain(self.search.labels.get(label)).collect();
             if is_namespace_hint(label) {
                 kept.extend(self.scope.members.iter().flat_map(|member| &member.namespace));
             }
@@ -183,13 +187,14 @@ impl ScopeFinder<'_> {
     /// A whole environment leaves out staging's namespaces. An ingress or an exporter in another namespace
     /// still reports on them, under a label such as `exported_namespace`.
     pub(super) fn leave_out_backends_of_other_stages(&mut self) {
-        let stages = BTreeSet::from_iter(self.target_list.other_stages.iter().map(String::as_str));
+        let stages: BTreeSet<_> =
+            self.target_list.other_stages.iter().map(String::as_str).collect();
         if stages.is_empty() || stages.len() > MAX_LISTED_BACKENDS {
             return;
         }
         let labels = list_labels(&mut self.client, self.search).unwrap_or_default();
         let hints = labels.iter().filter(|label| is_namespace_hint(label));
-        let matchers = Vec::from_iter(hints.map(|label| match_none(label, &stages)));
+        let matchers: Vec<_> = hints.map(|label| match_none(label, &stages)).collect();
         self.scope.contents.get_or_insert_default().backend_filter = matchers.join(", ");
     }
 
@@ -234,7 +239,7 @@ mod tests {
                 },
             );
             let chosen = choose_failing(rises.into(), at_ingress);
-            Vec::from_iter(chosen.iter().map(|member| member.name().to_owned()))
+            chosen.iter().map(|member| member.name().to_owned()).collect::<Vec<_>>()
         };
         assert_eq!(choose(10.0), ["books"]);
         assert_eq!(choose(25.0), ["books", "maps"]);

@@ -28,7 +28,7 @@ impl<Kind> Marker<Kind> {
     fn write_query(&self, kept_labels: &str, matchers: &str) -> String {
         let selectors = (list_spellings(self.measurement).into_iter())
             .map(|spelling| select(&spelling.metric, &join_matchers(&spelling.matcher, matchers)));
-        let any = Vec::from_iter(selectors).join(" or ");
+        let any = selectors.into_iter().collect::<Vec<_>>().join(" or ");
         let condition = if self.must_be_positive { " > 0" } else { "" };
         tag(&format!("count by ({kept_labels}) (({any}){condition})"), self.measurement)
     }
@@ -56,9 +56,10 @@ impl ScopeFinder<'_> {
         let kept = write_grouping(kept);
         let places = (scope.places.iter().filter(|place| !place.is_external))
             .map(|place| match_values(&place.label, place.list_values().chain([""])));
-        let matchers = join_matchers(&Vec::from_iter(places).join(","), label_filter);
+        let matchers =
+            join_matchers(&places.into_iter().collect::<Vec<_>>().join(","), label_filter);
         let queries = markers.iter().map(|marker| marker.write_query(&kept, &matchers));
-        let text = Vec::from_iter(queries).join(" or ");
+        let text = queries.collect::<Vec<_>>().join(" or ");
         let all = self.client.query_instant("", &text, choose_edges(self.search.windows).start);
         let to_reporter = |Series { name, labels, .. }| {
             let kind = markers.iter().find(|marker| marker.measurement == name)?.kind;

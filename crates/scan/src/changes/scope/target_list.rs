@@ -55,14 +55,14 @@ impl TargetList {
         search: &ScopeSearch,
         scope: &Scope,
     ) -> Result<Self, Reason> {
-        let mut kept = BTreeSet::from_iter(search.roles.list_labels(LabelRole::Namespace));
+        let mut kept: BTreeSet<_> = search.roles.list_labels(LabelRole::Namespace).collect();
         kept.extend(search.roles.list_labels(LabelRole::Service));
         kept.extend(search.roles.list_labels(LabelRole::Instance));
         kept.extend(search.labels.keys().map(String::as_str));
         kept.extend(search.roles.list_labels(LabelRole::AlertPlace));
         kept.extend(search.roles.places.iter().map(String::as_str));
         kept.extend(scope.places.iter().map(|place| place.label.as_str()));
-        let mut kept = BTreeSet::from_iter(kept.into_iter().map(str::to_owned));
+        let mut kept: BTreeSet<_> = kept.into_iter().map(str::to_owned).collect();
         let matchers = scope.write_environment();
         let mut all = query_targets(client, search, &matchers, &kept)?;
         // The label that tells the stages apart may be one that the alert lacks.
@@ -81,7 +81,7 @@ impl TargetList {
     /// The labels that an earlier target list chose stay, because the scope's members are their values.
     pub fn new(all: Vec<Labels>, scope: &Scope, roles: &Roles) -> Self {
         let count_values = |label: &str| {
-            BTreeSet::from_iter(all.iter().filter_map(|labels| labels.get(label))).len()
+            all.iter().filter_map(|labels| labels.get(label)).collect::<BTreeSet<_>>().len()
         };
         let (mut namespace_label, mut service_label) =
             (scope.namespace_label(), scope.service_label());
@@ -178,7 +178,8 @@ impl TargetList {
     /// The whole namespace of a service if it has at most `max_services`, or else the service alone.
     pub fn widen(&self, part: &Member, max_services: usize) -> Member {
         let whole = Member::new(part.namespace.as_deref(), None);
-        let services = BTreeSet::from_iter(self.list_in(&whole).map(|target| &target.part.service));
+        let services: BTreeSet<_> =
+            self.list_in(&whole).map(|target| &target.part.service).collect();
         let is_small = services.len() <= max_services;
         // Some distributions run their ingress among the cluster's own services, where it would pass for
         // one team's proxy, and everything behind it for that team's callees.
@@ -193,7 +194,7 @@ impl TargetList {
 
     /// The namespaces and services that the labels of an alert or a series name.
     pub fn list_named(&self, labels: &Labels, max_services: usize) -> Vec<Member> {
-        let mut namespaces = Vec::from_iter(list_namespace_hints(labels));
+        let mut namespaces: Vec<_> = list_namespace_hints(labels).collect();
         namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
         let resolve = |label: &&str| self.resolve(labels.get(*label)?, &namespaces);
         let own_labels = [
@@ -202,7 +203,7 @@ impl TargetList {
             LabelRole::Instance.names(),
         ]
         .concat();
-        let mut services = Vec::from_iter(own_labels.iter().filter_map(resolve));
+        let mut services: Vec<_> = own_labels.iter().filter_map(resolve).collect();
         // An alert about a pod also has the job of kube-state-metrics, which runs somewhere else.
         services.retain(|part| {
             namespaces.is_empty()
@@ -221,7 +222,8 @@ impl TargetList {
         namespaces
             .retain(|name| observers.iter().all(|part| part.namespace.as_deref() != Some(*name)));
 
-        let mut named = Vec::from_iter(services.iter().map(|part| self.widen(part, max_services)));
+        let mut named: Vec<_> =
+            services.iter().map(|part| self.widen(part, max_services)).collect();
         let has_namespaces = self.targets.iter().any(|target| target.part.namespace.is_some());
         for namespace in namespaces.into_iter().filter(|_| has_namespaces) {
             if named.iter().all(|member| member.namespace.as_deref() != Some(namespace)) {
@@ -320,7 +322,13 @@ pub(super) fn query_targets(
 /// The labels of a `by` clause, without those that some sources would refuse.
 pub(super) fn write_grouping<'a>(labels: impl IntoIterator<Item = &'a str>) -> String {
     let usable = |label: &&str| is_identifier(label) && !label.starts_with("__");
-    Vec::from_iter(BTreeSet::from_iter(labels).into_iter().filter(usable)).join(", ")
+    labels
+        .into_iter()
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .filter(usable)
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// The names of all labels of the source. `None` if it does not list them.

@@ -95,7 +95,8 @@ impl LastCommit {
         let revert =
             lines.iter().rfind(|line| line.at > last.at && line.message.starts_with(&reversal));
         let reverted = revert.and_then(|line| line.at).map(|at| scanned.format_time(at));
-        let mut notes = Vec::from_iter(reverted.map(|time| note(format!("Reverted at {time}"))));
+        let mut notes: Vec<_> =
+            reverted.map(|time| note(format!("Reverted at {time}"))).into_iter().collect();
         let earlier = recent.count();
         notes.extend((earlier > 0).then(|| note(format_count(earlier, "earlier commit"))));
         let diff = Target::Code { stream: record.stream.clone(), text: format!("show {hash}") };

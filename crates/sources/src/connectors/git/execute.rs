@@ -144,7 +144,7 @@ async fn check_paths(
     let (patterns, literals): (Vec<&str>, Vec<&str>) =
         paths.iter().map(String::as_str).partition(|path| path.contains('*'));
     let groups = literals.chunks(1).chain((!patterns.is_empty()).then_some(patterns.as_slice()));
-    for group in Vec::from_iter(groups) {
+    for group in groups.collect::<Vec<_>>() {
         let arguments = [&["rev-list", "--max-count=1"], commits, &["--"], group].concat();
         if repository.read(&arguments).await?.is_empty() {
             let named = group.join("\" or \"");

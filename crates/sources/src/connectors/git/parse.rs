@@ -131,7 +131,7 @@ impl Listing {
             index: self.total,
             at: None,
             message: shortened.unwrap_or_else(|| text.to_owned()),
-            fields: Vec::from_iter(self.url.take().map(|url| (field::URL.to_owned(), url))),
+            fields: self.url.take().map(|url| (field::URL.to_owned(), url)).into_iter().collect(),
             origin: (self.commit.clone(), self.path.clone()),
         });
         self.lines.last_mut()

@@ -75,7 +75,10 @@ impl Client for SearchClient {
     }
 
     fn describe_limits(&self) -> Vec<(String, String)> {
-        Vec::from_iter(self.find_allowed_indices().map(|list| ("allowed indices".to_owned(), list)))
+        self.find_allowed_indices()
+            .map(|list| ("allowed indices".to_owned(), list))
+            .into_iter()
+            .collect()
     }
 
     fn find_changes_query(&self) -> Option<String> {
@@ -128,7 +131,7 @@ impl Client for SearchClient {
                 self.has_esql.get_or_init(|| status == 200);
             }
         }
-        Vec::from_iter((self.has_esql.get() == Some(&false)).then(|| "esql".to_owned()))
+        (self.has_esql.get() == Some(&false)).then(|| "esql".to_owned()).into_iter().collect()
     }
 
     fn fetch_completions<'a>(

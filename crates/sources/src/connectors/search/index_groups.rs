@@ -111,7 +111,7 @@ async fn fetch_mappings(source: &Source, query: &Query, fields: &[Field]) -> Opt
     if fields.is_empty() {
         return None;
     }
-    let names = Vec::from_iter(fields.iter().map(|field| format!("{}*", field.name)));
+    let names: Vec<_> = fields.iter().map(|field| format!("{}*", field.name)).collect();
     let params = [("fields", names.join(",")), ("include_unmapped", "true".to_owned())];
     let params = params.map(|(name, value)| (name.to_owned(), value)).into();
     let path = field_caps_path(query.ask.index()?).ok()?;
@@ -146,7 +146,7 @@ fn find_form(field: &Field, index: &str, mappings: &FieldCaps) -> Form {
 fn needs_separate_requests(fields: &[Field], groups: &[Group]) -> bool {
     fields.iter().enumerate().any(|(position, field)| {
         let forms = groups.iter().filter_map(|group| group.forms.get(position));
-        let mapped = BTreeSet::from_iter(forms.filter(|form| **form != Form::Unmapped));
+        let mapped: BTreeSet<_> = forms.filter(|form| **form != Form::Unmapped).collect();
         let is_requested =
             |form: &&Form| matches!(form, Form::Exact { name, .. } if *name == field.requested);
         mapped.len() > 1 || !mapped.iter().all(is_requested)
@@ -190,7 +190,7 @@ fn build_request(body: &Value, fields: &[Field], group: &Group, is_omitted: bool
     if is_omitted {
         let mut omitted = count_omitted(&[]);
         let exists = fields.iter().map(|field| json!({ "exists": { "field": field.name } }));
-        *omitted.get_mut("filter")? = json!({ "bool": { "filter": Vec::from_iter(exists) } });
+        *omitted.get_mut("filter")? = json!({ "bool": { "filter": exists.collect::<Vec<_>>() } });
         request_parts.insert("aggs".to_owned(), json!({ OMITTED: omitted }));
     }
     Some(request)

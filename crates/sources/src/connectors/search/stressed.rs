@@ -26,7 +26,7 @@ pub(super) fn find_violation(spec: &QuerySpec) -> Option<&'static str> {
 pub(super) fn offer_few_lines(spec: &QuerySpec) -> Option<Rewrite> {
     let shorter = few_lines::shorten(spec)?;
     let change = (shorter != *spec).then(|| format!("only {} lines", few_lines::MAX_LINES));
-    Some(Rewrite { ask: shorter, changes: Vec::from_iter(change) })
+    Some(Rewrite { ask: shorter, changes: change.into_iter().collect() })
 }
 
 pub(super) fn rewrite(spec: &QuerySpec, default_time_field: &str) -> Option<Rewrite> {

@@ -97,7 +97,7 @@ impl Approach {
         let rise = self.find_last_level(&self.samples)? - normal;
         let excess = self.measure_excess(start)?;
         let deviations = select_reference(&excess, start).iter().map(|sample| sample.value.abs());
-        let noise = percentile(&mut Vec::from_iter(deviations), 90.0)?;
+        let noise = percentile(&mut deviations.collect::<Vec<_>>(), 90.0)?;
         let usual_peak = percentile(&mut list_values(reference), 95.0)? - normal;
         let is_busy_day = self.end - start < DAY_SECS && rise < 2.0 * usual_peak;
         let is_well_on_its_way = rise > 0.0 && rise >= MIN_WAY_SHARE * (self.failing - normal);
@@ -133,10 +133,10 @@ impl Approach {
     fn climbs_throughout(&self) -> bool {
         let starts = (0..(self.end - self.start) / DAY_SECS).map(|day| self.start + day * DAY_SECS);
         let find_level = |start| find_median(select(&self.samples, start, start + DAY_SECS));
-        let levels = Vec::from_iter(starts.filter_map(find_level));
+        let levels: Vec<_> = starts.filter_map(find_level).collect();
         let [first, second, .., last] = levels.as_slice() else { return false };
-        let gains =
-            Vec::from_iter(levels.iter().zip(levels.iter().skip(1)).map(|(one, next)| next - one));
+        let gains: Vec<_> =
+            levels.iter().zip(levels.iter().skip(1)).map(|(one, next)| next - one).collect();
         let measure_pace = |days: usize| gains.iter().take(days).sum::<f64>() / days as f64;
         let rising_days = gains.iter().filter(|gain| **gain > 0.0).count();
         second.min(self.failing) > *first

@@ -80,7 +80,7 @@ impl LookbackRule {
 
         let mut labels = collect_labels(&alert.labels);
         let name = labels.remove("alertname").and_then(|mut names| names.pop_first());
-        let own_names = Vec::from_iter(own_labels.into_keys());
+        let own_names: Vec<_> = own_labels.into_keys().collect();
         let mut of_alerts =
             WorkloadSelector::of_alerts(&labels, &own_names).list_lenient_matchers();
         let name = name.as_ref().unwrap_or(&alert.name);

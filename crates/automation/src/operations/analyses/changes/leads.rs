@@ -73,7 +73,7 @@ pub(super) struct FieldChange {
 impl SystemChange {
     pub fn new(Event { kind, at, title, detail, labels, .. }: Event, cite: Option<String>) -> Self {
         let labels = labels.into_iter().map(|label| (label.name, vec![label.before, label.after]));
-        let labels = Some(BTreeMap::from_iter(labels)).filter(|labels| !labels.is_empty());
+        let labels = Some(labels.collect::<BTreeMap<_, _>>()).filter(|labels| !labels.is_empty());
         Self { kind, at: at.rfc3339(), title, detail: non_empty(&detail), labels, cite }
     }
 }

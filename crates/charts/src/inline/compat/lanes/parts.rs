@@ -65,7 +65,7 @@ impl LaneChart<'_> {
             shapes: hatch(LANE_HEIGHT) + row.draw_shapes(axis, LANE_HEIGHT),
             counts: LAYOUT_WIDTHS.map(|width| row.draw_counts(width.into(), LANE_HEIGHT)),
         };
-        let mut lanes = Vec::from_iter(rows.iter().map(draw));
+        let mut lanes: Vec<_> = rows.iter().map(draw).collect();
         if !rest.is_empty() {
             let (shapes, height) = draw_thin_lanes(&rest);
             lanes.push(LanePart {

@@ -86,7 +86,7 @@ fn write_suffix(
     let mut details = Vec::new();
     let mut subjects = 1;
     let mut parts = find_subject(labels);
-    let places = Vec::from_iter(list_places(labels).filter(|place| !parts.contains(place)));
+    let places: Vec<_> = list_places(labels).filter(|place| !parts.contains(place)).collect();
     parts.extend(places);
     for part in parts {
         let values =

@@ -54,7 +54,7 @@ impl Tracker {
     pub fn finish(self, is_uptime: bool) -> Stops {
         let secs = self.span.map(|(first, last)| last - first).filter(|it| *it >= MINUTE_SECS);
         let paused_percent = secs.map(|secs| to_percent(self.minutes.values().sum(), secs));
-        let mut minutes = Vec::from_iter(self.minutes);
+        let mut minutes: Vec<_> = self.minutes.into_iter().collect();
         minutes.sort_by(|(_, left), (_, right)| right.total_cmp(left));
         let worst = minutes.into_iter().take(LISTED_MINUTES).map(|(start, ms)| Minute {
             at: (!is_uptime).then(|| Micros::from_secs(start)),

@@ -46,7 +46,7 @@ impl dumps::Dump for &Dump {
             shows_locks: false,
             lock: Some(summarize_waits(self)),
             deadlocks: Vec::new(),
-            warnings: Vec::from_iter(self.describe_cause()),
+            warnings: self.describe_cause().into_iter().collect(),
         }
     }
 

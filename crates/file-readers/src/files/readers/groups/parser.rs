@@ -46,7 +46,8 @@ pub(super) fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     if !parser.groups.is_empty() {
         parser.errors.iter().for_each(|error| input.warn(error));
     }
-    let groups = Vec::from_iter(parser.groups.into_iter().map(|(name, draft)| draft.finish(name)));
+    let groups: Vec<_> =
+        parser.groups.into_iter().map(|(name, draft)| draft.finish(name)).collect();
     let totals = LagTotals(parser.printed_lags);
     let mismatches = groups.iter().filter_map(|group| describe_mismatch(group, &totals));
     mismatches.take(MAX_ERRORS).for_each(|mismatch| input.warn(&mismatch));

@@ -57,7 +57,7 @@ impl Serialize for GroupsWithTotals {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let groups = self.output.groups.iter().map(|group| WithTotals::new(group, &self.totals));
         let mut fields = serializer.serialize_struct("Groups", 2)?;
-        fields.serialize_field("groups", &Vec::from_iter(groups))?;
+        fields.serialize_field("groups", &groups.collect::<Vec<_>>())?;
         fields.serialize_field("errors", &self.output.errors)?;
         fields.end()
     }
@@ -73,9 +73,14 @@ impl Present for GroupsWithTotals {
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {
-        let mut topics = Vec::from_iter(self.totals.0.iter().flat_map(|(group, printed)| {
-            printed.by_topic.iter().map(move |(topic, lag)| (group, topic, *lag))
-        }));
+        let mut topics: Vec<_> = self
+            .totals
+            .0
+            .iter()
+            .flat_map(|(group, printed)| {
+                printed.by_topic.iter().map(move |(topic, lag)| (group, topic, *lag))
+            })
+            .collect();
         topics.sort_by_key(|(_, _, lag)| Reverse(*lag));
         let rows = topics.into_iter().map(|(group, topic, lag)| row![*group, *topic, lag]);
         let mut sections = self.output.build_tables(&self.totals);

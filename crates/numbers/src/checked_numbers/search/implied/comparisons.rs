@@ -200,7 +200,7 @@ fn group_rows<'s, 'a>(context: &'s SearchContext<'a>) -> Vec<Group<'s, 'a>> {
 
 /// The single values of several results, and each level of a few series.
 fn group_across_columns<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Vec<Group<'s, 'a>> {
-    let mut groups = Vec::from_iter(group_single_values(contexts));
+    let mut groups: Vec<_> = group_single_values(contexts).into_iter().collect();
     groups.extend(group_series_by_level(contexts));
     groups
 }

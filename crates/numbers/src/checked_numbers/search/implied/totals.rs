@@ -20,7 +20,7 @@ const MAX_RUN_ROWS: usize = 100;
 
 pub(super) fn list(context: &SearchContext<'_>) -> Vec<Origin> {
     let wanted = context.wanted;
-    let mut found = Vec::from_iter(find_sum_of_series(context));
+    let mut found: Vec<_> = find_sum_of_series(context).into_iter().collect();
     if wanted.wording.exact_role().is_some() {
         return found;
     }
@@ -137,8 +137,12 @@ fn list_sums(wanted: &Measurement, series: &[&Column]) -> Vec<f64> {
         by_time.into_values()
     };
     match (wanted.wording.role, wanted.clocks.first()) {
-        (Some(Role::Highest), _) => Vec::from_iter(sum_by_time(None).reduce(f64::max)),
-        (Some(Role::Lowest), _) => Vec::from_iter(sum_by_time(None).reduce(f64::min)),
+        (Some(Role::Highest), _) => {
+            sum_by_time(None).reduce(f64::max).into_iter().collect::<Vec<_>>()
+        }
+        (Some(Role::Lowest), _) => {
+            sum_by_time(None).reduce(f64::min).into_iter().collect::<Vec<_>>()
+        }
         (Some(_), _) => {
             let sums = sum_by_time(None);
             let count = sums.len() as f64;

@@ -86,7 +86,7 @@ fn looks_like_commit(hash: &str) -> bool {
 /// Such as `1.2.0` or `mail/v1.2`. Two plain numbers may be a duration, and four an address.
 fn is_version(word: &str) -> bool {
     word.split(['-', '_', '/']).any(|part| {
-        let numbers = Vec::from_iter(part.strip_prefix('v').unwrap_or(part).split('.'));
+        let numbers: Vec<_> = part.strip_prefix('v').unwrap_or(part).split('.').collect();
         numbers.iter().all(|number| number.parse::<u32>().is_ok())
             && (numbers.len() == 3 || numbers.len() == 2 && part.starts_with('v'))
     })

@@ -54,7 +54,7 @@ fn a_drain_is_a_change_of_each_service_that_lost_pods_on_the_node() {
         stop(1_100, "mail-1", "n1"),
     ];
     let (changes, _) = join(events, Vec::new());
-    let titles = Vec::from_iter(changes.iter().map(|change| change.title.as_str()));
+    let titles: Vec<_> = changes.iter().map(|change| change.title.as_str()).collect();
     assert_eq!(
         titles,
         ["Node n1 was drained, and cart lost 1 pod", "Node n1 was drained, and mail lost 2 pods"]
@@ -133,7 +133,7 @@ fn routine_runs_are_counted_and_an_unfinished_job_is_listed() {
         start(990, "export-29000016"),
     ];
     let (changes, skipped) = join(events, Vec::new());
-    let found = Vec::from_iter(changes.iter().map(|change| (change.kind, &*change.subject)));
+    let found: Vec<_> = changes.iter().map(|change| (change.kind, &*change.subject)).collect();
     assert_eq!(found, [(EventKind::JobUnfinished, "export")]);
     assert_eq!(skipped, ["Left out 2 routine runs of jobs that repeat and took their usual time."]);
 }
@@ -163,6 +163,6 @@ fn a_workload_is_new_only_after_a_long_silence_and_without_a_complaint() {
         WINDOW,
         &mut changes,
     );
-    let found = Vec::from_iter(changes.iter().map(|change| (change.kind, &*change.subject)));
+    let found: Vec<_> = changes.iter().map(|change| (change.kind, &*change.subject)).collect();
     assert_eq!(found, [(EventKind::FirstLog, "export")]);
 }

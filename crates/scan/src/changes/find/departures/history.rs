@@ -57,10 +57,11 @@ impl History {
     /// Whether it was abnormal for half of the baseline, or again and again.
     pub fn is_routine(&self, grid: Grid) -> bool {
         let baseline = grid.baseline.start..=grid.baseline.end;
-        let times = Vec::from_iter(self.values.keys().copied().filter(|at| baseline.contains(at)));
+        let times: Vec<_> =
+            self.values.keys().copied().filter(|at| baseline.contains(at)).collect();
         let measure =
             |interval: &[i64]| Some(interval.last()? - interval.first()? + grid.baseline.step);
-        let lengths = Vec::from_iter(split(&times, grid).filter_map(measure));
+        let lengths: Vec<_> = split(&times, grid).filter_map(measure).collect();
         lengths.len() >= ROUTINE_INTERVALS
             || 2 * lengths.iter().sum::<i64>() > grid.baseline.end - grid.baseline.start
     }

@@ -131,7 +131,7 @@ impl Normal {
     /// Empty if the series has none of the labels. JMX puts a path in quotation marks.
     pub fn name_object(&self, labels: &Labels) -> String {
         let values = self.object.iter().filter_map(|label| labels.get(label));
-        Vec::from_iter(values.map(|value| value.trim_matches('"'))).join("-")
+        values.map(|value| value.trim_matches('"')).collect::<Vec<_>>().join("-")
     }
 
     pub fn format_figure(&self, value: f64) -> String {

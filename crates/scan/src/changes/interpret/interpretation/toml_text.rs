@@ -18,7 +18,7 @@ pub(super) fn to_table(entry: &Entry) -> Result<Table, toml::ser::Error> {
 }
 
 pub(super) fn write_table(table: &Table) -> String {
-    let mut keys = Vec::from_iter(table);
+    let mut keys: Vec<_> = table.into_iter().collect();
     keys.sort_by_key(|(key, _)| {
         LEADING_KEYS.iter().position(|leading| leading == key).unwrap_or(LEADING_KEYS.len())
     });

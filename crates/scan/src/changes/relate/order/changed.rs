@@ -59,7 +59,7 @@ pub(super) fn list(
     let first = choose_nearest(first, &name_alerted(viewpoint), PLACES_OF_ORIGIN);
     let last = choose_nearest(last, &BTreeSet::new(), MAX_IN_GROUP);
     let describe = |listed: &Candidate<'_>| listed.to_answer(&shown, times.windows.incident);
-    let answers = Vec::from_iter(first.iter().chain(&last).map(describe));
+    let answers: Vec<_> = first.iter().chain(&last).map(describe).collect();
     Changes { others: shown.len() - answers.len(), answers }
 }
 

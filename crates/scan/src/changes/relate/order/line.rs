@@ -137,7 +137,7 @@ mod tests {
         order.changed.push(change);
         order.moved.push(outage.clone());
         remove_measured_outages(&mut order);
-        assert_eq!(Vec::from_iter(order.list_answers()), [&outage]);
+        assert_eq!(order.list_answers().collect::<Vec<_>>(), [&outage]);
         assert_eq!(order.other_changes, 1);
     }
 }

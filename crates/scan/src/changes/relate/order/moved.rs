@@ -24,7 +24,7 @@ pub(super) fn list(services: &[Service], viewpoint: Viewpoint<'_>) -> Vec<Answer
     movements.sort_by_key(|Movement { signal, .. }| {
         (signal.is_guess, signal.shift.began.is_none(), signal.shift.began)
     });
-    for row in Vec::from_iter(movements.iter().map(|first| first.row)) {
+    for row in movements.iter().map(|first| first.row).collect::<Vec<_>>() {
         let second = find_next(row, &movements, viewpoint);
         movements.extend(second.filter(|second| !second.signal.is_guess));
     }

@@ -140,7 +140,7 @@ fn a_service_has_its_largest_pattern_that_the_baseline_lacks() {
     grown.pattern.baseline.count = 1;
     let patterns = vec![log("db", 6, 0), log("db", 40, 20), grown, log("web", 4, 0)];
     let order = Case { patterns, ..Case::default() }.list();
-    assert_eq!(Vec::from_iter(order.moved.iter().map(|answer| &answer.key)), ["db 40"]);
+    assert_eq!(order.moved.iter().map(|answer| &answer.key).collect::<Vec<_>>(), ["db 40"]);
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn a_stray_line_does_not_date_the_burst() {
     let mut burst = log("db", 57, -780);
     burst.pattern.trend = vec![0, 0, 30, 27, 0, 0, 0, 0, 0, 0];
     let order = Case { patterns: vec![burst, log("web", 9, -10)], ..Case::default() }.list();
-    let times = Vec::from_iter(order.moved.iter().map(|one| (one.at, one.may_be_earlier())));
+    let times: Vec<_> = order.moved.iter().map(|one| (one.at, one.may_be_earlier())).collect();
     assert_eq!(times, [(Some(at(-10)), false), (Some(at(90)), true)]);
 }
 
@@ -184,7 +184,7 @@ fn a_setting_names_its_service_and_is_no_change_as_that_restarts() {
         let setting = Event { title: "Pool set to 9".to_owned(), ..change(Setting, "db", secs) };
         let events = vec![setting, change(Restart, "db", -30)];
         let order = Case { events, ..Case::default() }.list();
-        Vec::from_iter(order.changed.into_iter().map(|answer| answer.title))
+        order.changed.into_iter().map(|answer| answer.title).collect::<Vec<_>>()
     };
     assert_eq!(list(-60), ["db: Pool set to 9", "db Restart"]);
     assert_eq!(list(-29), ["db Restart"]);

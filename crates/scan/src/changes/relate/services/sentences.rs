@@ -328,7 +328,11 @@ pub(super) fn choose_sentences(
     let change = row.find_preceding_change();
     if state == ServiceState::Changed {
         let near = row.events.iter().copied().find(|event| row.times.is_near(event));
-        return Vec::from_iter(change.or(near).map(|event| describe_event(event, row)));
+        return change
+            .or(near)
+            .map(|event| describe_event(event, row))
+            .into_iter()
+            .collect::<Vec<_>>();
     }
     // Weaker facts beside a lead would mostly be noise.
     let least =

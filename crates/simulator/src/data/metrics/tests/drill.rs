@@ -105,7 +105,11 @@ fn the_alert_follows_its_rule_at_every_evaluation() {
                 if at - active_at < ALERT_RULE.pending_secs { "pending" } else { "firing" }
             });
             let states = prometheus.query_by("alertstate", "last_over_time(ALERTS[1s])", at);
-            assert_eq!(Vec::from_iter(states.keys()), Vec::from_iter(expected), "at {at}");
+            assert_eq!(
+                states.keys().collect::<Vec<_>>(),
+                expected.into_iter().collect::<Vec<_>>(),
+                "at {at}"
+            );
             let since = prometheus.find_value("last_over_time(ALERTS_FOR_STATE[1s])", at);
             assert_eq!(since, active_at.map(|active_at| active_at as f64));
             assert!(at != PAGE || expected == Some("firing"));

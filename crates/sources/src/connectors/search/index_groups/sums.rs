@@ -24,14 +24,14 @@ pub(super) fn add_up(request: &Value, responses: Vec<Value>) -> Option<Value> {
     };
     let mut sum = responses.iter().find(is_incomplete).or(responses.first())?.clone();
     *sum.pointer_mut("/hits/total/value")? = json!(add_counts(&responses, "/hits/total/value"));
-    let results =
-        Vec::from_iter(responses.iter().filter_map(|response| response.get("aggregations")));
+    let results: Vec<_> =
+        responses.iter().filter_map(|response| response.get("aggregations")).collect();
     let mut aggregations = add_inner(request, &results);
-    let omitted = Vec::from_iter(results.iter().filter_map(|result| result.get(OMITTED)));
+    let omitted: Vec<_> = results.iter().filter_map(|result| result.get(OMITTED)).collect();
     if !omitted.is_empty() {
         let indices = omitted.iter().filter_map(|part| part.get("indices")).flat_map(list_buckets);
         let count = add_counts(omitted.iter().copied(), "/doc_count");
-        let indices = json!({ "buckets": Vec::from_iter(indices) });
+        let indices = json!({ "buckets": indices.collect::<Vec<_>>() });
         aggregations.insert(OMITTED.to_owned(), json!({ "doc_count": count, "indices": indices }));
     }
     let parts = sum.as_object_mut()?;
@@ -43,7 +43,7 @@ pub(super) fn add_up(request: &Value, responses: Vec<Value>) -> Option<Value> {
 /// The sum of the aggregation within `outer`, by its name. Each of `parents` has one group's result.
 fn add_inner(outer: &Value, parents: &[&Value]) -> Map<String, Value> {
     let add = |(name, definition): (&String, &Value)| {
-        let results = Vec::from_iter(parents.iter().filter_map(|parent| parent.get(name)));
+        let results: Vec<_> = parents.iter().filter_map(|parent| parent.get(name)).collect();
         Some((name.clone(), add_results(definition, &results)?))
     };
     find_inner(outer).and_then(add).into_iter().collect()
@@ -55,10 +55,10 @@ fn add_results(definition: &Value, results: &[&Value]) -> Option<Value> {
     if !sum.contains_key("buckets") {
         return Some(Value::Object(sum));
     }
-    let mut all = Vec::from_iter(results.iter().copied().flat_map(list_buckets));
+    let mut all: Vec<_> = results.iter().copied().flat_map(list_buckets).collect();
     all.sort_by_cached_key(|bucket| name_bucket(bucket));
     let same_keys = all.chunk_by(|left, right| name_bucket(left) == name_bucket(right));
-    let mut buckets = Vec::from_iter(same_keys.filter_map(|same| add_buckets(definition, same)));
+    let mut buckets: Vec<_> = same_keys.filter_map(|same| add_buckets(definition, same)).collect();
     if let Some(size) = definition.pointer("/terms/size").and_then(Value::as_u64) {
         buckets.sort_by_key(|bucket| Reverse(read_count(bucket, "/doc_count")));
         let rest = buckets.split_off(buckets.len().min(size.try_into().ok()?));
