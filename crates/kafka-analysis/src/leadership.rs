@@ -116,8 +116,11 @@ impl Analysis for LeadershipAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        let (screen, passed_over) = display::build_display(context, read_params(params)).await?;
+        let display::BuiltDisplay { display: screen, passed_over, counts } =
+            display::build_display(context, read_params(params)).await?;
         let mut result = with_details(&screen)?;
+        // A live reading is recorded with the first draft, and its page shows no ranking.
+        result.drafts.extend(counts);
         // Earlier releases drafted findings from the page that was passed over, and those still trace.
         let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
         for section in pages().flat_map(|page| &page.sheets) {

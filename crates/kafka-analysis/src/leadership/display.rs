@@ -2,12 +2,13 @@
 
 use super::Loader;
 use super::analysis::ClusterAnalysis;
-use super::headline::write_banner;
+use super::headline::{draft_counts, write_banner};
 use super::populations::CountedSet;
 use super::screen_tables::restate;
 use super::views::{View, load_page};
 use super::worst_time::find_resolved_end;
 use analysis_base::framework::registry::Context;
+use api::analyses::Draft;
 use api::charts::{LeadershipDashboard, LeadershipDisplay, LeadershipScreen};
 use api::error::ApiError;
 use api::records::{LeadershipPage, LeadershipParams};
@@ -29,12 +30,19 @@ pub async fn build_screen(
     Ok(LeadershipScreen { dashboard, headline, caveats, lanes })
 }
 
-/// Unless a reading or topics are selected, the page opens at the widest set of partitions. Also
-/// returns the page of the pinned or newest reading, if it was passed over for that.
+pub(super) struct BuiltDisplay {
+    pub display: LeadershipDisplay,
+    /// The page of the pinned or newest reading, if it was passed over for a wider set of partitions.
+    pub passed_over: Option<LeadershipPage>,
+    /// A finding about the counts that the chart shows.
+    pub counts: Option<Draft>,
+}
+
+/// Unless a reading or topics are selected, the page opens at the widest set of partitions.
 pub(super) async fn build_display(
     context: &dyn Context,
     params: LeadershipParams,
-) -> Result<(LeadershipDisplay, Option<LeadershipPage>), ApiError> {
+) -> Result<BuiltDisplay, ApiError> {
     let state = context.evidence().state();
     let (mut page, mut view) = load_page(context, params.clone()).await?;
     let mut sets = list_sets(context, &page, view.as_deref()).await;
@@ -63,7 +71,10 @@ pub(super) async fn build_display(
             restate(table, &view.analysis.snapshot.distribution, share);
         }
     }
-    Ok((display, passed_over))
+    let counts = view.and_then(|view| {
+        Some(Draft::new(draft_counts(&view.analysis)?, view.analysis.snapshot.id, None))
+    });
+    Ok(BuiltDisplay { display, passed_over, counts })
 }
 
 async fn list_sets(

@@ -65,16 +65,23 @@ pub(super) fn describe_coverage(
 /// The order of the brokers if there are enough of them, and otherwise who leads how much.
 pub(super) fn draft_finding(analysis: &ClusterAnalysis) -> Option<String> {
     let is_telling = |ranked: &&RankedBrokers| ranked.has_telling_order() && !is_healthy(ranked);
-    let text = if let Some(ranked) = analysis.ranking.as_ref().filter(is_telling) {
-        ranked.sentence.clone()
-    } else {
-        let chart = analysis.to_chart();
-        let mut sentences = chart.describe_moment();
-        if chart.even_share().is_none() {
-            sentences.extend(analysis.snapshot.distribution.describe_coverage());
-        }
-        sentences.join(" ")
-    };
+    match analysis.ranking.as_ref().filter(is_telling) {
+        Some(ranked) => add_time(analysis, &ranked.sentence),
+        None => draft_counts(analysis),
+    }
+}
+
+/// Who leads how much.
+pub(super) fn draft_counts(analysis: &ClusterAnalysis) -> Option<String> {
+    let chart = analysis.to_chart();
+    let mut sentences = chart.describe_moment();
+    if chart.even_share().is_none() {
+        sentences.extend(analysis.snapshot.distribution.describe_coverage());
+    }
+    add_time(analysis, &sentences.join(" "))
+}
+
+fn add_time(analysis: &ClusterAnalysis, text: &str) -> Option<String> {
     (!text.is_empty()).then(|| format!("At {} UTC: {text}", analysis.snapshot.at.short()))
 }
 
