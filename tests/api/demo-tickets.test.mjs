@@ -1,4 +1,4 @@
-// The demo's ticket shop off the tutorial's path, on a machine without git. Expected values are from samples/tickets/TRUTH.md.
+// The demo's ticket shop off the path of its browser test, on a machine without git. Expected values are from samples/tickets/TRUTH.md.
 
 import assert from "node:assert/strict";
 import { createHash, randomUUID } from "node:crypto";

@@ -3,14 +3,13 @@
 import { mkdir } from "node:fs/promises";
 import { hydrated, startDemo } from "../../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
-import { startLab } from "../../tests/support/lab.mjs";
+import { startDrillServer } from "../../tests/support/drill.mjs";
 import { savePicture } from "./camera.mjs";
 import { EXAMPLE, exportExample } from "./example.mjs";
-import { INCIDENT_PICTURES, showIncident } from "./incident.mjs";
 import { SCREENS } from "./screens.mjs";
+import { investigateTicketShop } from "./ticket-shop.mjs";
 import { TUTORIAL } from "./tutorial.mjs";
 import { Visitor } from "./visitor.mjs";
-import { showWall } from "./wall.mjs";
 
 const FOLDER = new URL("../../docs/images/", import.meta.url);
 const viewport = { width: 1440, height: 900 };
@@ -48,12 +47,24 @@ async function showScreens() {
   }
 }
 
-async function showTutorial() {
+/** @param {string} address */
+async function arrive(address) {
   const { page } = await openPage(browser, { viewport });
-  await page.goto(demo.address);
+  await page.goto(address);
   await hydrated(page);
-  const you = new Visitor(page, takePicture);
-  for (const step of Object.values(TUTORIAL)) await step(you);
+  return new Visitor(page, takePicture);
+}
+
+async function showTutorial() {
+  /** @type {(() => unknown)[]} */
+  const cleanups = [];
+  try {
+    const server = await startDrillServer({ after: (/** @type {() => unknown} */ cleanup) => cleanups.push(cleanup) });
+    const you = await arrive(server.address);
+    for (const step of Object.values(TUTORIAL)) await step(you, server);
+  } finally {
+    for (const cleanup of cleanups) await cleanup();
+  }
 }
 
 await mkdir(FOLDER, { recursive: true });
@@ -64,12 +75,8 @@ try {
     missing.delete(EXAMPLE);
   }
   await showScreens();
-  if (isWanted("wall")) await showWall(browser, takePicture);
-  if (INCIDENT_PICTURES.some(isWanted)) {
-    const lab = await startLab("rides");
-    await showIncident(browser, lab.sources, takePicture).finally(lab.stop);
-  }
   if (names.length === 0 || missing.size > 0) await showTutorial();
+  if (names.length === 0 || missing.size > 0) await investigateTicketShop(await arrive(demo.address));
   if (missing.size > 0) throw new Error(`there is no picture named ${[...missing].join(" or ")}`);
 } finally {
   await Promise.all([browser.close(), demo.stop()]);

@@ -1,4 +1,4 @@
-// The pictures that the tutorial does not pass, by file name.
+// The pictures of the demo's finished Kafka incident, by file name.
 
 import { replaceQuery } from "../../tests/browser/ui.mjs";
 

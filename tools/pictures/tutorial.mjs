@@ -1,180 +1,165 @@
 // The steps of docs/start/tutorial.md, by heading. The browser test and the pictures both follow them.
 
+import { chooseFromMenu, replaceQuery } from "../../tests/browser/ui.mjs";
+
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
+/** @typedef {{ skipMeasuring(): Promise<void> }} Clock skips the minutes in which an action is measured */
 
 const FINDING = "What does this result show?";
-const ADDED_STEPS = [
-  { number: 3, role: "Effect", finding: "F-1" },
-  { number: 4, role: "Impact", finding: "F-2" },
-];
+const PARTITIONS_PER_MEMBER = "count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) (kafka_consumergroup_members)";
 
-/** @type {Record<string, (you: Visitor) => Promise<void>>} */
+/** @type {Record<string, (you: Visitor, clock: Clock) => Promise<void>>} */
 export const TUTORIAL = {
-  async "Open the incident"(you) {
-    await you.click("Explore the demo");
-    await you.click("All incidents", you.sidebar);
-    await you.click("Seat maps are slow or fail to load");
-    await you.page.waitForURL("**/i/slow-seat-maps");
-    await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
+  async "Start the drill"(you) {
+    await you.click("Start the drill");
+    await you.page.waitForURL("**/i/drill-*");
+    await waitForScript(you);
     const leads = you.main.getByRole("region", { name: "Leads" });
-    await leads.getByRole("list", { name: "Metrics that moved" }).getByRole("heading", { name: /pricing/ }).first().waitFor({ timeout: 180_000 });
-    await you.main.getByText("First look running").waitFor({ state: "detached", timeout: 180_000 });
-    for (const heading of ["Leads", "Latest changes"]) await you.see(heading);
-    for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
-    await you.takePicture("tutorial-start", you.page.locator("body"), leads);
-    await you.click("Open What changed");
-    await you.see("pricing", findServices(you));
-    await you.see("catalog 1.9.0 deployed");
+    await you.see("Leads");
+    await you.see("broker-a became blocked", leads);
+    await you.main.getByText("First look running").waitFor({ state: "detached" });
+    await you.see("Running note");
+    for (const stream of ["Metrics", "Publisher logs", "Broker logs"]) await you.see(stream, you.sidebar);
+    await you.takePicture("drill", you.page.locator("body"), leads);
   },
 
-  async "Follow a trace"(you) {
-    await you.click("Traces", you.sidebar);
-    await you.see("pricing spends");
-    await you.click("Typical");
-    await you.see("Critical path");
-    await you.takePicture("traces", you.main, you.main.getByRole("region", { name: "Waterfall" }));
-    await you.click("Cite trace");
-    await recordFinding(you, "F-1", you.dialog);
-  },
-
-  async "Read the logs"(you) {
-    await you.click("What changed", you.sidebar);
-    await you.see("seating", findServices(you));
-    await you.see("The operation was aborted", findRow(you, "seating"));
-    await findRow(you, "seating").getByRole("link", { name: "The operation was aborted" }).click();
-    await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
-    await you.takePicture("logs", you.main, you.main.getByRole("article"));
-    await you.main.getByRole("link", { name: /seating\/main\.js:17$/ }).click();
-    await you.dialog.locator("[aria-current]", { hasText: "fetch" }).waitFor();
-    await closeDrawer(you);
-    await you.fill(FINDING, "Seating logged 133 timeouts, and each is a failed seat map.");
-    await you.see("133 differs from the cited evidence");
-    await you.fill(FINDING, "Seating logged 331 timeouts, and each is a failed seat map.");
-    await you.see("Found in the cited evidence");
-    await recordFinding(you, "F-2");
-  },
-
-  async "Find the commit"(you) {
-    await you.click("What changed", you.sidebar);
-    await you.click("pricing", findRow(you, "pricing").getByRole("heading"));
-    await you.click("pricing: stop reading voucher codes in clear text");
-    await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
-    await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
-    await you.check("supports", you.dialog);
-    await you.fill("New hypothesis", "Voucher checks block pricing.", you.dialog);
+  async "Read the leadership chart"(you) {
+    await you.click("Kafka", you.sidebar);
+    await you.see("Blocked", you.main.getByRole("region", { name: "Partitions led" }));
+    await you.click("Record as a finding");
     await recordFinding(you, "F-3", you.dialog);
-    await closeDrawer(you);
   },
 
-  async "Test the hypothesis"(you) {
-    await you.click("Hypotheses", you.sidebar);
-    await you.click("What would prove it wrong?");
-    await you.fill("Wrong if", "The event loop of pricing is not delayed.", you.dialog);
-    await you.choose("Tested by", "Metrics", you.dialog);
-    await you.submit("Add test");
+  async "Query the metrics"(you) {
     await you.click("Metrics", you.sidebar);
-    await you.click("Browse");
-    await you.click("Recorded queries");
-    await you.click("nodejs_eventloop_delay_max");
-    await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
-    await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
-    await you.check("supports");
-    await you.choose("Hypothesis", "Voucher checks", you.main);
-    await you.click("Answer the test");
-    await you.check("It agrees with the hypothesis");
-    await recordFinding(you, "F-4");
+    const result = await runQuery(you, PARTITIONS_PER_MEMBER);
+    await you.fill(FINDING, "One member of each replication group fetches 7,442 partitions.", result);
+    await you.see("7,442 could not be traced", result);
+    await you.fill(FINDING, "One member of each replication group fetches 4,742 partitions.", result);
+    await you.see("Found in the cited evidence", result);
+    await you.takePicture("evidence", you.main, result);
+    await you.check("supports", result);
+    await you.fill("New hypothesis", "The wide fetches of the replication job block broker-a.", result);
+    await recordFinding(you, "F-4", result);
   },
 
-  async "Rule out the alternative"(you) {
-    await you.click("What changed", you.sidebar);
-    await you.click("Latency", findRow(you, "catalog"));
-    await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
-    await you.fill(FINDING, "Catalog answers as fast as before.");
-    await you.check("rules out");
-    await you.fill("New hypothesis", "The catalog release slowed the shop.");
-    await recordFinding(you, "F-5");
+  async "Search the logs"(you) {
+    await you.click("Publisher logs", you.sidebar);
+    const errors = await runQuery(you, "level:ERROR");
+    await you.see("the operation was canceled", errors);
+    await you.fill(FINDING, "The publisher's batches fail because they are canceled.", errors);
+    await recordFinding(you, "F-5", errors);
+    await you.click("Options");
+    await you.click("Write Query DSL");
+    await you.main.getByRole("form", { name: "Query editor" }).waitFor();
+    await you.see("2.14.1 deployed", await runQuery(you, '{"query": {"term": {"event": "deployed"}}}'));
   },
 
-  async "Write the steps"(you) {
+  async "Rule out a hypothesis"(you) {
     await you.click("Hypotheses", you.sidebar);
-    await you.click("Write steps");
-    const findStep = (/** @type {number} */ number) => you.dialog.getByRole("group", { name: `Step ${number}`, exact: true });
-    await you.choose("Role", "Cause", findStep(1));
-    for (const { number, role, finding } of ADDED_STEPS) {
-      const row = findStep(number);
-      await you.choose("Role", role, row);
-      await you.choose("Finding", finding, row);
-    }
-    await you.submit("Save");
+    await you.fill("New hypothesis", "A broker is down.");
+    await you.click("Add hypothesis");
+    await you.main.getByRole("heading", { name: "A broker is down." }).waitFor();
+    await you.click("Metrics", you.sidebar);
+    const result = await runQuery(you, "up");
+    await you.fill(FINDING, "Every broker answers again.", result);
+    await you.check("rules out", result);
+    await you.choose("Hypothesis", "A broker is down", result);
+    await recordFinding(you, "F-6", result);
+    await you.click("Hypotheses", you.sidebar);
+    await you.see("Ruled out");
   },
 
-  async "Measure the fix"(you) {
+  async "Retract a wrong claim"(you) {
     await you.click("Overview", you.sidebar);
-    await you.click("Record the fix");
-    await you.submit("Measure");
-    await you.click("Actions", you.main.getByRole("tablist"));
-    await you.see("Helped", you.main.getByRole("tabpanel", { name: "Actions" }));
+    await you.fill("Add an update", "We could roll the publisher back, because of F-1.");
+    await you.click("Post");
+    const note = you.main.getByRole("region", { name: "Note and actions" });
+    await note.getByRole("article").filter({ hasText: "We could roll" }).waitFor();
+    await chooseFromMenu(you.page, "Actions for F-1", "Retract");
+    await you.fill("Reason", "The writes wait inside broker-a, where follower fetches are slow too.", you.dialog);
+    await you.submit("Retract");
+    await you.see("Depends on a retracted claim", note);
+    await note.getByRole("textbox", { name: "New note" }).scrollIntoViewIfNeeded();
+    await you.takePicture("retraction", note, note.getByRole("article").filter({ hasText: "We could roll" }));
+    await you.click("Wall display", you.sidebar);
+    await you.see("has been blocked");
+    await you.takePicture("wall", you.main);
+    await you.page.keyboard.press("Escape");
   },
 
-  async "Resolve the incident"(you) {
-    await you.click("Resolve incident");
-    await you.see("What caused it?", you.dialog);
-    const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
-    await you.fill("How did it cause the impact?", conclusion, you.dialog);
-    await you.choose("Trigger", "pricing 3.5.0", you.dialog);
-    await you.see("What fixed it?", you.dialog);
-    await you.see("What was the impact?", you.dialog);
-    await you.click("Resolve and open the report", you.dialog);
-    await you.page.waitForURL("**/post-mortem");
-    await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
-    await you.click("Hypotheses", you.sidebar);
-    await you.click("Show the steps");
-    await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
-    await you.main.locator(".proof").nth(4).waitFor();
-    await you.takePicture("tutorial-cause", you.main.getByRole("region", { name: "Explanation" }));
+  async "Try an action"(you, clock) {
+    await you.click("Overview", you.sidebar);
+    await you.see("Needs your decision");
+    await carryOut(you, clock, "Scale the publisher out", "No effect");
+  },
+
+  async "Fix it"(you, clock) {
+    await carryOut(you, clock, "Stop the replication job", "Recovered");
+    const alert = you.main.getByRole("region", { name: "Alert", exact: true });
+    await you.see("Record recovery", alert);
+    await you.takePicture("measured-fix", alert);
   },
 
   async "Export the post-mortem"(you) {
-    await you.click("Post-mortem", you.sidebar);
-    await you.see("How this normally works");
-    await you.main.locator(".is-ready #draft-background .draft-question").click();
-    await you.fill("Text", "Seating asks pricing for the prices of every seat map.");
-    await you.click("Done");
-    await you.main.locator(".draft-form").waitFor({ state: "detached" });
+    await you.click("Resolve incident");
+    await you.see("What caused it?", you.dialog);
+    const conclusion = "One member of each replication group fetches 4,742 partitions, and those wide fetches block broker-a.";
+    await you.fill("How did it cause the impact?", conclusion, you.dialog);
+    await you.see("What fixed it?", you.dialog);
+    await you.click("Resolve and open the report", you.dialog);
+    await you.page.waitForURL("**/post-mortem");
+    await waitForScript(you);
     await you.see("Open points");
-    await you.main.getByRole("heading", { level: 1 }).click();
     await you.takePicture("post-mortem", you.main, you.main.getByRole("figure").first());
-    await you.see("Publish");
     await you.click("Export");
     await you.click("HTML");
   },
 };
 
 /** @param {Visitor} you */
-function findServices(you) {
-  return you.main.getByRole("list", { name: "Services", exact: true });
+function waitForScript(you) {
+  return you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
 }
 
 /**
- * The row of a service on What changed.
+ * Returns the card of the result.
  * @param {Visitor} you
- * @param {string} service
+ * @param {string} query
  */
-function findRow(you, service) {
-  return findServices(you).locator(`#service-${service}`);
+async function runQuery(you, query) {
+  you.typed.add(query);
+  await replaceQuery(you.page, query);
+  const run = you.main.locator(".query-form, search").first();
+  const [response] = await Promise.all([you.page.waitForResponse(/rpc\/(run-query|explore)$/), you.click("Run", run)]);
+  return you.main.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
 }
 
 /**
  * @param {Visitor} you
  * @param {string} id the ID that the finding must get
+ * @param {import("./visitor.mjs").Locator} form
  */
-async function recordFinding(you, id, scope = you.main) {
-  await you.click("Record finding", scope);
+async function recordFinding(you, id, form) {
+  await you.click("Record finding", form);
   await you.page.getByText(`${id} saved`).waitFor();
 }
 
-/** @param {Visitor} you */
-async function closeDrawer(you) {
-  await you.click("Close", you.dialog);
-  await you.dialog.waitFor({ state: "hidden" });
+/**
+ * Approves a proposed action, marks it as done and waits for its verdict.
+ * @param {Visitor} you
+ * @param {Clock} clock
+ * @param {string} action
+ * @param {string} verdict
+ */
+async function carryOut(you, clock, action, verdict) {
+  const decisions = you.main.getByRole("region", { name: "Decisions" });
+  await you.see(action, decisions);
+  await you.click("Approve", decisions.getByRole("listitem").filter({ hasText: action }));
+  await you.submit("Save decision");
+  await you.click("Actions", you.main.getByRole("tablist"));
+  const actions = you.main.getByRole("tabpanel", { name: "Actions" });
+  await Promise.all([you.page.waitForResponse(/rpc\/record-action$/), you.click("Mark done", actions)]);
+  await clock.skipMeasuring();
+  await you.see(verdict, actions);
 }

@@ -1,5 +1,5 @@
 // Records the demo's ticket shop incident. It does on the lab's servers what a visitor can do, up to one click off the
-// tutorial's path, and saves the responses that Inquest stored. `cargo xtask lab record` runs it with a folder for the two files.
+// guides' path, and saves the responses that Inquest stored. `cargo xtask lab record` runs it with a folder for the two files.
 
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";

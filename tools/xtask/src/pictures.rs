@@ -1,6 +1,6 @@
-//! `cargo xtask pictures`: takes the manual's screenshots from the demo and from the lab.
+//! `cargo xtask pictures`: takes the manual's screenshots from the demo.
 
-use crate::programs::{self, CHROMIUM, FAKETIME, JDK, MAVEN, PNGQUANT, PROMETHEUS, PROMTOOL};
+use crate::programs::{self, CHROMIUM, FAKETIME, PNGQUANT};
 use crate::step::{self, Failure, Steps};
 use crate::web::Profile;
 use crate::workspace::Workspace;
@@ -9,7 +9,7 @@ use crate::{build, toolchain};
 /// Replaces the named pictures in `docs/images`, or all of them.
 pub fn run(steps: &mut Steps, names: &[&str]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
-    programs::require(&[CHROMIUM, FAKETIME, JDK, MAVEN, PNGQUANT, PROMETHEUS, PROMTOOL])?;
+    programs::require(&[CHROMIUM, FAKETIME, PNGQUANT])?;
     toolchain::prepare(steps, &workspace)?;
     steps.run("web assets", || build::build_site(&workspace, Profile::Development))?;
     steps.run("pictures", || {
