@@ -15,7 +15,7 @@ import { replaceQuery } from "../../tests/browser/ui.mjs";
 /** @type {Record<string, Screen>} */
 export const SCREENS = {
   overview: { path: "", frame: ({ page }) => [page.locator("body")] },
-  playbooks: { path: "/playbooks", frame: ({ main }) => [main, main.locator(".card").first()] },
+  playbooks: { path: "/playbooks", frame: ({ main }) => [main, main.locator(".card").nth(1)] },
   leadership: { path: "/leadership", frame: ({ main }) => [main, main.getByRole("region", { name: "Stall signal" })] },
   "request-path": { path: "/queue-map", frame: ({ main }) => [main, main.locator(".card", { hasText: "Time per stage" }).last()] },
   "refuted-by-episodes": {
