@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { connectBridge, connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { isHealthCheck } from "../support/health-check.mjs";
 import { inquest } from "../support/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 
@@ -12,9 +13,9 @@ const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const lines = { took: 1, timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, hits: { total: { value: 1, relation: "eq" }, hits: [{ _index: "logs", _id: "1", _source: { "@timestamp": window.from, message: "disk queue is full" } }] } };
 
 const queried = [];
-const source = await startSource(async (request, response) => {
+const source = await startSource(async (request, response, sent) => {
   const [, name] = request.url.split("/");
-  if (/query_range|_search/.test(request.url)) queried.push(name);
+  if (/query_range|_search/.test(request.url) && !isHealthCheck(sent)) queried.push(name);
   const body = name === "logs" ? JSON.stringify(lines) : await sample(`prometheus3/${request.url.includes("/label/") ? "label-values" : "range"}.json`);
   response.writeHead(200, { "content-type": "application/json" }).end(body);
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { isHealthCheck } from "../support/health-check.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { until } from "./desk.mjs";
 import { sample, startRoom, startSource } from "./stub.mjs";
@@ -27,7 +28,7 @@ function answerRange({ start, end, step }) {
 
 function answer(url, body) {
   if (url.startsWith("/logs")) {
-    if (url.includes("_search")) searches.push(body);
+    if (url.includes("_search") && !isHealthCheck(body)) searches.push(body);
     return sample(/^\/logs\/?$/.test(url) ? "search/es8/root.json" : "search/es8/search_two_hits.json");
   }
   if (url.includes("buildinfo")) return sample("prometheus3/buildinfo.json");

@@ -8,6 +8,7 @@ import { createToken, restClient } from "../../support/agents.mjs";
 import { forward } from "../../support/connected.mjs";
 import { sample, startRoom, startSource } from "../../browser/stub.mjs";
 import { followLinks, openExplorer } from "../explorer-links.mjs";
+import { isHealthCheck } from "../../support/health-check.mjs";
 
 const STREAM = "shop-logs";
 const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -26,8 +27,7 @@ let requests = 0;
 let failing;
 
 async function relay(request, response, body) {
-  // Health checks run on their own schedule.
-  if (request.url !== "/" && !/match_none|ROW one/.test(body)) requests += 1;
+  if (request.url !== "/" && !isHealthCheck(body)) requests += 1;
   const failure = { status: 400, text: '{"error":{"type":"aggregation_execution_exception","reason":"no"}}' };
   const { status, text } = failing?.test(body) ? failure : await forward(process.env.LAB_SEARCH + request.url, request, body);
   response.writeHead(status, { "content-type": "application/json" }).end(text);
