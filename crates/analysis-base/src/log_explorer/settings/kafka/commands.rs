@@ -192,11 +192,12 @@ impl<'a> Command<'a> {
 
     pub fn to_setting(&self) -> ChangedSetting {
         let mut setting = ChangedSetting::default();
-        if self.others.iter().all(|other| self.first.equals_on_broker(other)) {
+        if self.others.is_empty() {
             self.first.subject().name().clone_into(&mut setting.object);
-            if self.first.differences.len() == 1 {
-                setting.name = self.first.differences.keys().copied().collect();
-            }
+        }
+        let is_uniform = self.others.iter().all(|other| self.first.equals_on_broker(other));
+        if is_uniform && self.first.differences.len() == 1 {
+            setting.name = self.first.differences.keys().copied().collect();
         }
         setting
     }

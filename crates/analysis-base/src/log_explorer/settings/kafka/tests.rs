@@ -143,5 +143,5 @@ fn a_change_gives_its_object_and_its_only_setting() {
         .iter()
         .map(|NoticedChange { setting, .. }| [setting.object.as_str(), &setting.name])
         .collect();
-    assert_eq!(names, [["mail", "retention.ms"], ["2", ""]]);
+    assert_eq!(names, [["mail", "retention.ms"], ["", ""]]);
 }
