@@ -105,11 +105,14 @@ impl Engine {
             }
         }
         incidents.retain(|earlier| Some(earlier.lasted.end) <= find_start(state));
-        let listed = order.changed.clone();
-        let changes: Vec<Change<'_>> = listed.iter().filter_map(Change::of).collect();
-        for answer in &mut order.changed {
-            answer.resolved_incident =
-                incidents.iter().find_map(|earlier| earlier.explain(Change::of(answer)?, &changes));
+        let changes: Vec<Change<'_>> = order.changed.iter().filter_map(Change::of).collect();
+        let explain = |answer| {
+            let change = Change::of(answer)?;
+            incidents.iter().find_map(|earlier| earlier.explain(change, &changes))
+        };
+        let labels: Vec<_> = order.changed.iter().map(explain).collect();
+        for (answer, label) in order.changed.iter_mut().zip(labels) {
+            answer.resolved_incident = label;
         }
         let has_label = order.changed.iter().any(|answer| answer.resolved_incident.is_some());
         fold_untouched(order, state);
