@@ -125,7 +125,10 @@ impl Analysis for LeadershipAnalysis {
         let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
         for section in pages().flat_map(|page| &page.sheets) {
             if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
-                result.drafts.push(Draft::new(claim, *evidence, None));
+                let claim = Draft::new(claim, *evidence, None);
+                if !result.drafts.contains(&claim) {
+                    result.drafts.push(claim);
+                }
                 // Findings of earlier releases quote the caption's ranking, even of three brokers.
                 result.drafts.push(Draft::new(&section.said, *evidence, None));
             }
