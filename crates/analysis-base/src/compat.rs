@@ -21,7 +21,7 @@ pub fn compare_selection(sample: &Sample, selection: &Selection) -> Result<Field
         Selection::Slowest(field) => return compare_slowest(sample, field, &roles),
         Selection::Severe => split(sample, &|line| line.severity <= Severity::Warn),
         Selection::Matching(filters) => {
-            split(sample, &|line| filters.iter().all(|it| passes(line, it)))
+            split(sample, &|line| filters.iter().all(|filter| passes(line, filter)))
         }
     };
     Ok(compare_groups(&groups, selection, &roles))

@@ -229,7 +229,7 @@ fn the_filters_of_a_pattern_select_only_its_lines() {
     assert_eq!(patterns.len(), 3);
     for row in patterns {
         let lines = sample.lines.iter().map(|(line, _)| line);
-        let selected = lines.filter(|line| row.filters.iter().all(|it| passes(line, it)));
+        let selected = lines.filter(|line| row.filters.iter().all(|filter| passes(line, filter)));
         assert_eq!(selected.map(|line| &line.message).collect::<Vec<_>>(), [&row.template]);
     }
 }

@@ -37,7 +37,7 @@ fn esql_strings_and_comments_hide_pipes() {
 fn unclosed_and_nested_esql_is_invalid() {
     for text in [r#""a\""#, r#""""a"""#, "`a", "/*/", "/* /* */", "/* /*/"] {
         assert_eq!(
-            esql(text).map(|it| it.kind).collect::<Vec<_>>(),
+            esql(text).map(|token| token.kind).collect::<Vec<_>>(),
             [TokenKind::Invalid],
             "{text}"
         );

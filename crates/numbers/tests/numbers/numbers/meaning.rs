@@ -287,8 +287,12 @@ fn choosing_a_candidate_confirms_an_ambiguous_number() {
         assert_eq!(traced.reason, Some(Reason::Ambiguous), "{citation}");
         assert_eq!(traced.candidates[0].citation.as_deref(), Some(citation));
         assert_eq!(Check::new(&text, &cited).unmatched().count(), 0);
-        cited.lines =
-            traced.candidates[0].origin.line.map(|it| (EvidenceId(1), it)).into_iter().collect();
+        cited.lines = traced.candidates[0]
+            .origin
+            .line
+            .map(|line| (EvidenceId(1), line))
+            .into_iter()
+            .collect();
         assert_outcomes(&cited, &[(&format!("{text} {citation}"), "found")]);
     }
 }
