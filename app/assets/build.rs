@@ -19,11 +19,12 @@ const PREBUILT_MARKER: &str = "PREBUILT";
 const ROOT: &str = "../..";
 
 /// What the assets are built from.
-const ASSET_SOURCES: [&str; 7] = [
+const ASSET_SOURCES: [&str; 8] = [
     "crates/api/src",
     "crates/evidence/src",
     "app/src",
     "crates/ledger/src",
+    "crates/safe-html",
     "style",
     "app/web/src",
     "Cargo.lock",

@@ -140,7 +140,7 @@ pub struct LeadersCard {
     /// The time of the counts, while they are live.
     pub(crate) live_at: Option<Micros>,
     pub(crate) is_followed: bool,
-    /// Whether it takes the place of the charts that Inquest would choose, because nobody has pinned one.
+    /// Whether nobody has pinned a chart. Kept for compatibility with earlier releases.
     pub(crate) replaces_stored: bool,
 }
 
