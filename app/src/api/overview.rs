@@ -103,26 +103,22 @@ async fn build_screen(
 ) -> OverviewData {
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
+    // Each part waits for the database or for a drawing, and the others can work meanwhile.
+    let (charts, leaders, alert, related) = futures::future::join4(
+        backend.draw_chart_cards(session, slug, state),
+        Box::pin(draw_leaders_card(backend, session, slug, state, at)),
+        Box::pin(load_alert(backend, session, slug, state, at)),
+        Box::pin(super::related::draw_related(backend, session, slug, at)),
+    )
+    .await;
     // The status and the note must stay readable when the charts cannot be drawn.
-    let charts = backend.draw_chart_cards(session, slug, state).await.unwrap_or_default();
+    let charts = charts.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
-    let mut alert = None;
-    let alert_screen = if let Ok(alerts) = backend.alerts()
-        && let Ok(Some(report)) = alerts.report_alert(session, slug, state).await
-    {
-        alert = Some(report.view.clone());
-        let screen = super::alerts::draw_alert_screen(alerts, session, slug, state, at, report);
-        let earlier = at.map(|_| &**state);
-        Some(super::scope::add_scope_lines(backend, session, slug, earlier, screen.await).await)
-    } else {
-        crate::markup::overview::history::draw_without_alert(slug, state)
-    };
-    let related = super::related::draw_related(backend, session, slug, at).await;
     OverviewData {
-        leaders: draw_leaders_card(backend, session, slug, state, at).await,
+        leaders,
         related: related.unwrap_or_default(),
-        alert,
-        alert_screen,
+        alert: alert.view,
+        alert_screen: alert.screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::overview::offer_drafts(state),
@@ -134,6 +130,35 @@ async fn build_screen(
         remarks: Vec::new(),
         steps: None,
     }
+}
+
+/// The alert as earlier releases reported it, and as the page shows it.
+#[cfg(feature = "ssr")]
+struct LoadedAlert {
+    view: Option<AlertView>,
+    screen: Option<AlertScreen>,
+}
+
+#[cfg(feature = "ssr")]
+async fn load_alert(
+    backend: &dyn api::services::Services,
+    session: &api::backend::Session,
+    slug: &Slug,
+    state: &ledger::model::state::State,
+    at: Option<Micros>,
+) -> LoadedAlert {
+    if let Ok(alerts) = backend.alerts()
+        && let Ok(Some(report)) = alerts.report_alert(session, slug, state).await
+    {
+        let view = Some(report.view.clone());
+        let screen =
+            super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;
+        let earlier = at.map(|_| state);
+        let screen = super::scope::add_scope_lines(backend, session, slug, earlier, screen).await;
+        return LoadedAlert { view, screen: Some(screen) };
+    }
+    let screen = crate::markup::overview::history::draw_without_alert(slug, state);
+    LoadedAlert { view: None, screen }
 }
 
 /// Like [`load_overview_page`], with only the dashboard.
