@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
+import { carryOut } from "../../tools/pictures/tutorial.mjs";
 import { Visitor } from "../../tools/pictures/visitor.mjs";
 import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
 import { hydrated } from "./demo.mjs";
@@ -41,18 +42,6 @@ async function runQuery({ page }, text, expected) {
   await card.getByText(expected).filter({ visible: true }).first().waitFor();
 }
 
-/** Approves an action, marks it as done and waits for its verdict. */
-async function carryOut(you, server, id, verdict) {
-  await you.click("Overview", you.sidebar);
-  await you.main.getByRole("region", { name: "Decisions" }).getByRole("listitem").filter({ hasText: id }).getByRole("link", { name: "Approve" }).click();
-  await you.submit("Save decision");
-  await you.click("Actions", you.main.getByRole("tablist"));
-  const actions = you.main.getByRole("tabpanel", { name: "Actions" });
-  await Promise.all([you.page.waitForResponse(/rpc\/record-action$/), you.click("Mark done", actions)]);
-  await server.skipMeasuring();
-  await you.see(verdict, actions);
-}
-
 async function investigate(you, engineer, server) {
   await you.page.getByRole("button", { name: "Start the drill" }).and(you.page.locator(":focus")).press("Enter");
   await waitForDrill(you);
@@ -67,8 +56,7 @@ async function investigate(you, engineer, server) {
   await runQuery(you, PARTITIONS_PER_MEMBER, "replicator-1");
   await you.fill("What does this result show?", "One member of each replication group fetches 4,742 partitions.");
   await you.see("Found in the cited evidence");
-  await you.click("Record finding");
-  await you.see("F-3 saved", you.page.locator("body"));
+  await you.recordFinding("F-3");
   await openStream(you, "Publisher logs", "?language=lucene");
   await runQuery(you, "level:ERROR", "the operation was canceled");
   await openStream(you, "Publisher logs", "?language=dsl");
@@ -87,8 +75,8 @@ async function investigate(you, engineer, server) {
   await you.submit("Retract");
   await engineer.see(RETRACTION);
 
-  await carryOut(you, server, "A-1", "No effect");
-  await carryOut(you, server, "A-3", "Recovered");
+  await carryOut(you, server, "Scale the publisher out", "No effect");
+  await carryOut(you, server, "Stop the replication job", "Recovered");
   await engineer.see(/Cleared|Recovered/, engineer.main.getByRole("region", { name: "Alert" }));
 
   await you.click("Resolve incident");

@@ -34,7 +34,7 @@ const STEPS = {
     await you.see("Critical path");
     await you.takePicture("traces", you.main, you.main.getByRole("region", { name: "Waterfall" }));
     await you.click("Cite trace");
-    await recordFinding(you, "F-1", you.dialog);
+    await you.recordFinding("F-1", you.dialog);
   },
 
   async "Read the logs"(you) {
@@ -51,7 +51,7 @@ const STEPS = {
     await you.see("133 differs from the cited evidence");
     await you.fill(FINDING, "Seating logged 331 timeouts, and each is a failed seat map.");
     await you.see("Found in the cited evidence");
-    await recordFinding(you, "F-2");
+    await you.recordFinding("F-2");
   },
 
   async "Find the commit"(you) {
@@ -62,7 +62,7 @@ const STEPS = {
     await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
     await you.check("supports", you.dialog);
     await you.fill("New hypothesis", "Voucher checks block pricing.", you.dialog);
-    await recordFinding(you, "F-3", you.dialog);
+    await you.recordFinding("F-3", you.dialog);
     await closeDrawer(you);
   },
 
@@ -82,7 +82,7 @@ const STEPS = {
     await you.choose("Hypothesis", "Voucher checks", you.main);
     await you.click("Answer the test");
     await you.check("It agrees with the hypothesis");
-    await recordFinding(you, "F-4");
+    await you.recordFinding("F-4");
   },
 
   async "Rule out the alternative"(you) {
@@ -92,7 +92,7 @@ const STEPS = {
     await you.fill(FINDING, "Catalog answers as fast as before.");
     await you.check("rules out");
     await you.fill("New hypothesis", "The catalog release slowed the shop.");
-    await recordFinding(you, "F-5");
+    await you.recordFinding("F-5");
   },
 
   async "Write the steps"(you) {
@@ -170,15 +170,6 @@ function findServices(you) {
  */
 function findRow(you, service) {
   return findServices(you).locator(`#service-${service}`);
-}
-
-/**
- * @param {Visitor} you
- * @param {string} id the ID that the finding must get
- */
-async function recordFinding(you, id, scope = you.main) {
-  await you.click("Record finding", scope);
-  await you.page.getByText(`${id} saved`).waitFor();
 }
 
 /** @param {Visitor} you */

@@ -27,7 +27,7 @@ export const TUTORIAL = {
     await you.click("Kafka", you.sidebar);
     await you.see("Blocked", you.main.getByRole("region", { name: "Partitions led" }));
     await you.click("Record as a finding");
-    await recordFinding(you, "F-3", you.dialog);
+    await you.recordFinding("F-3", you.dialog);
   },
 
   async "Query the metrics"(you) {
@@ -40,7 +40,7 @@ export const TUTORIAL = {
     await you.takePicture("evidence", you.main, result);
     await you.check("supports", result);
     await you.fill("New hypothesis", "The wide fetches of the replication job block broker-a.", result);
-    await recordFinding(you, "F-4", result);
+    await you.recordFinding("F-4", result);
   },
 
   async "Search the logs"(you) {
@@ -48,7 +48,7 @@ export const TUTORIAL = {
     const errors = await runQuery(you, "level:ERROR");
     await you.see("the operation was canceled", errors);
     await you.fill(FINDING, "The publisher's batches fail because they are canceled.", errors);
-    await recordFinding(you, "F-5", errors);
+    await you.recordFinding("F-5", errors);
     await you.click("Options");
     await you.click("Write Query DSL");
     await you.main.getByRole("form", { name: "Query editor" }).waitFor();
@@ -65,7 +65,7 @@ export const TUTORIAL = {
     await you.fill(FINDING, "Every broker answers again.", result);
     await you.check("rules out", result);
     await you.choose("Hypothesis", "A broker is down", result);
-    await recordFinding(you, "F-6", result);
+    await you.recordFinding("F-6", result);
     await you.click("Hypotheses", you.sidebar);
     await you.see("Ruled out");
   },
@@ -136,23 +136,13 @@ async function runQuery(you, query) {
 }
 
 /**
- * @param {Visitor} you
- * @param {string} id the ID that the finding must get
- * @param {import("./visitor.mjs").Locator} form
- */
-async function recordFinding(you, id, form) {
-  await you.click("Record finding", form);
-  await you.page.getByText(`${id} saved`).waitFor();
-}
-
-/**
  * Approves a proposed action, marks it as done and waits for its verdict.
  * @param {Visitor} you
  * @param {Clock} clock
  * @param {string} action
  * @param {string} verdict
  */
-async function carryOut(you, clock, action, verdict) {
+export async function carryOut(you, clock, action, verdict) {
   const decisions = you.main.getByRole("region", { name: "Decisions" });
   await you.see(action, decisions);
   await you.click("Approve", decisions.getByRole("listitem").filter({ hasText: action }));

@@ -96,6 +96,15 @@ export class Visitor {
   }
 
   /**
+   * @param {string} id the ID that the finding must get
+   * @param {Locator} form
+   */
+  async recordFinding(id, form = this.main) {
+    await this.click("Record finding", form);
+    await this.page.getByText(`${id} saved`).waitFor();
+  }
+
+  /**
    * @param {string} label
    * @param {Locator} scope
    */
