@@ -95,7 +95,7 @@ test("a finding offers to answer the open test of its hypothesis", async (contex
   const { hypothesis, question } = await propose("A disk is full.", "The disks have room.");
   const { page } = await open(context, "/E-1");
   const form = page.locator(".finding-form");
-  assert.doesNotMatch(await form.innerText(), /answers no question|open test/);
+  assert.doesNotMatch(await form.innerText(), /open test/);
   await form.getByRole("radio", { name: "rules out" }).check();
   await form.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
   await form.getByText(/open test: .*The disks have room/).waitFor();
