@@ -36,12 +36,13 @@ pub struct FileRequest {
     pub evidence: EvidenceId,
     pub search: LogSearch,
     pub task: Task,
-    /// From [`find_span`].
+    /// From [`find_span`](file_readers::files::viewer::find_span).
     pub span: Window,
     /// `None` selects the whole file, including entries without a time.
     pub window: Option<Window>,
     pub onset: Option<Micros>,
-    /// The entry that the task refers to, from [`find_entry`].
+    /// The entry that the task refers to, from
+    /// [`find_entry`](file_readers::files::viewer::find_entry).
     pub anchor: Option<LogLine>,
 }
 

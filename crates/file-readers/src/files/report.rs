@@ -200,7 +200,7 @@ impl FileAnalysis {
         self.results().flat_map(Present::list_entries).collect()
     }
 
-    /// The result that was passed to [`Content::new`], if it is a `T`.
+    /// The result that the reader returned, if it is a `T`.
     pub fn details<T: Present>(&self) -> Option<&T> {
         let details: &dyn Any = &*self.details.as_ref()?.0;
         details.downcast_ref()

@@ -103,7 +103,7 @@ pub(super) fn append_code(template: String, code: &str) -> String {
     if code.is_empty() { template } else { template + CODE_MARK + code }
 }
 
-/// The template without what [`append_code`] has added.
+/// The template without what `append_code` has added.
 pub fn strip_code(template: &str) -> &str {
     match template.rsplit_once(CODE_MARK) {
         Some((text, code)) if has_code_form(code.as_bytes()) => text,
