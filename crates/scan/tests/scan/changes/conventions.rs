@@ -375,7 +375,7 @@ fn check_instances(report: &Report) {
 #[test]
 #[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn common_instrumentation_is_read_as_its_makers_mean_it() {
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/readers/changes/make-metrics.py");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scan/changes/make-metrics.py");
     let output = Command::new("python3").arg(script).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let metrics = generate_large_clusters() + &String::from_utf8(output.stdout).unwrap();
