@@ -25,6 +25,7 @@ export async function describeResponse(response, slug = "SLUG") {
     .replace(/nonce(-|=")[\w-]+/g, "NONCE")
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, "UUID")
     .replace(/\b\d+ (s|min) ago\b/g, "AGE")
+    .replace(/"As of","[^"]+"/g, "NOW")
     .replace(/\b\d{16}\b/g, "TIME");
 }
 
