@@ -29,6 +29,7 @@ const INVESTIGATOR_CALLS = [
   ["propose_hypothesis", { text, tests: [{ refuted_if: "The disks are idle." }] }],
   ["record_test_result", { id: "Q-2", result: "not_observed", text, evidence: ["E-1"] }],
   ["record_prediction", { subject: "The next dump", expected: text }],
+  ["score_prediction", { id: "P-1", outcome: "not_decidable", reason: text }],
   ["propose_action", { text }],
   ["add_timeline_entry", { text, at: window.from }],
   ["update_item", { id: "M-1", title: "Slow disks" }],
