@@ -3,9 +3,9 @@
 
 import { test } from "node:test";
 import { agentPrograms } from "./agent-programs.mjs";
-import { alertCourses } from "./alert-graphs.mjs";
 import { alertRules } from "./alert-rules.mjs";
 import { jaegers } from "./jaegers.mjs";
+import { liveAlerts } from "./live-alerts.mjs";
 import { mcpServers } from "./mcp-servers.mjs";
 import { metricStores } from "./metric-stores.mjs";
 import { prepareMetricChecks } from "./metrics.mjs";
@@ -15,7 +15,7 @@ import { prepareSearchChecks } from "./searches.mjs";
 import { prepareTraceChecks } from "./traces.mjs";
 
 const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies", "Alerts", "Agents"];
-const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...alertCourses, ...alertRules, ...agentPrograms };
+const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...liveAlerts, ...alertRules, ...agentPrograms };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
 if (unknown) {

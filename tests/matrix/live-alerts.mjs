@@ -145,7 +145,7 @@ async function prepare(context, { startMonitoring, isSilenced }) {
   return { Alerts: checks };
 }
 
-export const alertCourses = {
+export const liveAlerts = {
   vmalert: { title: "vmalert 1.151", prepare, startMonitoring: startVmalert },
   silence: { title: "A silence in Alertmanager", prepare, startMonitoring: startSingleCluster, isSilenced: true },
   "two-clusters": { title: "A store of two clusters", prepare, startMonitoring: startTwoClusters },
