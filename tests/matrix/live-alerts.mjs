@@ -20,6 +20,8 @@ const SHARE = 'sum by (job) (rate(http_requests_total{code=~"5.."}[20s])) / sum 
 const RULES = { groups: [{ name: "shop", interval: INTERVAL, rules: [{ alert: "OrdersFail", expr: `${SHARE} > 0.05`, for: INTERVAL, labels: { severity: "critical" } }] }] };
 /** Long enough for three readings, and for the rule's range to fill. */
 const WATCH_SECS = 48;
+/** Inquest's own poll may divide this pause, and one part must still outlast the delay of vmalert's records. */
+const UNWATCHED_MS = 80_000;
 const WAIT_MS = 180_000;
 
 const toTargets = (address) => ({ static_configs: [{ targets: [new URL(address).host] }] });
@@ -87,7 +89,7 @@ async function startLab(context, startMonitoring) {
   return { ...monitoring, site, shop, alertmanager, deliveries };
 }
 
-async function prepare(context, { startMonitoring, isSilenced }) {
+async function prepare(context, { startMonitoring, isSilenced, recordsLate }) {
   const { site, shop, neighbour, store, alertmanager, deliveries } = await startLab(context, startMonitoring);
   await until("healthy samples", () => holds(store, "count_over_time(http_requests_total[5m]) > 15"), WAIT_MS);
   shop.deploy("1.1.0", true);
@@ -120,6 +122,12 @@ async function prepare(context, { startMonitoring, isSilenced }) {
       const { now } = await assertSteady("firing", /^Firing/);
       assert.ok(Math.abs(parseFloat(now) - 50) <= 5, now);
     },
+    ...(recordsLate && {
+      async "the alert still fires after a pause, in which its first records have arrived"() {
+        await setTimeout(UNWATCHED_MS);
+        await assertSteady("firing", /^Firing/);
+      },
+    }),
     async "the fix reads as recovered once the rule has cleared"() {
       const fixed = shop.deploy("1.1.1", false);
       await call("/actions", { text: "Roll back", done_at: toTime(fixed) });
@@ -146,7 +154,7 @@ async function prepare(context, { startMonitoring, isSilenced }) {
 }
 
 export const liveAlerts = {
-  vmalert: { title: "vmalert 1.151", prepare, startMonitoring: startVmalert },
+  vmalert: { title: "vmalert 1.151", prepare, startMonitoring: startVmalert, recordsLate: true },
   silence: { title: "A silence in Alertmanager", prepare, startMonitoring: startSingleCluster, isSilenced: true },
   "two-clusters": { title: "A store of two clusters", prepare, startMonitoring: startTwoClusters },
 };

@@ -63,10 +63,14 @@ pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading)
     // The last step is repeated, which gives a status even if no time has passed.
     let start = follower.history.through.map_or(i64::MIN, Micros::secs);
     for secs in reading.list_steps().filter(|secs| *secs >= start) {
-        if secs > start && reading.awaits_samples(secs, follower.history.progress.delay_secs) {
+        let progress = &follower.history.progress;
+        let seen = reading.observe(secs, progress);
+        let is_incomplete = reading.awaits_samples(secs, progress.delay_secs)
+            || reading.awaits_record(seen, progress);
+        if secs > start && is_incomplete {
             break;
         }
-        follower.take_step(reading.observe(secs, &follower.history.progress));
+        follower.take_step(seen);
     }
     history.episodes.retain(|episode| episode.lasts_until(member.rule.first_fired));
     history.episodes.drain(..history.episodes.len().saturating_sub(MAX_EPISODES));

@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 const FRESH_INTERVALS: f64 = 2.5;
 /// A sample that is older than this should have had a successor.
 const LATE_INTERVALS: f64 = 1.25;
-/// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds.
+/// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds. vmalert
+/// records its alerts as much later.
 const MAX_INGESTION_SECS: i64 = 45;
 /// Prometheus shows a sample for five minutes, so a longer delay cannot be told from an end.
 const MAX_DELAY_SECS: i64 = 240;
@@ -217,8 +218,22 @@ impl Reading {
             let due = secs as f64 - LATE_INTERVALS * input.interval_secs;
             input.newest.get(&secs).is_some_and(|sampled| *sampled < due)
         };
+        self.is_unsettled(secs, delay_secs) && self.inputs.iter().any(is_late)
+    }
+
+    /// Whether a step at the end would end a recorded alert only because its next record has not come,
+    /// although the rule still holds.
+    pub fn awaits_record(&self, seen: Observation, progress: &Progress) -> bool {
+        let was_alerting = progress.alerting_until >= Some(seen.secs - self.step_secs);
+        let lacks_record = seen.is_held && !seen.is_firing && !seen.is_pending;
+        progress.has_alerts
+            && was_alerting
+            && lacks_record
+            && self.is_unsettled(seen.secs, progress.delay_secs)
+    }
+
+    fn is_unsettled(&self, secs: i64, delay_secs: i64) -> bool {
         self.window.end.secs() < secs + MAX_INGESTION_SECS + delay_secs
-            && self.inputs.iter().any(is_late)
     }
 
     /// The inputs that were mostly absent before the fault although their targets were up, as the
