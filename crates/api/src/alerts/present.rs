@@ -69,6 +69,10 @@ pub struct Present {
     /// Whether the source has warned that data may be missing. The value then proves no recovery.
     #[serde(default)]
     pub is_partial: bool,
+    /// Whether `problem` is a lack of data or traffic in the metric of a rule. The rules check both
+    /// themselves, so [`Self::follow_rules`] drops that problem if they show a recovery.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_gap_in_rule_data: bool,
 }
 
 /// One of several series of a metric.
@@ -228,6 +232,10 @@ impl Present {
             lane.status == RuleStatus::Firing
                 && lane.episodes.last().is_some_and(|last| last.stopped.is_none())
         };
+        let are_read = self.lanes.list_counted().all(|lane| lane.as_of.is_some());
+        if self.has_gap_in_rule_data && recovery.is_some() && are_read {
+            (self.problem, self.has_gap_in_rule_data) = (None, false);
+        }
         self.is_healthy = recovery.is_some();
         self.is_failing = self.lanes.rules.iter().any(is_failing);
         self.outages = outages
@@ -389,6 +397,30 @@ mod tests {
         let at = Micros::from_secs(36_000);
         assert_eq!(Firing::new(true, at).describe(at), "Firing since 10:00:00");
         assert_eq!(Firing::of_reading(false, at).describe(at), "Resolved at about 10:00:00");
+    }
+
+    #[test]
+    fn rules_that_clear_after_a_reading_explain_its_gap_but_not_its_failure() {
+        let (began, ended) = (Micros::from_secs(600), Micros::from_secs(900));
+        let mut episode = ledger::rules::episodes::Episode::new(began, Some(ended));
+        episode.stopped = Some(ended);
+        let lane = serde_json::json!({
+            "rule": ledger::id::TimelineEntryId(1), "name": "PodWaits", "subject": "",
+            "alert_count": 1, "is_opening": true, "is_set_aside": false,
+            "status": RuleStatus::Clear, "as_of": ended.plus_secs(60),
+            "episodes": [episode], "unrelated": [], "range_secs": 0, "lag_secs": 0,
+            "symptom": Symptom::default(),
+        });
+        let mut lanes = Lanes::default();
+        lanes.rules.push(serde_json::from_value(lane).unwrap());
+        let find_recovery = |problem: &str, has_gap_in_rule_data| {
+            let earlier = Present::unknown(ended.plus_secs(50), problem.to_owned());
+            let mut present = Present { has_gap_in_rule_data, ..earlier };
+            present.follow_rules(lanes.clone());
+            present.find_recovery()
+        };
+        assert_eq!(find_recovery("The data ends at 00:15:00.", true), Some(ended));
+        assert_eq!(find_recovery("metrics could not be read.", false), None);
     }
 
     #[test]

@@ -228,12 +228,6 @@ fn describe(
         history.find_firing().filter(|firing| firing.is_firing || history.is_current());
     let has_value = history.find_newest_value().is_some();
     present.problem = match present.data_end {
-        // The rules have checked the data and the traffic themselves.
-        _ if lanes.find_recovery().is_some()
-            && lanes.list_counted().all(|lane| lane.as_of.is_some()) =>
-        {
-            None
-        }
         None => Some("The metric has no recent data.".to_owned()),
         Some(end) if !history.is_current() => {
             Some(format!("The data ends at {}.", Present::format_time(end, now)))
@@ -244,6 +238,7 @@ fn describe(
         Some(_) if !has_value => Some("The metric has no value at the moment.".to_owned()),
         Some(_) => None,
     };
+    present.has_gap_in_rule_data = present.problem.is_some() && !lanes.rules.is_empty();
     present
 }
 
