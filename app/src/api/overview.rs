@@ -62,16 +62,19 @@ pub struct OverviewData {
     pub(crate) leaders: LeadersCard,
 }
 
-/// `notes` limits the entries of the running note.
+/// `notes` limits the entries of the running note. With `only_shown`, the answer lacks the charts if the
+/// page would hide them all.
 #[server(prefix = "/rpc", endpoint = "overview-screen", input = GetUrl, output = Text)]
 pub(crate) async fn load_overview_screen(
     slug: Slug,
     #[server(default)] notes: usize,
     #[server(default)] at: Option<Micros>,
+    #[server(default)] only_shown: bool,
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, notes, at).await;
+    let request = ScreenRequest { notes, at, only_shown };
+    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, request).await;
     view.alert = None;
     Ok(Page { frame: snapshot.frame, view })
 }
@@ -85,10 +88,19 @@ pub async fn load_overview_page(
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, notes, at).await;
+    let request = ScreenRequest { notes, at, only_shown: false };
+    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, request).await;
     view.remarks = ledger::view::hypothesis_board::hypothesis_remarks(&snapshot.state);
     view.steps = draw_steps(backend.as_ref(), &session, &slug, &snapshot.state).await;
     Ok(Page { frame: snapshot.frame, view })
+}
+
+/// The parameters of [`load_overview_screen`].
+#[cfg(feature = "ssr")]
+struct ScreenRequest {
+    notes: usize,
+    at: Option<Micros>,
+    only_shown: bool,
 }
 
 /// Leaves out the remarks and the steps, whose proofs are slow to draw.
@@ -98,21 +110,27 @@ async fn build_screen(
     session: &api::backend::Session,
     slug: &Slug,
     snapshot: &api::backend::IncidentSnapshot,
-    notes: usize,
-    at: Option<Micros>,
+    ScreenRequest { notes, at, only_shown }: ScreenRequest,
 ) -> OverviewData {
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
-    // Each part waits for the database or for a drawing, and the others can work meanwhile.
-    let (charts, leaders, alert, related) = futures::future::join4(
-        backend.draw_chart_cards(session, slug, state),
-        Box::pin(draw_leaders_card(backend, session, slug, state, at)),
+    let draw_charts = async {
+        let leaders = draw_leaders_card(backend, session, slug, state, at).await;
+        // The lanes replace every chart that nobody has pinned or watches, and those are slow to draw.
+        let is_replaced = leaders.replaces_stored && state.watch.is_none();
+        if only_shown && is_replaced {
+            return (leaders, ChartCards { seq: state.seq, ..ChartCards::default() });
+        }
+        // The status and the note must stay readable when the charts cannot be drawn.
+        (leaders, backend.draw_chart_cards(session, slug, state).await.unwrap_or_default())
+    };
+    // The leadership and the alert may each wait a second for a slow source.
+    let ((leaders, charts), alert, related) = futures::future::join3(
+        Box::pin(draw_charts),
         Box::pin(load_alert(backend, session, slug, state, at)),
         Box::pin(super::related::draw_related(backend, session, slug, at)),
     )
     .await;
-    // The status and the note must stay readable when the charts cannot be drawn.
-    let charts = charts.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     OverviewData {
         leaders,
@@ -168,7 +186,7 @@ pub async fn load_overview(
     #[server(default)] notes: usize,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Dashboard>, ApiError> {
-    let Page { frame, view } = load_overview_screen(slug, notes, at).await?;
+    let Page { frame, view } = load_overview_screen(slug, notes, at, false).await?;
     Ok(Page { frame, view: view.dashboard })
 }
 

@@ -140,7 +140,7 @@ pub struct LeadersCard {
     /// The time of the counts, while they are live.
     pub(crate) live_at: Option<Micros>,
     pub(crate) is_followed: bool,
-    /// Whether nobody has pinned a chart. Kept for compatibility with earlier releases.
+    /// Whether the lanes are drawn, and nobody has pinned a chart.
     pub(crate) replaces_stored: bool,
 }
 

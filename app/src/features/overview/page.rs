@@ -34,7 +34,9 @@ pub fn OverviewPage() -> impl IntoView {
     let page = resource(
         move || slug.get(),
         move |slug| {
-            load_overview_screen(slug, query.with_untracked(note_limit), fetched_time(query))
+            let only_shown = true;
+            let notes = query.with_untracked(note_limit);
+            load_overview_screen(slug, notes, fetched_time(query), only_shown)
         },
     );
     in_frame(page, || Tab::WarRoom, render_dashboard)
