@@ -41,17 +41,6 @@ impl Signal {
         }
     }
 
-    /// Like [`Self::of`], but `None` for any other metric.
-    pub fn find_known(query: &str) -> Option<Self> {
-        // Pages classify every query of an incident, so avoid parsing those that cannot match. A
-        // quoted name can be escaped.
-        let text = query.to_ascii_lowercase();
-        let may_match = ["localtimems", "idle", "requestqueuesize", "\\"]
-            .iter()
-            .any(|part| text.contains(part));
-        may_match.then(|| Self::of(query)).filter(|signal| !matches!(signal, Self::Other(_)))
-    }
-
     /// Classifies a query by its metric names.
     pub fn of(query: &str) -> Self {
         let names = promql::metric_names(query);

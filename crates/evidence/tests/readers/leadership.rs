@@ -618,9 +618,7 @@ fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
             Signal::RequestQueue,
         ),
     ];
-    assert_eq!(Signal::find_known("rate(node_cpu_seconds_total{mode=\"idle\"}[5m])"), None);
     for (wanted, query, signal) in cases {
-        assert_eq!(Signal::find_known(query).as_ref(), Some(&signal));
         assert_eq!(
             (query_for(wanted, &names, QueryFilter::default()).as_deref(), Signal::of(query)),
             (Some(query), signal)

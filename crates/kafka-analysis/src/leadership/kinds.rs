@@ -83,36 +83,36 @@ pub(super) fn is_signal(record: &Evidence) -> bool {
 
 /// Whether the evidence is a default for ranking: a stall signal that covers several brokers.
 pub(super) fn is_ranking_signal(record: &Evidence) -> bool {
-    is_signal(record) && find_known_signal(record).is_some()
+    is_signal(record) && matches_signal(record, |signal| !matches!(signal, Signal::Other(_)))
 }
 
 /// Whether the evidence is a default for assessing brokers: network processor idle time. Queue
 /// length must be selected explicitly, because it always reads zero on combined broker/controller
 /// pods.
 pub(super) fn is_condition_signal(record: &Evidence) -> bool {
-    find_known_signal(record) == Some(Signal::ProcessorIdle)
+    matches_signal(record, |signal| *signal == Signal::ProcessorIdle)
 }
 
 /// Whether the evidence shows broker stalls over time. It must have a single metric, because mixed
 /// samples cannot be told apart.
 pub(super) fn shows_stalls(record: &Evidence) -> bool {
-    let Some((query, _)) = query_of(record) else { return false };
-    query.ask.is_range()
+    let over_time = query_of(record)
+        .is_some_and(|(query, _)| query.ask.is_range() && measures_one_metric(query.ask.text()));
+    over_time
         && is_signal(record)
-        && matches!(
-            find_known_signal(record),
-            Some(Signal::FollowerLocalTime | Signal::ProcessorIdle)
-        )
-        && measures_one_metric(query.ask.text())
+        && matches_signal(record, |signal| {
+            matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle)
+        })
 }
 
 fn measures_one_metric(query: &str) -> bool {
     has_context(query) || promql::metric_names(query).len() == 1
 }
 
-fn find_known_signal(record: &Evidence) -> Option<Signal> {
-    let (query, _) = query_of(record).filter(|_| !is_for_queue_map(record))?;
-    Signal::find_known(query.ask.text())
+fn matches_signal(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
+    // Rates of change and sums over brokers have another scale, or no brokers.
+    !is_for_queue_map(record)
+        && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
 }
 
 /// The queue map's queries name the same metrics as a signal, but mix them or count their samples.
