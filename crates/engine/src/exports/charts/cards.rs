@@ -147,8 +147,8 @@ impl CardBuilder<'_> {
                 card.title = title;
             }
             // Keep a card without a chart if a failed read of the evidence store may be the reason.
-            let may_have_chart =
-                check_reads().is_err() && record.summary().is_some_and(|it| it.series > 0);
+            let may_have_chart = check_reads().is_err()
+                && record.summary().is_some_and(|summary| summary.series > 0);
             cards.extend(card.filter(|card| !card.html.is_empty() || may_have_chart));
         }
     }
@@ -205,7 +205,8 @@ impl CardBuilder<'_> {
         if let Some(chart) = chart.ok().and_then(|chart| chart.summarize()) {
             let headline = record.summary().filter(|_| chart.figure.is_empty());
             return ChartCard {
-                figure: headline.map_or(chart.figure, |it| it.headline.rounded().phrase()),
+                figure: headline
+                    .map_or(chart.figure, |summary| summary.headline.rounded().phrase()),
                 detail: chart.detail,
                 html: chart.html,
                 ..card

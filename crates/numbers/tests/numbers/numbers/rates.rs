@@ -82,8 +82,9 @@ impl Rates {
     /// Prints the figures of `docs/reference/limits.md`.
     pub fn print(&self) {
         for (group, counts) in &self.0 {
-            let shares =
-                counts.keys().map(|it| format!("{:.1}% {it}", 100.0 * self.share(&[group], it)));
+            let shares = counts
+                .keys()
+                .map(|mark| format!("{:.1}% {mark}", 100.0 * self.share(&[group], mark)));
             let total: u32 = counts.values().sum();
             println!("{group} ({total}): {}", shares.collect::<Vec<_>>().join(", "));
         }

@@ -112,8 +112,13 @@ impl<'a> Command<'a> {
             || self.list_changes().all(|own| own.equals_on_broker(change))
     }
 
+    /// Whether every broker got the same values.
+    fn is_uniform(&self) -> bool {
+        self.others.iter().all(|other| self.first.equals_on_broker(other))
+    }
+
     fn write_title(&self) -> String {
-        if !self.others.iter().all(|other| self.first.equals_on_broker(other)) {
+        if !self.is_uniform() {
             return self.describe_reassignment();
         }
         let Notice { subject, fact } = &self.first.cited.notice;
@@ -195,8 +200,7 @@ impl<'a> Command<'a> {
         if self.others.is_empty() {
             self.first.subject().name().clone_into(&mut setting.object);
         }
-        let is_uniform = self.others.iter().all(|other| self.first.equals_on_broker(other));
-        if is_uniform && self.first.differences.len() == 1 {
+        if self.is_uniform() && self.first.differences.len() == 1 {
             setting.name = self.first.differences.keys().copied().collect();
         }
         setting
