@@ -88,6 +88,19 @@ test("leadership on the Kafka recording", async (context) => {
     assert.equal(await cardAt("23:45:00"), undefined);
   });
 
+  await context.test("the overview's page gets no chart that the lanes replace, and the released route keeps it", async () => {
+    const { slug, take } = await openIncident(server);
+    await take({ to: time("23:39:00") });
+    async function listCharts(parameters) {
+      const { view } = await (await server.ada.get(`/rpc/overview-screen?slug=${slug}${parameters}`)).json();
+      assert.match(view.leaders.html, /broker-24/);
+      return view.dashboard.charts.cards.map(({ links }) => links.pin.evidence);
+    }
+    assert.deepEqual([await listCharts(""), await listCharts("&only_shown=true")], [["E-1"], []]);
+    await server.ada.send("pin-chart", { slug, evidence: "E-1", pinned: "true" });
+    assert.deepEqual(await listCharts("&only_shown=true"), ["E-1"]);
+  });
+
   await context.test("failed scrapes are counted per broker, also with a step longer than their interval", async () => {
     const { take } = await openIncident(server);
     await take(WHOLE);
