@@ -1,6 +1,6 @@
 // Lints all JavaScript and type-checks the files that are not tests. Files listed in unchecked.json predate these checks.
 
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,6 @@ import { fileURLToPath } from "node:url";
 import js from "@eslint/js";
 import { ESLint } from "eslint";
 import globals from "globals";
-import ts from "typescript";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -47,25 +46,25 @@ async function lint(files) {
 }
 
 /**
- * Does what `tsc --checkJs --strict` does, but reports nothing about the unchecked files that `files` import.
+ * Runs `tsc` on `files`, and reports nothing about the other files that they import.
  * @param {string[]} files
  * @returns {string} the problems found
  */
 function checkTypes(files) {
-  const options = {
-    allowJs: true,
-    checkJs: true,
-    strict: true,
-    noEmit: true,
-    target: ts.ScriptTarget.ES2023,
-    module: ts.ModuleKind.Preserve,
-    typeRoots: [join(root, "app/web/node_modules/@types")],
-    types: ["node"],
-  };
-  const paths = files.map((file) => join(root, file));
-  const program = ts.createProgram(paths, options);
-  const problems = paths.flatMap((path) => ts.getPreEmitDiagnostics(program, program.getSourceFile(path)));
-  return ts.formatDiagnostics(problems, ts.createCompilerHost(options));
+  const compiler = join(root, "app/web/node_modules/typescript/bin/tsc");
+  const options = ["--allowJs", "--checkJs", "--strict", "--noEmit", "--target", "esnext", "--module", "preserve"];
+  const types = ["--typeRoots", "app/web/node_modules/@types", "--types", "node"];
+  // The bundler resolves the imports of style sheets.
+  const imports = ["--noUncheckedSideEffectImports", "false"];
+  const args = [compiler, ...options, ...types, ...imports, "--pretty", "false", ...files];
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
+  if (status !== 0 && !stdout) throw new Error(`tsc could not check the types: ${error ?? stderr}`);
+  // A problem starts with its file, as in `a.js(3,1): error`, and continues on indented lines.
+  const problems = stdout.split(/^(?=\S)/m).filter((problem) => {
+    const file = problem.match(/^(.+?)\(\d+,\d+\): /)?.[1];
+    return !file || files.includes(file);
+  });
+  return problems.join("");
 }
 
 const files = listFiles();

@@ -1,7 +1,7 @@
 // Gives a time limit to every test and hook that has no `timeout` option. A test file only has to import this module, and most do so
 // through tests/browser/support.mjs.
 //
-// Node 20 has no setting for this: `--test-timeout` limits whole files, and hooks inherit no limit. So this module supplies the default
+// Node's `--test-timeout` must be given on each command line, and cannot depend on the folder. So this module supplies the default
 // of a field that Node does not document. tests/api/time-limits.test.mjs fails on a version of Node that ignores it.
 
 import { createHook } from "node:async_hooks";

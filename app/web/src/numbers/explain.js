@@ -17,7 +17,7 @@ const KEY = { confirmed: "Found in the evidence", untraced: "Not traced", unconf
 
 /**
  * @param {CheckedNumber} number
- * @returns {keyof OUTCOMES}
+ * @returns {keyof typeof OUTCOMES}
  */
 export function getOutcome(number) {
   if (number.status !== "not_found") return number.status;
@@ -30,7 +30,7 @@ export function getOutcome(number) {
 /**
  * The numbers that are not found for one reason, each once.
  * @param {CheckedNumber[]} numbers
- * @param {keyof OUTCOMES} wanted
+ * @param {keyof typeof OUTCOMES} wanted
  */
 export function listNotFound(numbers, wanted) {
   const missing = numbers.filter((number) => number.status === "not_found").filter((number) => getOutcome(number) === wanted);
@@ -60,7 +60,7 @@ export function create(tag, attributes, ...children) {
 }
 
 /**
- * @param {keyof OUTCOMES} outcome
+ * @param {keyof typeof OUTCOMES} outcome
  * @param {...(Node | string)} content
  */
 export function renderStatus(outcome, ...content) {
