@@ -17,7 +17,7 @@ export async function installPythonPackages(versions) {
   const folder = join(process.env.INQUEST_BIN, "../../python", packages.flat().join("-"));
   const marker = join(folder, "installed");
   if (!existsSync(marker)) {
-    await run("virtualenv", ["--quiet", "--clear", "--no-periodic-update", folder]);
+    await run("python3", ["-m", "venv", "--clear", folder]);
     await run(join(folder, "bin/pip"), ["install", "--quiet", "--no-compile", ...packages.map((pair) => pair.join("=="))]);
     await writeFile(marker, "");
   }

@@ -6,4 +6,4 @@ import { installPythonPackages, installPythonProgram } from "../browser/python.m
 export const schemathesis = await installPythonProgram("schemathesis", "4.32.5");
 
 /** The `bin` folder of an environment with the SDKs of agents. */
-export const sdkFolder = await installPythonPackages({ "openai-agents": "0.28.0", "google-genai": "3.12.0", mcp: "2.4.1" });
+export const sdkFolder = await installPythonPackages({ "openai-agents": "0.30.0", "google-genai": "3.12.0", mcp: "2.4.1" });

@@ -11,13 +11,13 @@ import { serveBackfill } from "../browser/prometheus.mjs";
 const run = promisify(execFile);
 const GENERATOR = fileURLToPath(new URL("../samples/weeks/generate.py", import.meta.url));
 /** Another version may draw other random numbers. */
-const NUMPY = "numpy==2.4.6";
+const NUMPY = "numpy==2.6.0";
 /** A Friday, as by the estate's own clock. */
 const END = "2026-12-04T06:30:00+00:00";
 
 async function generate(folder) {
   const [python, out] = [join(folder, "python/bin/python"), join(folder, "out")];
-  await run("virtualenv", ["--quiet", join(folder, "python")]);
+  await run("python3", ["-m", "venv", join(folder, "python")]);
   await run(python, ["-m", "pip", "install", "--quiet", NUMPY]);
   await run(python, ["-B", GENERATOR, "a", out, "--end", END]);
   return out;

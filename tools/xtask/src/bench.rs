@@ -4,7 +4,7 @@ use std::process::Command;
 
 use crate::build::{self, Linking};
 use crate::programs::{
-    self, FAKETIME, FULL_CHROMIUM, JDK, MAVEN, POSTGRES, PROMETHEUS, VIRTUALENV,
+    self, FAKETIME, FULL_CHROMIUM, JDK, MAVEN, POSTGRES, PROMETHEUS, PYTHON_VENV,
 };
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
@@ -12,7 +12,7 @@ use crate::workspace::Workspace;
 /// Builds the binary of the packages and measures it. A missed goal is printed, not a failure: a machine
 /// may be busy.
 pub fn run(steps: &mut Steps) -> Result<(), Failure> {
-    programs::require(&[PROMETHEUS, FULL_CHROMIUM, VIRTUALENV, POSTGRES, JDK, MAVEN, FAKETIME])?;
+    programs::require(&[PROMETHEUS, FULL_CHROMIUM, PYTHON_VENV, POSTGRES, JDK, MAVEN, FAKETIME])?;
     let binary = build::build_binary(steps, Linking::Optimized)?;
     let workspace = Workspace::find()?;
     let mut node = Command::new("node");

@@ -8,7 +8,7 @@ use crate::{build, programs, toolchain};
 /// Runs the suite against the named servers, or against all of them.
 pub fn run(steps: &mut Steps, servers: &[&str]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
-    let others = [programs::ALERTMANAGER, programs::VIRTUALENV];
+    let others = [programs::ALERTMANAGER, programs::PYTHON_VENV];
     programs::require(&[programs::SOURCES.as_slice(), &others].concat())?;
     toolchain::prepare(steps, &workspace)?;
     steps.run("web assets", || build::build_site(&workspace, Profile::Development))?;

@@ -76,8 +76,11 @@ pub const PYFLAKES: Program = Program {
     packages: &["pyflakes3"],
     purpose: "linting the generators of test data",
 };
-pub const VIRTUALENV: Program =
-    Program { names: &["virtualenv"], packages: &["virtualenv"], purpose: "packages from PyPI" };
+pub const PYTHON_VENV: Program = Program {
+    names: &["python3"],
+    packages: &["python3-venv"],
+    purpose: "its module venv, for packages from PyPI",
+};
 pub const FAKETIME: Program = Program {
     names: &["faketime"],
     packages: &["faketime"],
@@ -116,6 +119,10 @@ impl Program {
             POSTGRES => find_postgres_folder().is_some(),
             JDK => step::read(Command::new("javac").arg("--version"), "")
                 .is_ok_and(|text| parse_java_version(&text) >= Some(MIN_JAVA_VERSION)),
+            // Debian packages this part of venv separately.
+            PYTHON_VENV => {
+                step::read(Command::new("python3").args(["-c", "import ensurepip"]), "").is_ok()
+            }
             CHROMIUM | FULL_CHROMIUM if let Some(chosen) = read_variable("INQUEST_CHROMIUM") => {
                 find(&chosen).is_some()
             }

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::programs::{
     ALERTMANAGER, BUILDAH, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER,
-    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYFLAKES, PYTHON, Program,
-    VALGRIND, VICTORIA_METRICS, VIRTUALENV,
+    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYFLAKES, PYTHON, PYTHON_VENV,
+    Program, VALGRIND, VICTORIA_METRICS,
 };
 use crate::step::Failure;
 
@@ -179,9 +179,9 @@ impl Group {
             ],
             Self::Site => &[CHROMIUM],
             Self::Stress => {
-                &[GIT, PYTHON, VIRTUALENV, POSTGRES, NGINX, PROMETHEUS, PROMTOOL, FAKETIME]
+                &[GIT, PYTHON, PYTHON_VENV, POSTGRES, NGINX, PROMETHEUS, PROMTOOL, FAKETIME]
             }
-            Self::Clients => &[PROMETHEUS, VIRTUALENV],
+            Self::Clients => &[PROMETHEUS, PYTHON_VENV],
             Self::Kafka => &[CHROMIUM, PROMETHEUS, JDK, MAVEN],
             Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
             Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER, BUILDAH],
