@@ -30,7 +30,7 @@ jobs:
       CARGO_INCREMENTAL: 0
     container:
       # Debian has packages of all the servers and of Chromium.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The crash tests leave orphaned processes, which something must reap.
       # The release tier's group `package` boots systemd in a nested container, which needs root with all its privileges.
       options: ${{ matrix.tier == 'release' && '--init --privileged' || '--init' }}
@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # A checkout makes the project's own crates look new, so only their dependencies are reused.
       - uses: actions/cache@v5
@@ -50,8 +50,8 @@ jobs:
             ~/.npm
             ~/.m2
             target
-          key: ${{ matrix.tier }}-rust-1.95-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'app/web/package-lock.json') }}
-          restore-keys: ${{ matrix.tier }}-rust-1.95-
+          key: ${{ matrix.tier }}-rust-1.100-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'app/web/package-lock.json') }}
+          restore-keys: ${{ matrix.tier }}-rust-1.100-
       - if: matrix.tier != 'basic'
         run: cargo xtask setup --yes
       - run: cargo xtask test ${{ matrix.tier }}

@@ -2,8 +2,6 @@
 //!
 //! Each test checks one rule and lists the violations.
 
-#![expect(clippy::expect_used, reason = "tests report failures by panicking")]
-
 mod crates;
 mod docs;
 mod features;

@@ -259,8 +259,7 @@ impl Sources {
         options: &SourceOptionsMap,
         clock: Clock,
     ) -> Result<Self, ConfigError> {
-        // Fails only if a provider is already installed, which is fine.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        store::tls::install_provider();
         let target = |config: &SourceConfig| {
             let options = Arc::new(options.get(&config.name));
             let descriptor = config.descriptor();

@@ -1,11 +1,37 @@
-//! Verifies a database, source or identity provider against a file of trusted certificates.
+//! TLS to a database, source or identity provider: its cryptography, and a file of trusted certificates.
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use rustls::{
+    CertificateError, ClientConfig, ConfigBuilder, DigitallySignedStruct, Error, RootCertStore,
+    SignatureScheme, WantsVerifier,
+};
 use std::sync::Arc;
+
+/// Gives the process its cryptography unless it has some, and returns what it then has. HTTP clients
+/// need this to happen before they are built.
+pub fn install_provider() -> Arc<CryptoProvider> {
+    #[expect(
+        deprecated,
+        reason = "ring lacks post-quantum key exchange, but its successor is a large C library to compile"
+    )]
+    let ring = rustls::crypto::ring::default_provider();
+    // This fails only if a provider is already installed.
+    let _ = ring.clone().install_default();
+    CryptoProvider::get_default().cloned().unwrap_or_else(|| Arc::new(ring))
+}
+
+/// Starts the configuration of a client, with the cryptography of the process.
+///
+/// # Errors
+///
+/// That cryptography supports neither TLS 1.2 nor TLS 1.3.
+pub fn configure_client() -> Result<ConfigBuilder<ClientConfig, WantsVerifier>, Error> {
+    ClientConfig::builder_with_provider(install_provider()).with_safe_default_protocol_versions()
+}
 
 /// Standard verification, except that the server may present one of the trusted certificates itself.
 /// `openssl req -x509` marks a self-signed certificate as a CA, which webpki rejects for a server.
@@ -21,8 +47,8 @@ impl CaFileVerifier {
     pub fn new(trusted: Vec<CertificateDer<'static>>) -> Option<Self> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(trusted.iter().cloned());
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let standard = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider);
+        let standard =
+            WebPkiServerVerifier::builder_with_provider(Arc::new(roots), install_provider());
         Some(Self { trusted, standard: standard.build().ok()?, checks_name: true })
     }
 

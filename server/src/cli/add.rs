@@ -74,8 +74,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             "Check the command that produces it.",
         ));
     }
-    // Fails only if a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    store::tls::install_provider();
     let unreachable = |error: reqwest::Error| {
         // The hint already names the URL.
         let hint = format!(

@@ -24,8 +24,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(Arguments { server, token }: Arguments) -> Result<u8, CliError> {
-    // Fails only if a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    store::tls::install_provider();
     automation::run_stdio_bridge(&server, &token).await.map(|()| EXIT_SUCCESS).map_err(|error| {
         let hint = "Give http://HOST:PORT with --server, and start this from an MCP client.";
         CliError::new(format!("could not forward MCP messages to {server}"), &error, hint)

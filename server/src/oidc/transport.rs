@@ -10,7 +10,7 @@ use sources::config::{ConfigError, OidcConfig};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-use store::tls::CaFileVerifier;
+use store::tls::{CaFileVerifier, configure_client};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
@@ -27,8 +27,7 @@ pub(super) enum TransportError {
 
 impl Transport {
     pub(super) fn new(config: &OidcConfig) -> Result<Self, ConfigError> {
-        // Fails only if a provider is already installed.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        store::tls::install_provider();
         let mut builder = Client::builder()
             .user_agent(concat!("inquest/", env!("CARGO_PKG_VERSION")))
             // A redirect could pass the client secret on to another host.
@@ -71,11 +70,14 @@ fn trust_only(ca_file: &Path) -> Result<ClientConfig, ConfigError> {
     let pem = std::fs::read(ca_file)
         .map_err(|source| ConfigError::Unreadable { path: ca_file.to_owned(), source })?;
     let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
-    let verifier =
-        certificates.ok().and_then(CaFileVerifier::new).ok_or_else(|| ConfigError::Syntax {
-            file: ca_file.display().to_string(),
-            message: "[sign_in.oidc] ca_file contains no valid PEM certificate".to_owned(),
-        })?;
-    let builder = ClientConfig::builder().dangerous();
+    let refuse = |cause: &str| ConfigError::Syntax {
+        file: ca_file.display().to_string(),
+        message: format!("[sign_in.oidc] ca_file {cause}"),
+    };
+    let verifier = certificates.ok().and_then(CaFileVerifier::new);
+    let verifier = verifier.ok_or_else(|| refuse("contains no valid PEM certificate"))?;
+    let builder = configure_client()
+        .map_err(|error| refuse(&format!("cannot be used: {error}")))?
+        .dangerous();
     Ok(builder.with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
 }

@@ -120,7 +120,7 @@ async fn start_engine(folder: &TempDir) -> Engine {
 
 impl Fixture {
     async fn new() -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        store::tls::install_provider();
         let folder = tempfile::tempdir().unwrap();
         let engine = start_engine(&folder).await;
         engine.register_analysis(Arc::new(TargetsDown("targets_down"))).unwrap();

@@ -1,6 +1,10 @@
 //! Integration tests of the server, in one binary so that it is linked once.
 
 #![expect(
+    clippy::unneeded_wildcard_pattern,
+    reason = "the lists of released items name each field, to prove that it exists"
+)]
+#![expect(
     clippy::unwrap_used,
     clippy::panic,
     clippy::indexing_slicing,

@@ -54,7 +54,7 @@ struct Server {
 impl Simulation {
     /// `source` serves the API of Prometheus, as a [`gauge::Gauge`] does.
     pub async fn start(source: SocketAddr, now: Micros) -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        store::tls::install_provider();
         let (folder, link) = (tempfile::tempdir().unwrap(), Link::open(source).await);
         let server = Server::start(&folder, &link, now).await;
         let engine = &server.engine;

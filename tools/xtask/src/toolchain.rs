@@ -14,8 +14,8 @@ pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// The Rust release whose rustfmt, Clippy and rustdoc judge the code. A newer one has new lints.
 pub const LINT_RELEASE: &str = concat!(env!("CARGO_PKG_RUST_VERSION"), ".0");
 
-/// Early releases of Node.js 20 are too old for ESLint, and lack parts of the test runner.
-const MIN_NODE_VERSION: NodeVersion = NodeVersion { major: 20, minor: 10 };
+/// The release that the scripts and tests are run on. `app/web/package.json` states it too.
+const MIN_NODE_MAJOR: u32 = 26;
 
 /// Gets everything ready that the server and the web assets are built with.
 pub fn prepare(steps: &mut Steps, workspace: &Workspace) -> Result<(), Failure> {
@@ -38,28 +38,19 @@ pub fn check_compilers(workspace: &Workspace) -> Result<(), Failure> {
 }
 
 fn check_node() -> Result<(), Failure> {
-    let NodeVersion { major, minor } = MIN_NODE_VERSION;
-    let next = format!("install Node.js {major}.{minor} or newer with npm (https://nodejs.org)");
+    let next = format!("install Node.js {MIN_NODE_MAJOR} or newer with npm (https://nodejs.org)");
     let version = step::read(Command::new("node").arg("--version"), &next)?;
-    if NodeVersion::parse(&version).is_none_or(|version| version < MIN_NODE_VERSION) {
+    if !is_supported_node(&version) {
         let reason = format!("version {} is too old", version.trim());
         return Err(Failure::new("use Node.js", reason, next));
     }
     step::read(Command::new("npm").arg("--version"), &next).map(drop)
 }
 
-#[derive(Debug, PartialEq, PartialOrd)]
-struct NodeVersion {
-    major: u32,
-    minor: u32,
-}
-
-impl NodeVersion {
-    /// Reads a version such as `v20.11.1`.
-    fn parse(text: &str) -> Option<Self> {
-        let mut numbers = text.trim().strip_prefix('v')?.split('.');
-        Some(Self { major: numbers.next()?.parse().ok()?, minor: numbers.next()?.parse().ok()? })
-    }
+/// Judges the output of `node --version`, such as `v26.1.0`.
+fn is_supported_node(version: &str) -> bool {
+    let major = version.strip_prefix('v').and_then(|numbers| numbers.split('.').next());
+    major.and_then(|major| major.parse().ok()).is_some_and(|major: u32| major >= MIN_NODE_MAJOR)
 }
 
 /// Whether the active Rust can compile for the browser, however it was installed.
@@ -126,11 +117,9 @@ mod tests {
 
     #[test]
     fn node_versions_are_compared_by_number() {
-        let is_accepted = |text| NodeVersion::parse(text).unwrap() >= MIN_NODE_VERSION;
         assert_eq!(
-            ["v9.11.0", "v20.9.0", "v20.10.0\n", "v22.1.0"].map(is_accepted),
-            [false, false, true, true]
+            ["v9.11.0", "v25.9.0", "v26.0.0\n", "v100.1.0", "26.0.0"].map(is_supported_node),
+            [false, false, true, true, false]
         );
-        assert_eq!(NodeVersion::parse("20.11.1"), None);
     }
 }

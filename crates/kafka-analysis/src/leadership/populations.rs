@@ -169,8 +169,7 @@ impl Loader<'_> {
 impl ClusterAnalysis {
     /// The choices of the page's switch. A topic filter is a set of its own.
     pub(super) fn name_populations(&self, state: &State, sets: &[CountedSet]) -> Vec<Population> {
-        let topics =
-            Some(self.params.topics.trim()).filter(|_| self.has_topics).unwrap_or_default();
+        let topics = if self.has_topics { self.params.topics.trim() } else { "" };
         let write_query = |partition_set: &PartitionSet, topics: &str| {
             let has_time = partition_set.window.overlaps(widen(self.find_instant()));
             let minute = if has_time { self.params.at.as_str() } else { "" };

@@ -24,7 +24,7 @@ thread_local! {
     pub(super) static EXTRACTED_LOOKALIKE: Cell<bool> = const { Cell::new(false) };
 }
 
-type Scalar = fn(&Context<'_>) -> Result<Option<Value>>;
+type Scalar = fn(&mut Context<'_>) -> Result<Option<Value>>;
 
 /// Each function with its number of arguments. All return `NULL` if an argument is `NULL`.
 const SCALARS: [(&str, i32, Scalar); 13] = [
@@ -104,13 +104,13 @@ fn apply(call: &Context<'_>, function: fn(f64) -> f64) -> Result<Option<Value>> 
 }
 
 /// `text REGEXP pattern` calls this with the pattern first.
-fn is_match(call: &Context<'_>) -> Result<Option<Value>> {
+fn is_match(call: &mut Context<'_>) -> Result<Option<Value>> {
     let found = compile(call, 0)?.zip(read_text(call, 1));
     Ok(found.map(|(pattern, text)| pattern.is_match(text.as_bytes()).into()))
 }
 
 /// The first group, or else the whole match. A number is returned as a number.
-fn extract(call: &Context<'_>) -> Result<Option<Value>> {
+fn extract(call: &mut Context<'_>) -> Result<Option<Value>> {
     let Some((pattern, text)) = compile(call, 1)?.zip(read_text(call, 0)) else { return Ok(None) };
     let group = usize::from(pattern.captures_len() > 1);
     let found = pattern.captures(text.as_bytes()).and_then(|groups| groups.get(group));
@@ -135,7 +135,7 @@ fn is_lookalike(text: &str) -> bool {
 }
 
 /// The start of the interval of that many seconds which contains a time.
-fn round_time(call: &Context<'_>) -> Result<Option<Value>> {
+fn round_time(call: &mut Context<'_>) -> Result<Option<Value>> {
     let Some((text, secs)) = read_text(call, 0).zip(read_number(call, 1)?) else { return Ok(None) };
     let width = Micros::from_secs_f64(secs).filter(|width| width.0 > 0);
     let Some((at, width)) = times::parse(&text).zip(width) else {
@@ -164,7 +164,7 @@ fn trim(call: &Context<'_>, ends: Ends) -> Option<Value> {
 }
 
 /// SQLite keeps the compiled pattern between rows.
-fn compile(call: &Context<'_>, index: u8) -> Result<Option<Arc<Regex>>> {
+fn compile(call: &mut Context<'_>, index: u8) -> Result<Option<Arc<Regex>>> {
     let Some(pattern) = read_text(call, index.into()) else { return Ok(None) };
     let build = |_: ValueRef<'_>| {
         RegexBuilder::new(&pattern).unicode(false).size_limit(MAX_REGEX_BYTES).build()

@@ -31,7 +31,7 @@ pub(super) struct Rows {
 }
 
 pub(super) fn collect(statement: &mut Statement<'_>) -> Result<Rows, CalculationError> {
-    let all_names = statement.column_names();
+    let all_names: Vec<&str> = statement.column_names().collect();
     let visible = mark_visible(all_names.iter().copied());
     let shown =
         all_names.into_iter().enumerate().zip(visible).filter(|(_, is_visible)| *is_visible);

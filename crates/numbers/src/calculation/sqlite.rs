@@ -104,7 +104,11 @@ impl Sqlite {
     }
 }
 
-fn select(connection: &Connection, sql: &str, stop: StopCheck) -> Result<Rows, CalculationError> {
+fn select(
+    connection: &mut Connection,
+    sql: &str,
+    stop: StopCheck,
+) -> Result<Rows, CalculationError> {
     // SQLite would ignore what follows it.
     if sql.contains('\0') {
         return Err(CalculationError::NotAllowed);

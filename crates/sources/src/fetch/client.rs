@@ -10,7 +10,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls_platform_verifier::Verifier;
 use std::sync::Arc;
-use store::tls::CaFileVerifier;
+use store::tls::{CaFileVerifier, configure_client};
 
 pub(super) fn build(
     name: &str,
@@ -43,7 +43,7 @@ fn configure_tls(
     ca_pem: Option<&[u8]>,
     identity: Option<&ClientIdentity>,
 ) -> Result<ClientConfig, String> {
-    let builder = ClientConfig::builder();
+    let builder = configure_client().map_err(|error| format!("could not set up TLS: {error}"))?;
     let verifier: Arc<dyn ServerCertVerifier> = match ca_pem {
         Some(pem) => Arc::new(
             CaFileVerifier::new(parse_certificates("ca_file", pem)?)

@@ -5,7 +5,7 @@
 
 use super::connection::{CONNECT_TIMEOUT, CertificateFiles};
 use crate::StoreError;
-use crate::tls::CaFileVerifier;
+use crate::tls::{CaFileVerifier, configure_client};
 use rustls::ClientConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
@@ -150,11 +150,8 @@ impl Server {
         let verifier = CaFileVerifier::new(read_certificates(&self.root).await?)
             .ok_or_else(|| format!("{} contains no valid certificate", self.root))?;
         let verifier = if self.checks_name { verifier } else { verifier.accept_any_name() };
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()?
-            .dangerous()
-            .with_custom_certificate_verifier(Arc::new(verifier));
+        let builder =
+            configure_client()?.dangerous().with_custom_certificate_verifier(Arc::new(verifier));
         match (&self.certificate, &self.key) {
             (None, None) => Ok(builder.with_no_client_auth()),
             (Some(certificate), Some(key)) => {

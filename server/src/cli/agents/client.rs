@@ -106,8 +106,7 @@ impl Client {
             let cause = "it is empty, or has characters that no token has";
             return Err(CliError::with_cause("could not use the token", cause, TOKEN_HINT));
         }
-        // Fails only if a provider is already installed.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        store::tls::install_provider();
         let builder = reqwest::Client::builder().no_proxy().redirect(Policy::none());
         let http = builder.timeout(TIMEOUT).build();
         let http = http.map_err(|error| CliError::new(context, &error, hint))?;

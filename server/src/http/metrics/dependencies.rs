@@ -40,7 +40,7 @@ pub(super) async fn collect(engine: &Engine) -> Registry {
 fn register_sources(registry: &mut Registry, engine: &Engine) {
     let (queries, up) = (Family::<Labels, Counter>::default(), Family::<Labels, Gauge>::default());
     for card in engine.sources.cards() {
-        let source = ("source", escape(&card.name));
+        let source = ("source", card.name.clone());
         for (outcome, count) in engine.sources.list_query_counts(&card.name) {
             let labels = vec![source.clone(), ("outcome", outcome.to_owned())];
             queries.get_or_create(&labels).inc_by(count);
@@ -63,9 +63,4 @@ fn register_tasks(registry: &mut Registry, engine: &Engine) {
     }
     registry.register("tasks_running", "Background tasks and rounds of loops in progress", running);
     registry.register("tasks_due", "Background work that is waiting to start", due);
-}
-
-/// The encoder writes label values as they are.
-fn escape(value: &str) -> String {
-    value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }

@@ -195,7 +195,7 @@ impl Reading {
 
     /// The inputs at the positions `transient` may be absent while their targets are up.
     fn find_sampled(&self, secs: i64, transient: &[usize]) -> Option<i64> {
-        let mut sampled = Some(secs).filter(|_| !self.down.contains_key(&secs));
+        let mut sampled = (!self.down.contains_key(&secs)).then_some(secs);
         for (position, input) in self.inputs.iter().enumerate() {
             let of_targets =
                 self.targets.find_fresh(secs).filter(|_| transient.contains(&position));

@@ -97,8 +97,7 @@ fn build_client(
             .with_allow_http(endpoint.scheme() == "http")
             .with_endpoint(endpoint.as_str().trim_end_matches('/'));
     }
-    // Fails only if a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    crate::tls::install_provider();
     builder.build().map_err(|error| error.to_string())
 }
 
