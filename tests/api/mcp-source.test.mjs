@@ -20,7 +20,8 @@ const describeError = (result) => JSON.stringify(result.error);
 
 /** Writes `text` until the client hangs up. */
 function flood(response, text) {
-  const write = () => response.destroyed || response.write(text.repeat(1000), write);
+  // A write can finish at once, so each waits a turn. Otherwise the event loop would never see the hang-up.
+  const write = () => response.destroyed || response.write(text.repeat(1000), () => setImmediate(write));
   write();
 }
 
