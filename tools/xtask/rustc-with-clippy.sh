@@ -26,6 +26,7 @@ lint() {
       -C:incremental=*) set -- "$@" "incremental=$scratch" ;;
       *:--emit=*) set -- "$@" --emit=metadata ;;
       *:--json=*) set -- "$@" --json=diagnostic-rendered-ansi ;;
+      *:--force-warn=unused_crate_dependencies) ;; # Cargo gets this report from rustc, for all targets together.
       *) set -- "$@" "$argument" ;;
     esac
     previous=$argument
