@@ -144,7 +144,7 @@ fn is_read(action: AuthAction<'_>) -> bool {
 impl From<rusqlite::Error> for CalculationError {
     fn from(error: rusqlite::Error) -> Self {
         let (code, message) = match error {
-            rusqlite::Error::MultipleStatement => return Self::NotAllowed,
+            rusqlite::Error::Empty | rusqlite::Error::MultipleStatement => return Self::NotAllowed,
             rusqlite::Error::SqlInputError { error, msg, .. } => (Some(error.code), msg),
             error => (error.sqlite_error_code(), error.to_string()),
         };
