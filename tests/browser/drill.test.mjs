@@ -8,7 +8,7 @@ import { Visitor } from "../../tools/pictures/visitor.mjs";
 import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
 import { hydrated } from "./demo.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
-import { chooseFromMenu, failWithPage, replaceQuery } from "./ui.mjs";
+import { chooseFromMenu, failWithPage, replaceQuery, sendQuery } from "./ui.mjs";
 
 const PARTITIONS_PER_MEMBER = "count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) (kafka_consumergroup_members)";
 const RETRACTION = "The writes wait inside broker-a, where follower fetches are slow too.";
@@ -37,7 +37,7 @@ async function openStream(you, name, search = "") {
 /** Types a query, and waits for a text in its result. */
 async function runQuery({ page }, text, expected) {
   await replaceQuery(page, text);
-  const [response] = await Promise.all([page.waitForResponse(/rpc\/(run-query|explore)$/), page.keyboard.press("Control+Enter")]);
+  const response = await sendQuery(page, () => page.keyboard.press("Control+Enter"));
   const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
   await card.getByText(expected).filter({ visible: true }).first().waitFor();
 }

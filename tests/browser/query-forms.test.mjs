@@ -5,7 +5,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { sample, startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { chooseFromMenu, replaceQuery } from "./ui.mjs";
+import { chooseFromMenu, replaceQuery, sendQuery } from "./ui.mjs";
 
 const REPOSITORY = fileURLToPath(new URL("../samples/parcels/repo.bundle", import.meta.url));
 const METRICS = ["request_seconds_count", "request_seconds_sum", "up"];
@@ -55,16 +55,14 @@ async function open(t, path) {
 
 /** Returns the fields that `act` makes the page send as a query. */
 async function capture(page, act) {
-  const isQuery = (request) => /\/rpc\/(run-query|explore|calculate)$/.test(request.url()) && !/(^|&)of=E/.test(request.postData());
-  const [request] = await Promise.all([page.waitForRequest(isQuery), act()]);
-  await request.response();
-  return new URLSearchParams(request.postData());
+  const response = await sendQuery(page, act);
+  return new URLSearchParams(response.request().postData());
 }
 
 /** Runs a query, waits for its result on screen, and returns its card and its record. */
 async function run(page, text) {
   await replaceQuery(page, text);
-  const [response] = await Promise.all([page.waitForResponse(/rpc\/(run-query|explore)$/), page.keyboard.press("Control+Enter")]);
+  const response = await sendQuery(page, () => page.keyboard.press("Control+Enter"));
   const { evidence } = await response.json();
   const card = page.getByRole("article", { name: `Evidence ${evidence}` });
   await card.getByRole("textbox", { name: "Finding" }).waitFor();

@@ -49,6 +49,13 @@ export async function replaceQuery(page, text) {
   await (text ? page.keyboard.insertText(text) : page.keyboard.press("Delete"));
 }
 
+/** Calls `send`, and returns the response to the query that it sends. The log explorer also asks for details of the result that `of` names. */
+export async function sendQuery(page, send) {
+  const isQuery = (request) => /\/rpc\/(run-query|explore|calculate)$/.test(request.url()) && !/(^|&)of=E/.test(request.postData());
+  const [request] = await Promise.all([page.waitForRequest(isQuery), send()]);
+  return request.response();
+}
+
 /** Drags over the page's chart, between two labels of its time axis, such as `13:00`. */
 export async function dragOverChart(page, from, to) {
   const chart = page.locator(".chart-host").first();

@@ -1,6 +1,6 @@
 // The steps of docs/start/tutorial.md, by heading. The browser test and the pictures both follow them.
 
-import { chooseFromMenu, replaceQuery } from "../../tests/browser/ui.mjs";
+import { chooseFromMenu, replaceQuery, sendQuery } from "../../tests/browser/ui.mjs";
 
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
 /** @typedef {{ skipMeasuring(): Promise<void> }} Clock skips the minutes in which an action is measured */
@@ -131,7 +131,7 @@ async function runQuery(you, query) {
   you.typed.add(query);
   await replaceQuery(you.page, query);
   const run = you.main.locator(".query-form, search").first();
-  const [response] = await Promise.all([you.page.waitForResponse(/rpc\/(run-query|explore)$/), you.click("Run", run)]);
+  const response = await sendQuery(you.page, () => you.click("Run", run));
   return you.main.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
 }
 
