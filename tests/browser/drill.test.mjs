@@ -67,9 +67,9 @@ async function investigate(you, engineer, server) {
   await waitForDrill(engineer);
   await openStream(engineer, "Broker logs", "?explore=1");
   await runQuery(engineer, "message: shutdown", "controlled shutdown");
-  await engineer.click("Overview", engineer.sidebar);
+  await engineer.open("Overview");
 
-  await you.click("Overview", you.sidebar);
+  await you.open("Overview");
   await chooseFromMenu(you.page, "Actions for F-1", "Retract");
   await you.fill("Reason", RETRACTION, you.dialog);
   await you.submit("Retract");
@@ -126,7 +126,7 @@ test("a new user rules out a hypothesis in five clicks or fields, and finds a st
   await card.getByRole("button", { name: "Record finding" }).click();
   await page.locator(`.record-entry#ruled-out-${hypothesis}`).getByText("A broker is down.").waitFor();
 
-  await you.click("Overview", you.sidebar);
+  await you.open("Overview");
   await chooseFromMenu(page, "Actions for F-1", "Retract");
   await you.fill("Reason", RETRACTION, you.dialog);
   await you.submit("Retract");

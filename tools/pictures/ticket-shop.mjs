@@ -12,7 +12,7 @@ const ADDED_STEPS = [
 const STEPS = {
   async "Open the incident"(you) {
     await you.click("Explore the demo");
-    await you.click("All incidents", you.sidebar);
+    await you.open("All incidents");
     await you.click("Seat maps are slow or fail to load");
     await you.page.waitForURL("**/i/slow-seat-maps");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
@@ -28,7 +28,7 @@ const STEPS = {
   },
 
   async "Follow a trace"(you) {
-    await you.click("Traces", you.sidebar);
+    await you.open("Traces");
     await you.see("pricing spends");
     await you.click("Typical");
     await you.see("Critical path");
@@ -38,7 +38,7 @@ const STEPS = {
   },
 
   async "Read the logs"(you) {
-    await you.click("What changed", you.sidebar);
+    await you.open("What changed");
     await you.see("seating", findServices(you));
     await you.see("The operation was aborted", findRow(you, "seating"));
     await findRow(you, "seating").getByRole("link", { name: "The operation was aborted" }).click();
@@ -55,7 +55,7 @@ const STEPS = {
   },
 
   async "Find the commit"(you) {
-    await you.click("What changed", you.sidebar);
+    await you.open("What changed");
     await you.click("pricing", findRow(you, "pricing").getByRole("heading"));
     await you.click("pricing: stop reading voucher codes in clear text");
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
@@ -67,12 +67,12 @@ const STEPS = {
   },
 
   async "Test the hypothesis"(you) {
-    await you.click("Hypotheses", you.sidebar);
+    await you.open("Hypotheses");
     await you.click("What would prove it wrong?");
     await you.fill("Wrong if", "The event loop of pricing is not delayed.", you.dialog);
     await you.choose("Tested by", "Metrics", you.dialog);
     await you.submit("Add test");
-    await you.click("Metrics", you.sidebar);
+    await you.open("Metrics");
     await you.click("Browse");
     await you.click("Recorded queries");
     await you.click("nodejs_eventloop_delay_max");
@@ -86,7 +86,7 @@ const STEPS = {
   },
 
   async "Rule out the alternative"(you) {
-    await you.click("What changed", you.sidebar);
+    await you.open("What changed");
     await you.click("Latency", findRow(you, "catalog"));
     await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
     await you.fill(FINDING, "Catalog answers as fast as before.");
@@ -96,7 +96,7 @@ const STEPS = {
   },
 
   async "Write the steps"(you) {
-    await you.click("Hypotheses", you.sidebar);
+    await you.open("Hypotheses");
     await you.click("Write steps");
     const findStep = (/** @type {number} */ number) => you.dialog.getByRole("group", { name: `Step ${number}`, exact: true });
     await you.choose("Role", "Cause", findStep(1));
@@ -109,7 +109,7 @@ const STEPS = {
   },
 
   async "Measure the fix"(you) {
-    await you.click("Overview", you.sidebar);
+    await you.open("Overview");
     await you.click("Record the fix");
     await you.submit("Measure");
     await you.click("Actions", you.main.getByRole("tablist"));
@@ -127,7 +127,7 @@ const STEPS = {
     await you.click("Resolve and open the report", you.dialog);
     await you.page.waitForURL("**/post-mortem");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
-    await you.click("Hypotheses", you.sidebar);
+    await you.open("Hypotheses");
     await you.click("Show the steps");
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
     await you.main.locator(".proof").nth(4).waitFor();
@@ -135,7 +135,7 @@ const STEPS = {
   },
 
   async "Export the post-mortem"(you) {
-    await you.click("Post-mortem", you.sidebar);
+    await you.open("Post-mortem");
     await you.see("How this normally works");
     await you.main.locator(".is-ready #draft-background .draft-question").click();
     await you.fill("Text", "Seating asks pricing for the prices of every seat map.");

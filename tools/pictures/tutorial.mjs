@@ -24,14 +24,14 @@ export const TUTORIAL = {
   },
 
   async "Read the leadership chart"(you) {
-    await you.click("Kafka", you.sidebar);
+    await you.open("Kafka");
     await you.see("Blocked", you.main.getByRole("region", { name: "Partitions led" }));
     await you.click("Record as a finding");
     await you.recordFinding("F-3", you.dialog);
   },
 
   async "Query the metrics"(you) {
-    await you.click("Metrics", you.sidebar);
+    await you.open("Metrics");
     const result = await runQuery(you, PARTITIONS_PER_MEMBER);
     await you.fill(FINDING, "One member of each replication group fetches 7,442 partitions.", result);
     await you.see("7,442 could not be traced", result);
@@ -44,7 +44,7 @@ export const TUTORIAL = {
   },
 
   async "Search the logs"(you) {
-    await you.click("Publisher logs", you.sidebar);
+    await you.open("Publisher logs");
     const errors = await runQuery(you, "level:ERROR");
     await you.see("the operation was canceled", errors);
     await you.fill(FINDING, "The publisher's batches fail because they are canceled.", errors);
@@ -56,22 +56,22 @@ export const TUTORIAL = {
   },
 
   async "Rule out a hypothesis"(you) {
-    await you.click("Hypotheses", you.sidebar);
+    await you.open("Hypotheses");
     await you.fill("New hypothesis", "A broker is down.");
     await you.click("Add hypothesis");
     await you.main.getByRole("heading", { name: "A broker is down." }).waitFor();
-    await you.click("Metrics", you.sidebar);
+    await you.open("Metrics");
     const result = await runQuery(you, "up");
     await you.fill(FINDING, "Every broker answers again.", result);
     await you.check("rules out", result);
     await you.choose("Hypothesis", "A broker is down", result);
     await you.recordFinding("F-6", result);
-    await you.click("Hypotheses", you.sidebar);
+    await you.open("Hypotheses");
     await you.see("Ruled out");
   },
 
   async "Retract a wrong claim"(you) {
-    await you.click("Overview", you.sidebar);
+    await you.open("Overview");
     await you.fill("Add an update", "We could roll the publisher back, because of F-1.");
     await you.click("Post");
     const note = you.main.getByRole("region", { name: "Note and actions" });
@@ -82,14 +82,14 @@ export const TUTORIAL = {
     await you.see("Depends on a retracted claim", note);
     await note.getByRole("textbox", { name: "New note" }).scrollIntoViewIfNeeded();
     await you.takePicture("retraction", note, note.getByRole("article").filter({ hasText: "We could roll" }));
-    await you.click("Wall display", you.sidebar);
+    await you.open("Wall display");
     await you.see("has been blocked");
     await you.takePicture("wall", you.main);
     await you.page.keyboard.press("Escape");
   },
 
   async "Try an action"(you, clock) {
-    await you.click("Overview", you.sidebar);
+    await you.open("Overview");
     await you.see("Needs your decision");
     await carryOut(you, clock, "Scale the publisher out", "No effect");
   },

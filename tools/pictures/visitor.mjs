@@ -36,6 +36,16 @@ export class Visitor {
   }
 
   /**
+   * Opens a page from the sidebar, and waits until the previous page has gone, because that may have the same texts and fields.
+   * @param {string} name
+   */
+  async open(name) {
+    await this.click(name, this.sidebar);
+    const link = this.sidebar.getByRole("link", { name: this.#match(name) });
+    await link.and(this.sidebar.locator("a:not([aria-current])")).waitFor({ state: "detached" });
+  }
+
+  /**
    * Waits for a text.
    * @param {string} text
    * @param {Locator} scope
