@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
-import { chooseFromMenu, failWithPage } from "../../browser/ui.mjs";
+import { chooseFromMenu, failWithPage, sendQuery } from "../../browser/ui.mjs";
 
 const STREAM = "shop-logs";
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -40,7 +40,7 @@ async function searchIncident(target) {
 async function checkZoom(zoom) {
   const range = () => Promise.all(["from", "to"].map(async (name) => (await page.locator(`.log-search [name=${name}]`).inputValue()).replace(" ", "T")));
   const earlier = within(...(await range()));
-  await Promise.all([page.waitForResponse("**/rpc/explore"), zoom()]);
+  await sendQuery(page, zoom);
   const zoomed = within(...(await range()));
   assert.ok(zoomed.length < earlier.length);
   await waitForTotal(zoomed.filter(isError));

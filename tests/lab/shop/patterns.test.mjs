@@ -8,7 +8,7 @@ import { createToken, restClient } from "../../support/agents.mjs";
 import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "../../browser/support.mjs";
-import { chooseFromMenu } from "../../browser/ui.mjs";
+import { chooseFromMenu, sendQuery } from "../../browser/ui.mjs";
 
 const STREAM = "shop-logs";
 const TIMEOUT = /timeout exceeded when trying to connect/;
@@ -102,7 +102,7 @@ test("a pattern keeps the time range and is removed at once, and a wildcard lead
   await top.locator("code").click({ position: { x: 5, y: 5 } });
   await page.locator(".log-summary").getByText(count, { exact: true }).first().waitFor();
   assert.equal(await readRange(), from);
-  await Promise.all([page.waitForResponse("**/rpc/explore"), page.getByRole("button", { name: /^Remove filter Pattern:/ }).press("Enter")]);
+  await sendQuery(page, () => page.getByRole("button", { name: /^Remove filter Pattern:/ }).press("Enter"));
   assert.equal(await chips.count(), 0);
 
   await page.locator(".log-summary").getByText(count, { exact: true }).first().waitFor({ state: "detached" });
