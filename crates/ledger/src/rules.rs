@@ -34,6 +34,7 @@ mod leading;
 pub mod length;
 mod milestone;
 mod prediction;
+pub mod recovery_proof;
 mod relevance;
 pub mod resolution;
 pub(crate) mod retraction_impact;

@@ -7,7 +7,8 @@
 //!    the `symptom`, and which `states` are healthy.
 //! 2. `query` writes one query for all rules. For each, it asks whether the alert fires, whether the
 //!    `comparison` holds without its guards, whether the newest samples fail, and whether the data and
-//!    the traffic go on. `proof` says what else a recovery needs.
+//!    the traffic go on. `proof` says what else a recovery needs, and `recorded` looks behind
+//!    recorded series for that.
 //! 3. `steps` turns the result into one observation for each step.
 //! 4. `advance` carries the rule's history through those observations. A reading therefore needs only
 //!    the time since the last one, however old the incident is.
@@ -27,6 +28,7 @@ mod lookback;
 mod proof;
 mod query;
 mod ranges;
+mod recorded;
 mod scope;
 mod states;
 mod steps;
@@ -37,6 +39,7 @@ pub use evidence::telemetry::is_place_label;
 pub use joins::tolerate_duplicates;
 pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
+pub use recorded::{RecordingRule, judge_with_records};
 pub use scope::{add_labels, identify_rule, is_exporter_label, widens_rule};
 pub use states::StateSurvey;
 pub use survey::{RuleMetric, Survey};

@@ -30,6 +30,8 @@ use std::time::Duration;
 const LIFETIME: Duration = Duration::from_secs(86_400);
 /// Enough to catch up on two weeks. Once a reading has reached the present, it takes one query.
 const MAX_CATCH_UP_QUERIES: usize = 16;
+/// After this many failed queries in a row, the fault lies with the source and not with a rule.
+const MAX_FAILURES_IN_A_ROW: usize = 3;
 /// A storm can bring dozens of rules at once. The others are surveyed by the next readings.
 const MAX_SURVEYS: usize = 10;
 /// A rule's usual evaluation interval, by which a reading and a notification may differ.
@@ -232,44 +234,55 @@ impl AlertFollower {
                 && histories.get(id).is_some_and(|history| history.through > Some(end));
             rule.query.is_some() && !is_finished
         });
-        let round = Round { ledger, sponsor, state: &state, read_at };
+        let notified = state.list_notified_firings(&rules);
+        let round = Round { ledger, sponsor, state: &state, read_at, notified };
+        let mut unread = Unread { rules, ..Unread::default() };
         for _ in 0..MAX_CATCH_UP_QUERIES {
-            if !self.read_batch(&round, &mut rules, &mut histories).await? {
-                break;
-            }
+            self.read_batch(&round, &mut unread, &mut histories).await?;
         }
         Ok(RulesReading { read_at, ended_at: self.clock.now(), histories })
     }
 
-    /// Reads the rule that is furthest behind, and as many others as fit in its query. Removes the
-    /// rules that could not be read, and returns whether another query should follow.
+    /// Reads the rule that is furthest behind, and as many others as fit in its query. A rule that the
+    /// source keeps refusing must not blind the others, so rules share a query only with those that have
+    /// failed equally often, and the healthy ones come first.
     async fn read_batch(
         &self,
         round: &Round<'_>,
-        rules: &mut Rules,
+        unread: &mut Unread,
         histories: &mut Histories,
-    ) -> Result<bool, ApiError> {
-        let Round { ledger, sponsor, state, read_at } = *round;
-        let blank = History::default();
+    ) -> Result<(), ApiError> {
+        let Round { ledger, sponsor, state, read_at, .. } = *round;
+        let (rules, blank) = (&unread.rules, History::default());
         let history_of = |id: &TimelineEntryId| histories.get(id).unwrap_or(&blank);
+        let count_failures = |id: &TimelineEntryId| history_of(id).progress.failure_count;
         let mut waiting: Vec<_> = rules.iter().collect();
-        waiting.sort_by_key(|(id, rule)| Batch::find_start(rule, history_of(id)));
-        let Some(&(&first_id, first)) = waiting.first() else { return Ok(false) };
+        waiting.sort_by_key(|(id, rule)| {
+            (count_failures(id), Batch::find_start(rule, history_of(id)))
+        });
+        let Some(&(&first_id, first)) = waiting.first() else { return Ok(()) };
+        let failure_count = count_failures(&first_id);
         let source = first.source.clone().unwrap_or_default();
         let target =
             self.sources.list_scan_targets(state).into_iter().find(|found| found.source == source);
         let end = self.find_reading_end(state, first, read_at);
         let mut batch =
             Batch::open(first, history_of(&first_id), self.find_limits(&source, rules), end);
-        waiting.retain(|(_, rule)| rule.source == first.source);
+        let can_share = |id: &TimelineEntryId| !unread.suspects.contains(id);
+        waiting.retain(|(id, rule)| {
+            let is_alike = rule.source == first.source && count_failures(id) == failure_count;
+            **id == first_id || is_alike && can_share(&first_id) && can_share(id)
+        });
+        let notified_of =
+            |id: &TimelineEntryId| round.notified.get(id).cloned().unwrap_or_default();
         let candidates: Vec<_> = waiting
             .into_iter()
-            .map(|(id, rule)| (*id, rule.clone(), history_of(id).clone()))
+            .map(|(id, rule)| (*id, rule.clone(), history_of(id).clone(), notified_of(id)))
             .collect();
         // Adding a rule parses PromQL several times, which must not hold up the delivery of writes.
         let fill = move || {
-            for (id, rule, history) in &candidates {
-                batch.add(*id, rule, history);
+            for (id, rule, history, notified) in candidates {
+                batch.add(id, &rule, &history, notified);
             }
             batch
         };
@@ -281,19 +294,17 @@ impl AlertFollower {
         let Some(target) = target.filter(|_| is_allowed && fits) else {
             // A rule that is too large for any query fails alone.
             for id in if fits { members } else { vec![first_id] } {
-                rules.remove(&id);
+                unread.rules.remove(&id);
                 histories.entry(id).or_default().status = RuleStatus::NotRead;
             }
-            return Ok(true);
+            return Ok(());
         };
         let reader = Reader { ledger, who, stream: &target.stream, source: &source };
         let Some((batch, Steps { series, renewal })) = self.send_batch(reader, batch).await else {
-            for id in members {
-                rules.remove(&id);
-                histories.entry(id).or_default().note_failed_reading();
-            }
-            return Ok(true);
+            unread.note_failure(&source, &members, histories);
+            return Ok(());
         };
+        unread.failures_in_a_row.remove(&source);
         let (is_behind, is_partial) = (!batch.reaches_present(), renewal.is_partial);
         let onset = timeline::onset(state);
         let read = move || {
@@ -311,10 +322,18 @@ impl AlertFollower {
             } else {
                 // These steps are read again once the source answers in full.
                 history.status = RuleStatus::NotRead;
-                rules.remove(&id);
+                unread.rules.remove(&id);
             }
+            unread.suspects.remove(&id);
         }
-        Ok(is_behind)
+        if !is_behind {
+            // The healthy rules that did not fit have their turn in the next reading.
+            let has_failed = |id: &TimelineEntryId| {
+                histories.get(id).is_some_and(|history| history.progress.failure_count > 0)
+            };
+            unread.rules.retain(|id, _| !members.contains(id) && has_failed(id));
+        }
+        Ok(())
     }
 
     /// The batch that was answered, with its result. That is a later one if the source keeps failing on
@@ -419,6 +438,39 @@ struct Round<'a> {
     sponsor: &'a ActorId,
     state: &'a State,
     read_at: Micros,
+    notified: BTreeMap<TimelineEntryId, Vec<Episode>>,
+}
+
+/// The rules that a reading has yet to bring to the present.
+#[derive(Default)]
+struct Unread {
+    rules: Rules,
+    /// Those whose shared query has just failed. Each is asked for alone.
+    suspects: BTreeSet<TimelineEntryId>,
+    /// For each source.
+    failures_in_a_row: BTreeMap<String, usize>,
+}
+
+impl Unread {
+    fn note_failure(
+        &mut self,
+        source: &str,
+        members: &[TimelineEntryId],
+        histories: &mut Histories,
+    ) {
+        for id in members {
+            histories.entry(*id).or_default().note_failed_reading();
+        }
+        match members {
+            [only] => drop(self.rules.remove(only)),
+            several => self.suspects.extend(several),
+        }
+        let failures = self.failures_in_a_row.entry(source.to_owned()).or_default();
+        *failures += 1;
+        if *failures == MAX_FAILURES_IN_A_ROW {
+            self.rules.retain(|_, rule| rule.source.as_deref() != Some(source));
+        }
+    }
 }
 
 /// The events that end silenced alerts on the timeline, and bring verdicts into line with the episodes.

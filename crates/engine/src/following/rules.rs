@@ -5,13 +5,14 @@
 
 use super::AlertFollower;
 use crate::parsing::alert_payload::Payload;
-use crate::parsing::parse_evidence;
+use crate::parsing::{compute, parse_evidence};
 use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
 use analysis_base::metrics::episodes::{
-    RuleMetric, StateSurvey, Survey, add_labels, identify_rule, widens_rule,
+    RecordingRule, RuleMetric, StateSurvey, Survey, add_labels, identify_rule, judge_with_records,
+    widens_rule,
 };
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
@@ -25,12 +26,18 @@ use ledger::model::record::MAX_BODY_BYTES;
 use ledger::model::state::State;
 use ledger::rules::alert::describe_alert_metric;
 use ledger::rules::episodes::{AlertRule, RuleQuery, UnassignedAlert};
+use ledger::rules::recovery_proof::Proof;
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 /// Nobody can follow more lanes than this. Further rules are not read, and so stay unknown.
 const MAX_RULES: usize = 100;
 /// Further alerts of a rule get a second record, so that each record fits in an event.
 const MAX_ALERTS_PER_RULE: usize = 2_000;
+
+/// A survey waits about two seconds for a busy source to list its rules, and is then left to the next reading.
+const BUSY_DELAY: Duration = Duration::from_millis(100);
+const MAX_BUSY_ATTEMPTS: usize = 20;
 
 /// An alert of a notification.
 struct Notified {
@@ -138,6 +145,7 @@ impl AlertFollower {
         let mut survey =
             survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
         let reader = Reader { ledger, who, stream: &target.stream, source: &target.source };
+        let records = self.list_recording_rules(&target.source).await?;
         let before_fault = survey.find_time_before_fault(rule.first_fired, rule.hold_secs);
         // Without an answer, a first test that always held makes the rule ask for a confirmation.
         if let Some(text) = survey.write_symptom_query()
@@ -168,6 +176,16 @@ impl AlertFollower {
             query.other_state = states.conclude(&earlier);
             result.extend(earlier);
         }
+        if let Some(query) = &mut query {
+            let (expression, narrowed) = (survey.write_condition(), query.condition.clone());
+            let judge = move || judge_with_records(&expression, &narrowed, &records);
+            query.proof = compute(ledger, judge).await.map_err(|error| error.to_string())?;
+            // A reference copies a part of a recording rule, which could contain redacted text.
+            let is_copy = query.proof.as_ref().and_then(Proof::find_reference).is_some();
+            if is_copy && !state.redactions.is_empty() {
+                query.proof = Some(Proof::Confirmation);
+            }
+        }
         rule.query = query.filter(|query| copies_safe_names(query, &result, &safe, &recorded));
         let Some(RuleQuery { own_labels, .. }) = &rule.query else { return Ok(rule) };
         let mut labels = rule.labels.clone();
@@ -184,6 +202,24 @@ impl AlertFollower {
             rule.metrics.push(metric);
         }
         Ok(rule)
+    }
+
+    /// Empty if the source does not list them. The error says why it could not be asked for now.
+    async fn list_recording_rules(&self, source: &str) -> Result<Vec<RecordingRule>, String> {
+        for _ in 0..MAX_BUSY_ATTEMPTS {
+            match self.sources.fetch_recording_rules(source).await {
+                Err(reason) if reason.code == "busy" => self.tasks.pause(BUSY_DELAY).await,
+                Err(reason) if reason.code == "stressed" => return Err(reason.what),
+                listed => {
+                    let rules = listed.unwrap_or_default().into_iter().map(|rule| {
+                        let labels = rule.list_labels();
+                        RecordingRule::new(rule.name, rule.query, labels)
+                    });
+                    return Ok(rules.collect());
+                }
+            }
+        }
+        Err(format!("{source} is busy"))
     }
 
     /// Fills in the rule's source, expression and `for`. `None` if no source that its senders may use

@@ -8,11 +8,11 @@
 //! episode is over. It takes the pause that ends an episode from [`find_min_pause_us`], as that
 //! function's callers do.
 
-use super::proof::Proof;
 use super::query::Member;
 use super::steps::{Observation, Reading};
 use evidence::time::{Micros, find_min_pause_us};
 use ledger::rules::episodes::{AlertState, Doubt, Episode, History, Progress, RuleStatus};
+use ledger::rules::recovery_proof::Proof;
 
 /// Prometheus and Grafana evaluate a rule this often by default.
 const EVALUATION_SECS: i64 = 60;
@@ -66,7 +66,7 @@ pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading)
         let progress = &follower.history.progress;
         let seen = reading.observe(secs, progress);
         let is_incomplete = reading.awaits_samples(secs, progress.delay_secs)
-            || reading.awaits_record(seen, progress);
+            || reading.awaits_recording(secs, &progress.transient_inputs);
         if secs > start && is_incomplete {
             break;
         }
@@ -94,6 +94,7 @@ impl Follower<'_> {
             self.note_blindness(seen);
         }
         let begins_run = seen.holds() && self.note_hold(seen.secs);
+        seen.is_pending &= !self.has_fired_in_run(seen);
         if self.is_usual_hold(seen) {
             seen = seen.without_hold();
         }
@@ -109,7 +110,7 @@ impl Follower<'_> {
         }
         let mut doubt = None;
         if let Some(open) = self.history.episodes.pop_if(|last| last.cleared.is_none()) {
-            self.note_alert(seen);
+            self.note_alert(seen, open);
             self.note_metric(seen, blindness.is_some());
             let objection = self.find_objection(seen);
             if objection.is_some() {
@@ -225,6 +226,26 @@ impl Follower<'_> {
         progress.onset = last_healthy.max(previous.map_or(i64::MIN, |end| end.secs() + 1));
     }
 
+    /// The latest period of firing that the notifications begin by this step.
+    fn find_notified(&self, secs: i64) -> Option<Episode> {
+        let all = &self.member.notified;
+        let count = all.partition_point(|firing| firing.began.secs() <= secs);
+        all.get(count.checked_sub(1)?).copied()
+    }
+
+    /// That period, unless a notification has ended it by then.
+    fn find_notified_firing(&self, secs: i64) -> Option<Episode> {
+        self.find_notified(secs).filter(|firing| firing.cleared.is_none_or(|end| secs < end.secs()))
+    }
+
+    /// Whether an alert has begun to fire since the rule began to hold, which makes a record of it as
+    /// pending outdated.
+    fn has_fired_in_run(&self, seen: Observation) -> bool {
+        let held_from = self.history.progress.held_from.unwrap_or(seen.secs);
+        let firing = self.find_notified_firing(seen.secs);
+        seen.is_held && firing.is_some_and(|firing| held_from <= firing.began.secs())
+    }
+
     /// Whether the rule holds no longer than it often did before the fault. Such a rule relies on its
     /// `for`.
     fn is_usual_hold(&self, seen: Observation) -> bool {
@@ -253,7 +274,10 @@ impl Follower<'_> {
             && seen.secs - held_from >= self.find_needed_hold(seen.secs);
         match self.find_open_episode().map(|open| open.alert_ended) {
             None => seen.is_firing || has_waited,
-            Some(Some(ended)) => seen.is_firing || has_waited && ended.secs() < held_from,
+            Some(Some(ended)) => {
+                let is_notified = self.find_notified_firing(seen.secs).is_some();
+                seen.is_firing || has_waited && (ended.secs() < held_from || is_notified)
+            }
             Some(None) => false,
         }
     }
@@ -272,12 +296,23 @@ impl Follower<'_> {
         self.history.episodes.push(Episode::new(began, None));
     }
 
-    /// Once the source has recorded the alert of an episode, only that record says whether it goes on.
-    fn note_alert(&mut self, seen: Observation) {
+    /// A missing record proves nothing while the condition holds, because records can be late or minutes
+    /// apart. It then takes a notification to end the alert, as after an edit of its rule.
+    fn note_alert(&mut self, seen: Observation, open: Episode) {
+        let notified_end = self.find_notified(seen.secs).and_then(|firing| firing.cleared);
         let progress = &mut self.history.progress;
         progress.has_alerts |= seen.is_firing;
-        if seen.is_firing || seen.is_pending || seen.is_held && !progress.has_alerts {
+        let is_own = |end: &Micros| open.began < *end && end.secs() <= seen.secs;
+        let notified_end = notified_end.filter(is_own).filter(|_| progress.has_alerts);
+        if seen.is_firing || seen.is_pending || seen.is_held && notified_end.is_none() {
             progress.alerting_until = Some(seen.secs);
+        } else if let Some(end) =
+            notified_end.filter(|_| seen.is_held && open.alert_ended.is_none())
+        {
+            // The notification can arrive minutes after the end, and those were read as firing.
+            let last_shown = self.reading.find_last_record(seen.secs);
+            let last_alerting = last_shown.max(Some(end.secs() - self.step_secs));
+            progress.alerting_until = progress.alerting_until.min(last_alerting);
         }
     }
 
@@ -312,7 +347,7 @@ impl Follower<'_> {
         if self.member.has_presence && progress.is_level_usual && !seen.has_level {
             return Some(Doubt::DataMissing);
         }
-        let Proof::ClearingBeside(reference) = &self.member.proof else { return None };
+        let reference = self.member.proof.find_reference()?;
         reference.may_have_eased(seen.reference, progress).then_some(Doubt::Unproven)
     }
 

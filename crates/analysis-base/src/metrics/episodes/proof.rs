@@ -13,8 +13,9 @@
 
 use super::comparison::{find_present_operand, shares_series};
 use super::ranges::measure_range;
+use super::recorded::has_recorded_name;
 use evidence::query::promql::{parse, selectors};
-use ledger::rules::episodes::Progress;
+use ledger::rules::recovery_proof::{Proof, Reference};
 use promql_parser::parser::token::{
     T_ADD, T_DIV, T_EQLC, T_GTE, T_LSS, T_LTE, T_MUL, T_NEQ, T_STDDEV, T_STDVAR, T_SUB, TokenType,
 };
@@ -51,26 +52,6 @@ const PRESENT_FUNCTIONS: [&str; 27] = [
     "time",
     "vector",
 ];
-/// The mean of the same values differs by less than this share from one evaluation to the next.
-const ROUNDING_SHARE: f64 = 1e-9;
-
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum Proof {
-    Clearing,
-    /// The rule also clears when this reference falls, so it must not have.
-    ClearingBeside(Reference),
-    Confirmation,
-}
-
-/// What a rule measures its symptom against.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Reference {
-    /// A query for one series, which falls as the rule becomes more lenient.
-    pub text: String,
-    /// Whether it is only an operand of the rule's arithmetic, which may as well be the symptom itself.
-    /// It then counts only if it never moved before the fault.
-    is_operand: bool,
-}
 
 /// The references that were found so far, as PromQL.
 #[derive(Default)]
@@ -79,39 +60,27 @@ struct References {
     operands: Vec<String>,
 }
 
-impl Proof {
-    /// `comparison` has no guards.
-    pub fn of(comparison: &Expr) -> Self {
-        let mut found = References::default();
-        if find_present_operand(comparison).is_some() || found.collect(comparison).is_none() {
-            return Self::Confirmation;
-        }
-        let is_operand = found.limits.is_empty();
-        let text = if is_operand { found.operands } else { found.limits }.join(" + ");
-        match parse(&text) {
-            _ if text.is_empty() => Self::Clearing,
-            Ok(_) => Self::ClearingBeside(Reference { text, is_operand }),
-            Err(_) => Self::Confirmation,
-        }
+/// `comparison` has no guards. A recorded name in it could stand for any expression.
+pub(super) fn find_proof(comparison: &Expr) -> Proof {
+    let mut found = References::default();
+    if find_present_operand(comparison).is_some() || found.collect(comparison).is_none() {
+        return Proof::Confirmation;
     }
-}
-
-impl Reference {
-    /// Whether a reference that is now at `level` may be what has cleared the rule.
-    pub fn may_have_eased(&self, level: Option<f64>, progress: &Progress) -> bool {
-        let least =
-            if self.is_operand { progress.steady_reference } else { progress.highest_reference };
-        match least {
-            Some(least) => level.is_none_or(|level| level < least - ROUNDING_SHARE * least.abs()),
-            None => !self.is_operand,
-        }
+    let is_operand = found.limits.is_empty();
+    let text = if is_operand { found.operands } else { found.limits }.join(" + ");
+    match parse(&text) {
+        _ if text.is_empty() => Proof::Clearing,
+        Ok(_) => Proof::ClearingBeside(Reference::new(text, is_operand)),
+        Err(_) => Proof::Confirmation,
     }
 }
 
 impl References {
     /// `None` if any part of the expression is not known to describe the present.
     fn collect(&mut self, expr: &Expr) -> Option<()> {
-        let is_present = |found: &VectorSelector| found.offset.is_none() && found.at.is_none();
+        let is_present = |found: &VectorSelector| {
+            found.offset.is_none() && found.at.is_none() && !has_recorded_name(found)
+        };
         match expr {
             Expr::NumberLiteral(_) | Expr::StringLiteral(_) => Some(()),
             Expr::VectorSelector(selector) => is_present(selector).then_some(()),
@@ -237,14 +206,14 @@ mod tests {
     use super::*;
 
     fn find_proof(comparison: &str) -> Proof {
-        Proof::of(&parse(comparison).unwrap())
+        super::find_proof(&parse(comparison).unwrap())
     }
 
     #[test]
     fn a_present_value_against_a_constant_needs_only_to_clear() {
         for comparison in [
             "rate(errors[5m]) / rate(calls[5m]) > 0.05",
-            "e:ratio1h > 1 and e:ratio5m > 1",
+            "rate(errors[1h]) > 1 and rate(errors[5m]) > 1",
             "histogram_quantile(0.99, sum by (le) (rate(seconds_bucket[5m]))) > 1",
             "max_over_time(waiting[5m]) >= 1",
             "up == 0 or absent(up)",
@@ -268,6 +237,7 @@ mod tests {
             "stddev(load) > 1",
             "load / on () group_left avg(load) > 2",
             "current == maximum",
+            "job:errors:ratio5m > 1",
         ] {
             assert_eq!(find_proof(comparison), Proof::Confirmation, "{comparison}");
         }

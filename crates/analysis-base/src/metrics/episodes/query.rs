@@ -2,8 +2,8 @@
 
 use super::advance::advance;
 use super::comparison::Comparison;
-use super::proof::Proof;
-use super::ranges::write_quick_condition;
+use super::proof::find_proof;
+use super::ranges::{is_recorded_input, write_quick_condition};
 use super::scope::{WorkloadSelector, write_names, write_selector};
 use super::steps::Reading;
 use crate::metrics::recovery::write_request_rate;
@@ -14,7 +14,8 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::TimelineEntryId;
 use ledger::model::event::Direction;
-use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery};
+use ledger::rules::episodes::{AlertRule, Episode, Histories, History, RuleQuery};
+use ledger::rules::recovery_proof::Proof;
 
 /// The label that says to which rules and parts a series belongs.
 const PART_LABEL: &str = "inquest_rule";
@@ -129,6 +130,8 @@ pub(super) struct Member {
     id: TimelineEntryId,
     pub rule: AlertRule,
     history: History,
+    /// When its alerts fired according to their notifications, oldest first.
+    pub notified: Vec<Episode>,
     /// Whether the query has a [`Part::Failing`] for it, a [`Part::Compared`] and a [`Part::Presence`].
     pub has_quick_form: bool,
     pub has_guard: bool,
@@ -205,7 +208,13 @@ impl Batch {
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
-    pub fn add(&mut self, id: TimelineEntryId, rule: &AlertRule, history: &History) {
+    pub fn add(
+        &mut self,
+        id: TimelineEntryId,
+        rule: &AlertRule,
+        history: &History,
+        notified: Vec<Episode>,
+    ) {
         let Some(query) = &rule.query else { return };
         // A first reading must cover the healthy time and the firing in fine steps.
         let is_suited = self.members.is_empty()
@@ -218,9 +227,10 @@ impl Batch {
             return;
         }
         let comparison = parse(&query.condition).ok().as_ref().map(Comparison::of);
-        let proof = comparison.as_ref().map_or(Proof::Confirmation, |found| Proof::of(&found.expr));
+        let of_text = || comparison.as_ref().map(|found| find_proof(&found.expr));
+        let proof = query.proof.clone().or_else(of_text).unwrap_or(Proof::Confirmation);
         let mut own = list_parts(rule, query, comparison.as_ref(), history.through.is_none());
-        if let Proof::ClearingBeside(reference) = &proof {
+        if let Some(reference) = proof.find_reference() {
             own.push((Part::Reference, reference.text.clone()));
         }
         if self.is_catching_up && !query.condition.contains("timestamp(") {
@@ -245,6 +255,7 @@ impl Batch {
                 id,
                 rule: rule.clone(),
                 history: history.clone(),
+                notified,
                 has_quick_form,
                 has_guard,
                 has_presence,
@@ -353,7 +364,7 @@ fn list_parts(
     }
     for (position, input) in query.inputs.iter().enumerate() {
         // A recorded ratio goes on as NaN when its traffic has gone, and only NaN differs from itself.
-        let is_recorded = input.split('{').next().is_some_and(|name| name.contains(':'));
+        let is_recorded = is_recorded_input(input);
         let filter = if is_recorded { format!(" and {input} == {input}") } else { String::new() };
         let mut newest = format!("max(timestamp({input}){filter})");
         // A healthy host must not stand in for a failing one that has vanished.
@@ -395,8 +406,8 @@ mod tests {
         };
         let (history, limits) = (History::default(), Limits::new(10, 1_000, 86_400));
         let mut batch = Batch::open(&describe_rule(10), &history, limits, Micros::default());
-        batch.add(TimelineEntryId(1), &describe_rule(10), &history);
-        batch.add(TimelineEntryId(2), &describe_rule(50), &history);
+        batch.add(TimelineEntryId(1), &describe_rule(10), &history, Vec::new());
+        batch.add(TimelineEntryId(2), &describe_rule(50), &history, Vec::new());
 
         let query = batch.to_query().unwrap();
         let text = query.ask.text();

@@ -18,7 +18,8 @@ struct RecordedName {
 
 impl RecordedName {
     fn parse(name: &str) -> Option<Self> {
-        let number_end = name.strip_suffix(['s', 'm', 'h', 'd']).filter(|_| name.contains(':'))?;
+        let number_end =
+            name.strip_suffix(['s', 'm', 'h', 'd']).filter(|_| is_recorded_name(name))?;
         let stem = number_end.trim_end_matches(|letter: char| letter.is_ascii_digit());
         let range_secs = parse_duration(name.get(stem.len()..)?).ok()?.into();
         Some(Self { stem: stem.to_owned(), range_secs, whole: name.to_owned() })
@@ -27,6 +28,16 @@ impl RecordedName {
     fn list(expr: &Expr) -> Vec<Self> {
         selectors(expr).iter().filter_map(|found| Self::parse(found.name.as_ref()?)).collect()
     }
+}
+
+/// Prometheus reserves the colon for the names of recording rules.
+pub(super) fn is_recorded_name(name: &str) -> bool {
+    name.contains(':')
+}
+
+/// Whether the text of a selector begins with such a name.
+pub(super) fn is_recorded_input(selector: &str) -> bool {
+    selector.split('{').next().is_some_and(is_recorded_name)
 }
 
 /// The name of a recorded series without its range. Any other name is returned as it is.

@@ -1,6 +1,7 @@
 //! Reads what the result of a batch shows of one rule at each step. Times are in seconds.
 
 use super::query::{Member, Part, UNDATED};
+use super::ranges::is_recorded_input;
 use super::scope::WorkloadSelector;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -12,8 +13,7 @@ use std::collections::BTreeMap;
 const FRESH_INTERVALS: f64 = 2.5;
 /// A sample that is older than this should have had a successor.
 const LATE_INTERVALS: f64 = 1.25;
-/// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds. vmalert
-/// records its alerts as much later.
+/// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds.
 const MAX_INGESTION_SECS: i64 = 45;
 /// Prometheus shows a sample for five minutes, so a longer delay cannot be told from an end.
 const MAX_DELAY_SECS: i64 = 240;
@@ -88,6 +88,8 @@ pub(super) struct Reading {
     /// `None` if the rule has no quicker form.
     failing: Option<Values>,
     inputs: Vec<Scrapes>,
+    /// The positions of those that a recording rule writes.
+    recorded_inputs: Vec<usize>,
     targets: Scrapes,
     down: Values,
     traffic: Values,
@@ -145,6 +147,9 @@ impl Reading {
             pending: read_state("pending"),
             failing: member.has_quick_form.then(|| read(Part::Failing)),
             inputs: (0..query.inputs.len()).map(Part::Input).map(read_scrapes).collect(),
+            recorded_inputs: (query.inputs.iter().enumerate())
+                .filter_map(|(position, input)| is_recorded_input(input).then_some(position))
+                .collect(),
             targets: read_scrapes(Part::Scraped),
             down: read(Part::Down),
             traffic: read(Part::Traffic),
@@ -218,22 +223,26 @@ impl Reading {
             let due = secs as f64 - LATE_INTERVALS * input.interval_secs;
             input.newest.get(&secs).is_some_and(|sampled| *sampled < due)
         };
-        self.is_unsettled(secs, delay_secs) && self.inputs.iter().any(is_late)
+        let is_unsettled = self.window.end.secs() < secs + MAX_INGESTION_SECS + delay_secs;
+        is_unsettled && self.inputs.iter().any(is_late)
     }
 
-    /// Whether a step at the end would end a recorded alert only because its next record has not come,
-    /// although the rule still holds.
-    pub fn awaits_record(&self, seen: Observation, progress: &Progress) -> bool {
-        let was_alerting = progress.alerting_until >= Some(seen.secs - self.step_secs);
-        let lacks_record = seen.is_held && !seen.is_firing && !seen.is_pending;
-        progress.has_alerts
-            && was_alerting
-            && lacks_record
-            && self.is_unsettled(seen.secs, progress.delay_secs)
+    /// Whether a recorded input has no value yet. By default, vmalert writes the newest one up to 150
+    /// seconds late, and VictoriaMetrics shows it for little more than a minute.
+    pub fn awaits_recording(&self, secs: i64, transient: &[usize]) -> bool {
+        let lasting = self.recorded_inputs.iter().filter(|position| !transient.contains(position));
+        let mut newest =
+            lasting.filter_map(|position| self.inputs.get(*position)?.newest.last_key_value());
+        newest.any(|(shown, sampled)| {
+            *shown < secs && self.window.end.secs() - to_whole(*sampled) < MAX_DELAY_SECS
+        })
     }
 
-    fn is_unsettled(&self, secs: i64, delay_secs: i64) -> bool {
-        self.window.end.secs() < secs + MAX_INGESTION_SECS + delay_secs
+    /// The last step before `secs` at which the source shows a record of the alert.
+    pub fn find_last_record(&self, secs: i64) -> Option<i64> {
+        let records =
+            [&self.firing, &self.pending].map(|record| record.newest.range(..secs).next_back());
+        records.into_iter().flatten().map(|(shown, _)| *shown).max()
     }
 
     /// The inputs that were mostly absent before the fault although their targets were up, as the

@@ -1,10 +1,12 @@
 //! What the server has learned about the rule behind some of the incident's alerts.
 
+use super::Episode;
 use crate::id::{AnyId, EvidenceId, TimelineEntryId};
 use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
 use crate::model::record::has_redaction_mark;
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::is_notification;
+use crate::rules::recovery_proof::Proof;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -59,6 +61,9 @@ pub struct RuleQuery {
     /// Has a result while the series of the failing state has given way to one that is not known to be healthy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_state: Option<String>,
+    /// Set if the text of the condition does not show this, as when it reads recorded series.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub proof: Option<Proof>,
     pub threshold: Option<f64>,
     /// How long the rule can go on holding after its fault has ended.
     pub range_secs: i64,
@@ -93,7 +98,9 @@ pub struct UnassignedAlert {
 impl RuleQuery {
     /// Its pieces of PromQL.
     pub fn list_texts(&self) -> impl Iterator<Item = &str> {
+        let reference = self.proof.iter().filter_map(Proof::find_reference);
         let others = self.targets.iter().chain(&self.other_state);
+        let others = others.chain(reference.map(|reference| &reference.text));
         self.inputs.iter().chain(others).chain([&self.condition]).map(String::as_str)
     }
 }
@@ -137,6 +144,22 @@ impl State {
         let alerts = self.moments.values().filter(|entry| entry.kind == TimelineEntryKind::Alert);
         let ids = alerts.map(|entry| entry.id).chain(self.find_level().map(|level| level.entry));
         ids.filter_map(|id| Some((id, self.find_alert_rule(id)?))).collect()
+    }
+
+    /// For each of the rules, the periods in which one of its alerts fired according to the
+    /// notifications, oldest first.
+    pub fn list_notified_firings(
+        &self,
+        rules: &BTreeMap<TimelineEntryId, AlertRule>,
+    ) -> BTreeMap<TimelineEntryId, Vec<Episode>> {
+        let groups = self.group_current_spans();
+        let list_firings = |rule: &AlertRule| {
+            let spans = rule.alerts.iter().filter_map(|alert| groups.get(alert)).flatten();
+            Episode::join(
+                spans.map(|span| Episode::new(span.entry.occurred.at, span.end)).collect(),
+            )
+        };
+        rules.iter().map(|(id, rule)| (*id, list_firings(rule))).collect()
     }
 
     /// Leaves out the alerts that had resolved before the incident began.

@@ -1,4 +1,4 @@
-//! The alerting rules of a source, from `/api/v1/rules`.
+//! The alerting and recording rules of a source, from `/api/v1/rules`.
 //!
 //! The response lists every active alert, so it is largest in a storm, when most callers want it.
 
@@ -28,7 +28,9 @@ struct Pairs(Box<[(Box<str>, Box<str>)]>);
 
 #[derive(Clone, Default, Deserialize)]
 #[serde(default)]
-pub struct AlertRule {
+pub struct ListedRule {
+    #[serde(rename = "type")]
+    kind: Box<str>,
     pub name: String,
     pub query: String,
     /// For how many seconds the condition must hold.
@@ -67,7 +69,7 @@ fn keep_firing<'de, D: Deserializer<'de>>(alerts: D) -> Result<Arc<[ActiveAlert]
     Ok(active.into_iter().filter(|alert| &*alert.state == "firing").collect())
 }
 
-impl AlertRule {
+impl ListedRule {
     /// The rule's `for`: how long its condition must hold before an alert fires.
     pub fn hold_secs(&self) -> i64 {
         let held = Duration::try_from_secs_f32(self.duration).unwrap_or_default();
@@ -77,6 +79,11 @@ impl AlertRule {
     /// The names of the labels that the rule adds to its alerts.
     pub fn list_label_names(&self) -> Vec<String> {
         self.labels.iter().map(|(name, _)| name.to_owned()).collect()
+    }
+
+    /// The labels that the rule sets on its alerts or series.
+    pub fn list_labels(&self) -> Vec<(String, String)> {
+        self.labels.iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 
     /// Its firing alerts, as Alertmanager writes them.
@@ -101,11 +108,17 @@ impl AlertRule {
     }
 }
 
-type Fetched = Result<Vec<AlertRule>, Reason>;
+type Fetched = Result<Vec<ListedRule>, Reason>;
 
-/// The latest fetch of a source's rules, for as long as it is in use.
+/// The latest fetch of each kind of a source's rules, for as long as it is in use.
 #[derive(Default)]
-pub(crate) struct RuleFetch(Mutex<Weak<OnceCell<Fetched>>>);
+pub(crate) struct RuleFetch(Mutex<BTreeMap<Kind, Weak<OnceCell<Fetched>>>>);
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    Alerting,
+    Recording,
+}
 
 /// Which fetch a caller may share.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -116,8 +129,9 @@ enum Reuse {
 }
 
 impl RuleFetch {
-    fn join(&self, reuse: Reuse) -> Arc<OnceCell<Fetched>> {
-        let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+    fn join(&self, kind: Kind, reuse: Reuse) -> Arc<OnceCell<Fetched>> {
+        let mut fetches = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let latest = fetches.entry(kind).or_default();
         if let Some(fetch) = latest.upgrade()
             && fetch.get().is_none_or(|fetched| reuse == Reuse::Recent && fetched.is_ok())
         {
@@ -132,19 +146,30 @@ impl RuleFetch {
 impl Sources {
     /// The rules as they are now. Empty if the source has no rules API, or is busy, stressed or
     /// failing.
-    pub async fn list_alert_rules(&self, source: &str) -> Vec<AlertRule> {
-        self.share_rules(source, Reuse::Running).await.unwrap_or_default()
+    pub async fn list_alert_rules(&self, source: &str) -> Vec<ListedRule> {
+        self.share_rules(source, Kind::Alerting, Reuse::Running).await.unwrap_or_default()
     }
 
     /// The rules as they were up to ten seconds ago. Empty if the source has no rules API.
     ///
     /// # Errors
     /// If the source fails, or with the code `stressed` or `busy` if no request was sent.
-    pub async fn fetch_alert_rules(&self, source: &str) -> Result<Vec<AlertRule>, Reason> {
-        self.share_rules(source, Reuse::Recent).await
+    pub async fn fetch_alert_rules(&self, source: &str) -> Result<Vec<ListedRule>, Reason> {
+        self.share_rules(source, Kind::Alerting, Reuse::Recent).await
     }
 
-    async fn share_rules(&self, source: &str, reuse: Reuse) -> Fetched {
+    /// Like [`Self::fetch_alert_rules`], for the recording rules.
+    ///
+    /// # Errors
+    /// As that function does.
+    pub async fn fetch_recording_rules(&self, source: &str) -> Result<Vec<ListedRule>, Reason> {
+        let mut rules = self.share_rules(source, Kind::Recording, Reuse::Recent).await?;
+        // A source may ignore which kind was asked for.
+        rules.retain(|rule| &*rule.kind == "recording");
+        Ok(rules)
+    }
+
+    async fn share_rules(&self, source: &str, kind: Kind, reuse: Reuse) -> Fetched {
         let Some(target) = self.find(source) else { return Ok(Vec::new()) };
         if !target.descriptor().has_metrics() || target.is_recording() {
             return Ok(Vec::new());
@@ -153,9 +178,9 @@ impl Sources {
             let what = format!("{source} is stressed or paused, so its rules were not fetched");
             return Err(reason("stressed", what, "Write the query by hand."));
         }
-        let shared = target.rule_fetch.join(reuse);
+        let shared = target.rule_fetch.join(kind, reuse);
         let fetch = || async {
-            let fetched = fetch_rules(target).await;
+            let fetched = fetch_rules(target, kind).await;
             if reuse == Reuse::Recent && fetched.is_ok() {
                 tokio::spawn(keep_for_reuse(Arc::clone(&shared)));
             }
@@ -169,12 +194,16 @@ async fn keep_for_reuse(_fetch: Arc<OnceCell<Fetched>>) {
     tokio::time::sleep(REUSE_TIME).await;
 }
 
-async fn fetch_rules(target: &Source) -> Fetched {
+async fn fetch_rules(target: &Source, kind: Kind) -> Fetched {
     let source = &target.config.name;
     let Some(_ticket) = target.queue.try_enter().await else {
         return Err(reason("busy", format!("{source} is busy with queries"), "Try again shortly."));
     };
-    let params = vec![("type".to_owned(), "alert".to_owned())];
+    let wanted = match kind {
+        Kind::Alerting => "alert",
+        Kind::Recording => "record",
+    };
+    let params = vec![("type".to_owned(), wanted.to_owned())];
     let request = Request::Get { path: target.append_params("/api/v1/rules"), params };
     let response = target.send(&request).await;
     if let Some(refusal) = response.refusal {
@@ -191,7 +220,7 @@ async fn fetch_rules(target: &Source) -> Fetched {
     parsed.map_err(|reason| *reason)
 }
 
-fn read_response(response: &Response) -> Result<Vec<AlertRule>, Box<Reason>> {
+fn read_response(response: &Response) -> Result<Vec<ListedRule>, Box<Reason>> {
     let parts = response.as_parts();
     let rules = match parts.status {
         200 => parse_rules(parts.body),
@@ -207,7 +236,7 @@ fn read_response(response: &Response) -> Result<Vec<AlertRule>, Box<Reason>> {
 }
 
 /// A rule that cannot be read costs only itself.
-fn parse_rules(body: &[u8]) -> Option<Vec<AlertRule>> {
+fn parse_rules(body: &[u8]) -> Option<Vec<ListedRule>> {
     #[derive(Deserialize)]
     struct Envelope<'a> {
         #[serde(borrow)]
@@ -225,6 +254,6 @@ fn parse_rules(body: &[u8]) -> Option<Vec<AlertRule>> {
     }
     let Envelope { data } = serde_json::from_slice(body).ok()?;
     let texts = data.groups.into_iter().flatten().filter_map(|group| group.rules).flatten();
-    let rules = texts.filter_map(|text| serde_json::from_str::<AlertRule>(text.get()).ok());
+    let rules = texts.filter_map(|text| serde_json::from_str::<ListedRule>(text.get()).ok());
     Some(rules.filter(|rule| !rule.name.is_empty()).collect())
 }
