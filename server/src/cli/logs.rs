@@ -40,44 +40,8 @@ impl LogOptions {
     }
 }
 
-/// Log targets of earlier releases and the targets that replace them.
-const MOVED_TARGETS: [(&str, &str); 17] = [
-    ("engine::auth", "engine::access::auth"),
-    ("engine::calculations", "engine::analyses::calculations"),
-    ("engine::commands::feeds", "engine::queries::feeds"),
-    ("engine::commands::redact", "engine::redaction"),
-    ("engine::drawing", "engine::exports::drawing"),
-    ("engine::following", "engine::alerts::following"),
-    ("engine::related", "engine::alerts::related"),
-    ("server=", "engine="),
-    ("server=", "sources="),
-    ("server=", "store="),
-    ("server::auth", "engine::access::auth"),
-    ("server::bodies", "store"),
-    ("server::bundle", "store::bundle"),
-    ("server::drawing", "engine::exports::drawing"),
-    ("server::engine", "engine"),
-    ("server::sources", "sources"),
-    ("server::store", "store"),
-];
-
 fn parse_filter(text: &str) -> Result<EnvFilter, tracing_subscriber::filter::ParseError> {
-    // The MCP library logs several lines per request, and whole messages at debug level.
-    let mut directives = vec!["rmcp=off".to_owned(), text.to_owned()];
-    for (old, new) in MOVED_TARGETS {
-        directives.extend(
-            text.split(',')
-                .filter_map(|directive| Some(format!("{new}{}", directive.strip_prefix(old)?))),
-        );
-    }
-    directives.join(",").parse()
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn a_released_target_selects_the_crate_that_it_moved_to() {
-        let filter = super::parse_filter("warn,server::sources=debug").unwrap().to_string();
-        assert!(filter.split(',').any(|directive| directive == "sources=debug"), "{filter}");
-    }
+    // The MCP library logs several lines per request, and whole messages at debug level. Of two
+    // directives for one target, the later one counts.
+    format!("rmcp=off,{text}").parse()
 }
