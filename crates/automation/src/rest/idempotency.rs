@@ -53,7 +53,7 @@ pub(super) async fn assign_command_id(
     Ok(response)
 }
 
-/// An upload streams to disk, so only its key and URL identify it.
+/// An upload streams to disk, so the engine compares its body with the stored file instead.
 async fn copy_body(request: Request) -> Result<(Request, Bytes), Problem> {
     if is_upload(request.uri()) {
         return Ok((request, Bytes::new()));

@@ -310,24 +310,51 @@ impl Engine {
             }
             _ => None,
         };
-        let evidence = if let Some(evidence) = duplicate {
+        let is_retry = duplicate.is_some()
+            && self.store.find_command(ledger, &upload.command_id).await.map_err(failed)?.is_some();
+        let evidence = if let Some(evidence) = duplicate.filter(|_| !is_retry) {
             self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
             evidence
         } else {
-            let command = upload.to_command(taken_at, Some(raw));
+            let command = upload.to_command(taken_at, Some(raw.clone()));
             let (command_id, delivery) = (&upload.command_id, Delivery::Uploaded);
             let result =
                 self.add_stored(actor, ledger, command_id, &command, &head, delivery).await?;
-            result
+            let evidence = result
                 .ids
                 .into_iter()
                 .find_map(|id| if let AnyId::EvidenceId(id) = id { Some(id) } else { None })
-                .ok_or(ApiError::Missing)?
+                .ok_or(ApiError::Missing)?;
+            self.check_retry(ledger, evidence, &raw, &sha256).await?;
+            evidence
         };
         Ok(UploadReceipt {
             evidence,
             import_summary: self.import_upload(actor, ledger, evidence, upload, foreign).await?,
         })
+    }
+
+    /// Refuses a file that was discarded because an earlier command with the same ID had stored
+    /// another one as `evidence`.
+    async fn check_retry(
+        &self,
+        ledger: &LedgerId,
+        evidence: EvidenceId,
+        sent: &BlobRef,
+        sha256: &str,
+    ) -> Result<(), ApiError> {
+        let state = self.state(ledger).await?;
+        let Some(stored) = state.find_blob(evidence) else {
+            let why = "this idempotency key was used for a file that has been redacted";
+            return Err(refuse("could not add the file", why, "Use a new key for another file."));
+        };
+        if stored.body == sent.body
+            || self.bodies.facts(ledger, &stored.body).await.map_err(failed)?.sha256 == sha256
+        {
+            return Ok(());
+        }
+        let why = "this idempotency key was used for a different file";
+        Err(refuse("could not add the file", why, "Use a new key."))
     }
 
     /// Executes a command that adds evidence whose blob is already stored. If the command is refused
@@ -459,7 +486,8 @@ impl Engine {
             channel: String::new(),
             stream,
         };
-        let command_id = ids::derive_command(&command_id, "timeline");
+        // A duplicate records no command of its own, so the same ID can come with another file.
+        let command_id = ids::derive_command(&command_id, &evidence.to_string());
         match self.import_entries_except(actor, ledger, &command_id, &form, foreign).await {
             Ok(result) => Ok(Some(result.hint.unwrap_or_default())),
             // Alertmanager sends it again only after an error, and the file is not stored twice.
