@@ -16,7 +16,7 @@ mod stored_markup;
 mod titles;
 pub(crate) mod versions;
 
-pub use post_mortem::{ExportRequest, ExportedFile};
+pub use post_mortem::{ExportRequest, ExportedFile, require_internal};
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;

@@ -3,10 +3,11 @@
 use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::storage::StorageOptions;
-use super::token::build_engine;
+use super::token::{build_engine, explain};
 use crate::http::export::Format;
 use clap::Args;
 use engine::audit::{AuditAction, Entry, record};
+use engine::exports::require_internal;
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::id::Slug;
 use ledger::model::event::Profile;
@@ -48,7 +49,7 @@ pub(super) struct Arguments {
     /// File to write [default: standard output]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Audience of the post-mortem
+    /// Audience of the post-mortem; a bundle is only for the internal one
     #[arg(long, value_enum, default_value = "internal")]
     profile: Audience,
     /// Appendices of the internal version, separated by commas: timeline, hypotheses, findings,
@@ -82,6 +83,10 @@ impl From<Audience> for Profile {
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let slug = Slug(arguments.slug);
     let context = format!("could not export {slug}");
+    if arguments.format == Format::Json {
+        require_internal(arguments.profile.into(), "the bundle")
+            .map_err(|error| explain(&context, error))?;
+    }
     let storage = arguments.storage.open(&context).await?;
     let (store, blobs) = (storage.ledgers(), storage.blobs());
     let Some(ledger) =

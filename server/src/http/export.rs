@@ -10,9 +10,10 @@ use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
+use engine::exports::{ExportFormat, ExportRequest, ExportedFile, require_internal};
 use ledger::id::{Slug, StreamKey};
 use ledger::model::event::Profile;
+use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::post_mortem::Appendix;
 use serde::{Deserialize, Deserializer, de};
 
@@ -69,7 +70,7 @@ impl Format {
 #[derive(Clone, Copy, Default, Deserialize)]
 pub struct ExportParams {
     /// The audience. Defaults to the complete document.
-    #[serde(default)]
+    #[serde(default, alias = "audience")]
     profile: Profile,
     #[serde(default, deserialize_with = "parse_appendices")]
     appendices: Option<AppendixSet>,
@@ -86,6 +87,17 @@ fn parse_appendices<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Append
 }
 
 impl ExportParams {
+    /// Refuses to send everything to somebody who asked for one audience's or one version's part.
+    fn require_whole(self, export: &str) -> Result<(), ApiError> {
+        require_internal(self.profile, export)?;
+        if self.version.is_none() {
+            return Ok(());
+        }
+        let why = format!("{export} has no published versions");
+        let hint = "Download that version as HTML or Markdown.";
+        Err(Refusal::new(RefusalKind::Invalid, "could not export", why, hint).into())
+    }
+
     fn to_request(self, format: ExportFormat) -> ExportRequest {
         let mut request = ExportRequest::new(self.profile, format);
         request.version = self.version;
@@ -129,8 +141,9 @@ pub async fn as_bundle(
     state: State<AppState>,
     session: Extension<Session>,
     slug: Path<Slug>,
+    params: Query<ExportParams>,
 ) -> Response {
-    download(Format::Json, state, session, slug, ExportParams::default()).await
+    download(Format::Json, state, session, slug, params.0).await
 }
 
 async fn download(
@@ -143,6 +156,9 @@ async fn download(
     let extension = format.extension();
     let media_type = format.media_type();
     let Some(document_format) = format.for_document() else {
+        if let Err(error) = params.require_whole("the bundle") {
+            return error_response(&error);
+        }
         let body = state.engine.download_bundle(&session, &slug).await.map(stream_download);
         return attach(&format!("{slug}.{extension}"), media_type, body);
     };
@@ -161,7 +177,11 @@ pub(super) async fn findings(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path((slug, stream)): Path<(Slug, StreamKey)>,
+    Query(params): Query<ExportParams>,
 ) -> Response {
+    if let Err(error) = params.require_whole("a findings file") {
+        return error_response(&error);
+    }
     let body = state.engine.export_findings(&session, &slug, &stream).await.map(Body::from);
     attach(&format!("{slug}-{stream}-findings.md"), Format::Md.media_type(), body)
 }

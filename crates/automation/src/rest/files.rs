@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use engine::NewUpload;
-use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
+use engine::exports::{ExportFormat, ExportRequest, ExportedFile, require_internal};
 use futures::{StreamExt, TryStreamExt};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::event::{Profile, TimelineEntryKind};
@@ -142,6 +142,24 @@ enum Audience {
     Customer,
 }
 
+impl From<Audience> for Profile {
+    fn from(audience: Audience) -> Self {
+        match audience {
+            Audience::Internal => Self::Internal,
+            Audience::Management => Self::Management,
+            Audience::Customer => Self::Customer,
+        }
+    }
+}
+
+/// The query of an export that leaves nothing out, and so must not ignore a request for an audience.
+#[derive(Deserialize)]
+pub(super) struct InternalParams {
+    /// The command line and the pages call it `profile`.
+    #[serde(default, alias = "profile")]
+    audience: Audience,
+}
+
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum Format {
@@ -176,17 +194,12 @@ pub(super) async fn export_post_mortem(
     Query(params): Query<ExportParams>,
 ) -> Result<Response, Problem> {
     let client = client.enter(&slug).await?;
-    let profile = match params.audience {
-        Audience::Internal => Profile::Internal,
-        Audience::Management => Profile::Management,
-        Audience::Customer => Profile::Customer,
-    };
     let (format, media_type) = match params.format {
         Format::Markdown => (ExportFormat::Markdown, MARKDOWN),
         Format::Html => (ExportFormat::Html, "text/html; charset=utf-8"),
         Format::Tar => (ExportFormat::Archive, "application/x-tar"),
     };
-    let request = ExportRequest::new(profile, format);
+    let request = ExportRequest::new(params.audience.into(), format);
     let request = match &params.appendices {
         Some(list) => {
             request.with_appendices(Appendix::parse_list(list).map_err(Problem::invalid)?)
@@ -209,7 +222,9 @@ pub(super) async fn export_post_mortem(
 pub(super) async fn export_note(
     Extension(client): Extension<Client>,
     Path(slug): Path<Slug>,
+    Query(params): Query<InternalParams>,
 ) -> Result<Response, Problem> {
+    require_internal(params.audience.into(), "the note")?;
     let client = client.enter(&slug).await?;
     Ok(respond(MARKDOWN, client.engine().export_note(client.session(), &slug).await?))
 }
@@ -225,7 +240,9 @@ pub(super) async fn export_note(
 pub(super) async fn export_findings(
     Extension(client): Extension<Client>,
     Path((slug, stream)): Path<(Slug, StreamKey)>,
+    Query(params): Query<InternalParams>,
 ) -> Result<Response, Problem> {
+    require_internal(params.audience.into(), "a findings file")?;
     let client = client.enter(&slug).await?;
     Ok(respond(MARKDOWN, client.engine().export_findings(client.session(), &slug, &stream).await?))
 }
@@ -241,7 +258,9 @@ pub(super) async fn export_findings(
 pub(super) async fn export_bundle(
     Extension(client): Extension<Client>,
     Path(slug): Path<Slug>,
+    Query(params): Query<InternalParams>,
 ) -> Result<Response, Problem> {
+    require_internal(params.audience.into(), "the bundle")?;
     let client = client.enter(&slug).await?;
     let chunks = client.engine().download_bundle(client.session(), &slug).await?;
     Ok(respond("application/json", Body::from_stream(chunks)))

@@ -7,6 +7,7 @@ use super::versions::find_content;
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::{StoredEvidence, require_reads};
 use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -21,6 +22,7 @@ use ledger::rules::milestone_times;
 use std::sync::Arc;
 
 const REBUILT: &str = "Rebuilt from the record, so it may differ from what was published";
+const OTHER_AUDIENCE_HINT: &str = "Export the post-mortem for that audience, as HTML or Markdown.";
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -84,6 +86,15 @@ impl ExportedFile {
     pub const WARNING_HEADER: &'static str = "inquest-warning";
 }
 
+/// Refuses any other audience for an export that leaves nothing out, such as `"the bundle"`.
+pub fn require_internal(profile: Profile, export: &str) -> Result<(), ApiError> {
+    if profile == Profile::Internal {
+        return Ok(());
+    }
+    let why = format!("{export} is only for the internal audience");
+    Err(refuse("could not export", why, OTHER_AUDIENCE_HINT))
+}
+
 impl Engine {
     /// Returns UTF-8 text, except for [`ExportFormat::Archive`].
     pub async fn export_post_mortem(
@@ -105,6 +116,10 @@ impl Engine {
         let (ledger, current, _) = self.authorize_read(session, slug).await?;
         let version = current.published.iter().find(|known| Some(known.version) == request.version);
         let (state, report, proofs) = match version {
+            Some(version) if ![Profile::Internal, version.profile].contains(&request.profile) => {
+                let why = "that version was published for another audience";
+                return Err(refuse("could not export", why, OTHER_AUDIENCE_HINT));
+            }
             Some(version) => {
                 let mut state = self.load_earlier_state(&ledger, &current, version.upto).await?;
                 restore_edition(&mut state);
