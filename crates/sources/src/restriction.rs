@@ -1,7 +1,8 @@
 //! The restrictions that incidents put on sources.
 //!
 //! The incidents' events are the only record. They are checked before each request, so every
-//! server obeys a restriction from the moment it is acknowledged.
+//! server obeys a restriction from the moment it is acknowledged. An imported event restricts nothing,
+//! because it is about the source of another installation.
 
 use crate::config::Policy;
 use crate::queue::{EnqueueError, Entry, Ticket};
@@ -17,6 +18,7 @@ use std::future::poll_fn;
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
+use store::bundle::is_imported;
 use store::{Ledgers, StoreError};
 
 /// How long pages may show an outdated mode after another server has changed it.
@@ -74,10 +76,15 @@ impl Restrictions {
             {
                 let key = (&record.ledger, source.clone());
                 let ledger = record.ledger.clone();
-                latest.insert(key, Restriction { ledger, mode, reason: why, source });
+                latest.insert(key, (record, Restriction { ledger, mode, reason: why, source }));
             }
         }
-        let active = latest.into_values().filter(|one| one.mode != SourceMode::Normal).collect();
+        let mut active = Vec::new();
+        for (record, restriction) in latest.into_values() {
+            if restriction.mode != SourceMode::Normal && !is_imported(store, record).await? {
+                active.push(restriction);
+            }
+        }
         Ok(Self { active, version: (deletions, records.len() as u64) })
     }
 

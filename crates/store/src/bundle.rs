@@ -6,8 +6,8 @@
 mod importing;
 mod streaming;
 
-pub(crate) use importing::STAGING_PREFIX;
-pub use importing::{import, is_being_imported};
+pub(crate) use importing::{IMPORT_COMMAND, STAGING_PREFIX};
+pub use importing::{import, is_being_imported, is_imported};
 pub use streaming::stream_bundle;
 
 #[doc(hidden)]

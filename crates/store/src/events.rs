@@ -344,6 +344,16 @@ impl<T: Dialect> Ledgers for T {
         rows::to_seq_range(command, row)
     }
 
+    async fn mark_imported(&self, ledger: &LedgerId, last_seq: u64) -> Result<(), StoreError> {
+        let insert = sql(
+            "record an import",
+            "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, 1, $3) \
+             on conflict (ledger_id, command_id) do update set first_seq = 1, last_seq = $3",
+        );
+        let insert = insert.bind(&ledger.0).bind(crate::bundle::IMPORT_COMMAND);
+        insert.bind(rows::to_column(last_seq)?).execute(self.database()).await.map(drop)
+    }
+
     async fn data_version(&self) -> Result<i64, StoreError> {
         self.read_version().await
     }

@@ -251,6 +251,11 @@ pub trait Ledgers: Send + Sync {
         command: &CommandId,
     ) -> Result<Option<(u64, u64)>, StoreError>;
 
+    /// Records that the events up to `last_seq` were imported, for [`bundle::is_imported`].
+    async fn mark_imported(&self, _ledger: &LedgerId, _last_seq: u64) -> Result<(), StoreError> {
+        Ok(())
+    }
+
     /// A value that changes when another process writes. This process's writes may also change it.
     async fn data_version(&self) -> Result<i64, StoreError>;
 

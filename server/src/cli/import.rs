@@ -7,7 +7,6 @@ use super::verify::read_bundle;
 use clap::Args;
 use evidence::display::format_count;
 use ledger::id::Slug;
-use sources::Restrictions;
 use sources::clock::Clock;
 use std::path::PathBuf;
 use store::bundle::{self, BundleError};
@@ -52,7 +51,6 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let storage = arguments.storage.open_or_create(&context).await?;
     let (store, blobs) = (storage.ledgers(), storage.blobs());
     let imported = bundle::import(&*store, &*blobs, &bundle, &slug, Clock::system().now()).await;
-    let restrictions = Restrictions::load(&*store).await;
     store.close().await;
     let events = imported.map_err(|error| {
         let hint = match &error {
@@ -77,12 +75,6 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             format_count(events, "event"),
             format_count(bundle.bodies.len(), "blob"),
             bundle.head.hash
-        );
-    }
-    for restriction in restrictions.iter().flat_map(|all| all.list_set_by(&bundle.ledger)) {
-        let (source, mode) = (&restriction.source, restriction.mode.as_str());
-        eprintln!(
-            "This incident keeps the source {source:?} {mode} for all incidents. Lift that at /admin/sources."
         );
     }
     Ok(EXIT_SUCCESS)

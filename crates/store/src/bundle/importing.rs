@@ -8,14 +8,23 @@ use crate::{Appended, Created, LedgerKind, Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use evidence::time::Micros;
-use ledger::id::Slug;
+use ledger::id::{CommandId, Slug};
+use ledger::model::record::Record;
 
 /// Cannot collide with incident slugs, which start with a letter or digit.
 pub(crate) const STAGING_PREFIX: &str = "_import-";
+/// The command that spans all imported events, beside their own. A client cannot use so short an ID.
+pub(crate) const IMPORT_COMMAND: &str = "_import";
 
 /// Whether `slug` belongs to an unfinished import, which nobody may see yet.
 pub fn is_being_imported(slug: &Slug) -> bool {
     slug.0.starts_with(STAGING_PREFIX)
+}
+
+/// Whether the event came from a bundle, and so describes what happened in another installation.
+pub async fn is_imported(store: &dyn Ledgers, record: &Record) -> Result<bool, StoreError> {
+    let span = store.find_command(&record.ledger, &CommandId(IMPORT_COMMAND.to_owned())).await?;
+    Ok(span.is_some_and(|(first, last)| (first..=last).contains(&record.seq)))
 }
 
 /// Returns the number of events, or 0 if the incident exists with the same head. Completes an
@@ -42,6 +51,7 @@ pub async fn import(
     let current_slug = prepare_ledger(store, bundle, slug, now).await?;
     write_blobs(blobs, bundle).await?;
     append_events(store, bundle).await?;
+    store.mark_imported(&bundle.ledger, bundle.head.seq).await?;
     if current_slug != *slug && !store.rename_ledger(&bundle.ledger, slug).await? {
         return Err(BundleError::SlugTaken(slug.clone()));
     }
