@@ -62,6 +62,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let (Command::List { storage }
     | Command::Recover { storage, .. }
     | Command::Delete { storage, .. }) = &arguments.command;
+    if matches!(arguments.command, Command::Delete { .. }) {
+        storage.require_one_target("could not delete the incident")?;
+    }
     // These commands are how an operator frees a full disk, and opening SQLite needs some space.
     let _freed = match DataFolder::existing(storage.folder()) {
         Ok(folder) => Some(folder.free_space_if_full().await),

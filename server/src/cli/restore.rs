@@ -26,6 +26,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(Arguments { file, storage }: Arguments) -> Result<u8, CliError> {
+    storage.require_one_target("could not restore")?;
     let (folder, target) = (storage.folder(), storage.locate()?);
     let context = format!("could not restore {} to {target}", file.display());
     let progress = create_progress_printer();

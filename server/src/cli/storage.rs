@@ -3,8 +3,10 @@
 mod hints;
 
 use super::error::CliError;
-use clap::Args;
-use clap::builder::{PathBufValueParser, TypedValueParser};
+use clap::builder::{PathBufValueParser, StringValueParser, TypedValueParser};
+use clap::parser::ValueSource;
+use clap::{Arg, Args, Command};
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use store::{DataFolder, Location, S3Config, Storage, StoreError, is_unavailable};
 
@@ -18,13 +20,47 @@ pub(super) struct StorageOptions {
     pub data: Option<PathBuf>,
     /// PostgreSQL database to use instead of SQLite: postgres://USER@HOST/NAME
     #[arg(long, env = "INQUEST_DATABASE", hide_env_values = true, value_name = "URL")]
-    database: Option<String>,
+    #[arg(value_parser = DatabaseParser)]
+    database: Option<DatabaseUrl>,
     /// Bucket for evidence, instead of PostgreSQL: s3://BUCKET/PREFIX
     ///
     /// Uses AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
     #[arg(long, env = "INQUEST_EVIDENCE_STORE", hide_env_values = true, value_name = "URL")]
     #[arg(requires = "database")]
     evidence_store: Option<String>,
+}
+
+#[derive(Clone)]
+struct DatabaseUrl {
+    url: String,
+    is_from_environment: bool,
+}
+
+#[derive(Clone)]
+struct DatabaseParser;
+
+impl TypedValueParser for DatabaseParser {
+    type Value = DatabaseUrl;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        argument: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<DatabaseUrl, clap::Error> {
+        self.parse_ref_(command, argument, value, ValueSource::CommandLine)
+    }
+
+    fn parse_ref_(
+        &self,
+        command: &Command,
+        argument: Option<&Arg>,
+        value: &OsStr,
+        source: ValueSource,
+    ) -> Result<DatabaseUrl, clap::Error> {
+        let url = StringValueParser::new().parse_ref(command, argument, value)?;
+        Ok(DatabaseUrl { url, is_from_environment: source == ValueSource::EnvVariable })
+    }
 }
 
 impl StorageOptions {
@@ -34,6 +70,20 @@ impl StorageOptions {
 
     pub fn uses_postgres(&self) -> bool {
         self.database.is_some()
+    }
+
+    /// For commands that must not act on a database when the user may have meant the folder.
+    pub fn require_one_target(&self, context: &str) -> Result<(), CliError> {
+        match (&self.data, &self.database) {
+            (Some(folder), Some(DatabaseUrl { is_from_environment: true, .. })) => {
+                let folder = folder.display();
+                let cause = format!("--data names {folder}, but INQUEST_DATABASE names a database");
+                let hint = "For the folder, unset INQUEST_DATABASE. For the database, leave out \
+                    --data, or add --database to use the folder's playbooks and traps.";
+                Err(CliError::with_cause(context, cause, hint))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Prefers the database to the folder, and says so if the folder has data of its own.
@@ -49,7 +99,9 @@ impl StorageOptions {
     }
 
     pub fn locate_quietly(&self) -> Result<Location, CliError> {
-        let Some(url) = &self.database else { return Ok(Location::folder(self.folder())) };
+        let Some(DatabaseUrl { url, .. }) = &self.database else {
+            return Ok(Location::folder(self.folder()));
+        };
         let location = Location::postgres(url).map_err(|error| {
             let hint = "Correct --database or INQUEST_DATABASE: postgres://USER@HOST/NAME.";
             CliError::new("could not use the database", &error, hint)
@@ -84,7 +136,7 @@ impl StorageOptions {
 }
 
 /// Makes `--data` optional, for use with `mut_arg`.
-pub(super) fn make_optional(data: clap::Arg) -> clap::Arg {
+pub(super) fn make_optional(data: Arg) -> Arg {
     data.required_unless_present(clap::builder::Resettable::<clap::Id>::Reset)
 }
 

@@ -46,8 +46,7 @@ pub(super) fn explain(options: &StorageOptions, context: &str, error: &TransferE
         }
         TransferError::Store(error) => return options.explain(context, error),
         TransferError::Occupied(_) => {
-            "Nothing was overwritten. Name a new folder, or a new database that no server has used. \
-             INQUEST_DATABASE takes precedence over --data."
+            "Nothing was overwritten. Name a new folder, or a new database that no server has used."
         }
         TransferError::InvalidArchive(_) => {
             "Nothing was restored. Fetch the file again, or use another backup."
