@@ -151,6 +151,56 @@ test("a read-only database can be verified and backed up", async (t) => {
   assertReleasedHeads(["--data", join(work, "restored")]);
 });
 
+test("a backup leaves the schema of an earlier release in the database and in the archive, which restores", async (t) => {
+  const [work, database] = [await scratchFolder(t), postgres.createDatabase()];
+  // Older versions of psql lack these two commands.
+  psql(database, (await readFile(fixturePath("b425576/postgres.sql"), "utf8")).replace(/^\\(un)?restrict .*/gm, ""));
+  const archive = join(work, "backup.tar");
+  succeed(["backup", archive, "--database", database]);
+  execFileSync("tar", ["-xf", archive, "inquest.db"], { cwd: work });
+  const schema = "select max(version) from _sqlx_migrations";
+  assert.deepEqual([psql(database, schema), runSql(work, schema)], ["9", "9"]);
+
+  const [restored, events] = [postgres.createDatabase(), "select hash from events order by 1"];
+  succeed(["restore", archive, "--database", restored, "--data", join(work, "restored")]);
+  assert.equal(psql(restored, events), psql(database, events));
+});
+
+test("a backup removes the scratch folder of a killed backup, but not that of a running one", async (t) => {
+  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
+  succeed(["user", "add", "Ada", "--database", database], PASSWORD);
+  const listScratch = async () => (await readdir(work)).filter((name) => name.startsWith(".inquest-scratch-"));
+  const { finished, resume } = await pauseAt(t, database, "uploads", ["backup", join(work, "slow.tar"), "--database", database]);
+  const running = await listScratch();
+  assert.equal(running.length, 1);
+  // As release 0.8.0 left it.
+  await cp(data, join(work, ".inquest-scratch-AbC123"), { recursive: true });
+  succeed(["backup", join(work, "first.tar"), "--data", data]);
+  assert.deepEqual(await listScratch(), running);
+
+  finished.child.kill("SIGKILL");
+  await assert.rejects(finished);
+  await resume();
+  succeed(["backup", join(work, "second.tar"), "--data", data]);
+  assert.deepEqual(await readdir(work), ["first.tar", "second.tar"]);
+});
+
+test("backup, restore and incident delete refuse --data if only the environment names the database", async (t) => {
+  const [cwd, database] = [await scratchFolder(t), postgres.createDatabase()];
+  const run = (...args) => spawnSync(process.env.INQUEST_BIN, args, { cwd, env: { INQUEST_DATABASE: database }, encoding: "utf8" });
+  const commands = [["restore", fixturePath("backup.tar.gz")], ["backup", "backup.tar"], ["incident", "delete", "lock-convoy", "--confirm", "lock-convoy"]];
+  for (const command of commands) {
+    const refused = run(...command, "--data", "folder");
+    assert.equal(refused.status, 1, command[0]);
+    assert.match(refused.stderr, /--data names folder, but INQUEST_DATABASE names a database/);
+    assert.equal(run(...command).status, 0, command[0]);
+  }
+  assert.equal(run("backup", "both.tar", "--data", "folder", "--database", database).status, 0);
+  // The package's service and the container always pass --data, and so do the commands beside them.
+  assert.equal(run("user", "list", "--data", "folder").status, 0);
+  await (await startServer(["serve"], { env: { INQUEST_DATABASE: database } })).stop();
+});
+
 test("an unfinished import neither spoils a backup nor pauses a source, and can be completed after a restore", async (t) => {
   const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
   const instance = await startPrometheusRoom((_, response) => response.end());
@@ -179,9 +229,9 @@ test("an unfinished import neither spoils a backup nor pauses a source, and can 
     assert.doesNotMatch(await loadSourcesPage(data, serveFlags), /paused/i);
     succeed(["backup", archive, ...flags]);
     succeed(["restore", archive, "--data", restored]);
-    assert.match(succeed(["import", bundle, "--data", restored]).stderr, /keeps the source "prometheus" paused/);
+    succeed(["import", bundle, "--data", restored]);
     succeed(["verify", slug, "--data", restored]);
-    assert.match(await loadSourcesPage(restored, []), /paused/i);
+    assert.doesNotMatch(await loadSourcesPage(restored, []), /paused/i);
   }
 });
 

@@ -1,14 +1,16 @@
 //! Deletes a whole incident in one transaction, and lists earlier deletions.
 
-use crate::StoreError;
 use crate::audit::{self, AuditRow};
 use crate::events::Dialect;
 use crate::sql::{Database, sql};
+use crate::{StoreError, migrations};
 use ledger::access::authorization::Audience;
 use ledger::id::LedgerId;
 use uuid::Uuid;
 
 const ATTEMPTED: &str = "delete an incident";
+/// The first version of the schema that has the table `deletions`.
+const FIRST_SCHEMA: usize = 10;
 
 /// Each table comes before those that it refers to.
 const DELETE_ROWS: [&str; 11] = [
@@ -76,6 +78,21 @@ pub(crate) async fn count(database: &Database) -> Result<u64, StoreError> {
     let select = sql("count the deletions", "select count(*) from deletions");
     let (count,): (i64,) = select.fetch_one(database).await?;
     Ok(count.unsigned_abs())
+}
+
+/// Changes with every redaction and every deletion.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Removals {
+    redactions: i64,
+    deletions: u64,
+}
+
+/// Works with the schema of any release.
+pub(crate) async fn count_removals(database: &Database) -> Result<Removals, StoreError> {
+    let select = "select count(*) from events where kind = 'text.redacted'";
+    let (redactions,) = sql("count the redactions", select).fetch_one(database).await?;
+    let has_table = migrations::read_version(database).await? >= FIRST_SCHEMA;
+    Ok(Removals { redactions, deletions: if has_table { count(database).await? } else { 0 } })
 }
 
 pub(crate) async fn list(database: &Database) -> Result<Vec<Deletion>, StoreError> {

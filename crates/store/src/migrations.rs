@@ -1,5 +1,7 @@
 //! Embedded migrations. Each has one file per database.
 
+use crate::StoreError;
+use crate::sql::{Database, sql};
 use sqlx::migrate::{Migrate, MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{PgConnection, SqlSafeStr};
 
@@ -49,8 +51,18 @@ const SCRIPTS: &[Script] = &[
     script!(13, "0013", "alert_tokens"),
 ];
 
-pub(super) fn sqlite() -> Migrator {
-    migrator(SCRIPTS, |script| script.sqlite)
+/// The version of the current schema. A schema's version is the number of its migrations.
+pub(crate) const LATEST: usize = SCRIPTS.len();
+
+/// The migrations that lead to the schema of `version`.
+pub(super) fn sqlite(version: usize) -> Migrator {
+    migrator(SCRIPTS.get(..version).unwrap_or(SCRIPTS), |script| script.sqlite)
+}
+
+pub(crate) async fn read_version(database: &Database) -> Result<usize, StoreError> {
+    let select = sql("read the schema's version", "select count(*) from _sqlx_migrations");
+    let (count,): (i64,) = select.fetch_one(database).await?;
+    Ok(count.try_into().unwrap_or_default())
 }
 
 /// Writes nothing if the schema is current, so that a read-only database can still be backed up.
@@ -113,7 +125,7 @@ mod tests {
             let folder = DataFolder::create(directory.path()).unwrap();
             let options = SqliteConnectOptions::new().filename(folder.database());
             let old = SqlitePool::connect_with(options.create_if_missing(true)).await.unwrap();
-            migrator(&SCRIPTS[..version], |script| script.sqlite).run(&old).await.unwrap();
+            sqlite(version).run(&old).await.unwrap();
             let insert = "insert into people \
                 (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
                 values ('a', 'Ada', 'ada', 'hash', 1, 0, 7)";

@@ -41,10 +41,13 @@ impl PostgresStore {
     /// Like [`open`](Self::open), but creates no tables in a database that has none of ours.
     pub(crate) async fn open_existing(options: PgConnectOptions) -> Result<Self, StoreError> {
         let (options, tunnel) = Tunnel::open_if_needed(options)?;
-        let mut connection = connect_unshared(&options).await?;
-        let why = "it has no Inquest data; specify the database that `inquest serve` uses";
-        require(&mut connection, "select to_regclass('ledgers') is not null", why).await?;
-        Self::migrate(connection, options, tunnel).await
+        Self::migrate(connect_to_existing(&options).await?, options, tunnel).await
+    }
+
+    /// Like [`open_existing`](Self::open_existing), but leaves the schema as it is.
+    pub(crate) async fn open_unmigrated(options: PgConnectOptions) -> Result<Self, StoreError> {
+        let (options, tunnel) = Tunnel::open_if_needed(options)?;
+        Self::start_pool(connect_to_existing(&options).await?, options, tunnel).await
     }
 
     pub fn people(&self) -> People {
@@ -63,10 +66,25 @@ impl PostgresStore {
         quiet.map_err(StoreError::database(attempted))?;
         let migrated = migrations::upgrade_postgres(&mut connection).await;
         migrated.map_err(|source| StoreError::Migrate { database: describe(&options), source })?;
-        connection.close().await.map_err(StoreError::database(attempted))?;
+        Self::start_pool(connection, options, tunnel).await
+    }
+
+    async fn start_pool(
+        first: PgConnection,
+        options: PgConnectOptions,
+        tunnel: Option<Tunnel>,
+    ) -> Result<Self, StoreError> {
+        first.close().await.map_err(StoreError::database("prepare the database"))?;
         let pool = create_pool(options, tunnel);
         Ok(Self { database: Database::Postgres(PostgresPool::new(pool.clone())), pool })
     }
+}
+
+async fn connect_to_existing(options: &PgConnectOptions) -> Result<PgConnection, StoreError> {
+    let mut connection = connect_unshared(options).await?;
+    let why = "it has no Inquest data; specify the database that `inquest serve` uses";
+    require(&mut connection, "select to_regclass('ledgers') is not null", why).await?;
+    Ok(connection)
 }
 
 async fn require(

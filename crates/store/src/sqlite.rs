@@ -1,6 +1,7 @@
 //! The SQLite event store.
 
 mod search;
+mod upgrade;
 
 use crate::blobs::local::{delete_all_rows, delete_row};
 use crate::bundle::collect_redacted_blobs;
@@ -21,6 +22,7 @@ use tokio::sync::Mutex;
 const MAX_DIRECT_RECORDS: usize = 8;
 /// How long a write waits for another process, such as `inquest user add`, before it fails.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
+const OPENING: &str = "open the database of the data folder";
 
 #[derive(Clone, Debug)]
 pub struct SqliteStore {
@@ -40,9 +42,15 @@ struct Listing {
 }
 
 impl SqliteStore {
-    /// Opens or creates the database and runs pending migrations.
+    /// Opens or creates the database and runs pending migrations, before which it keeps a copy.
     pub async fn open(folder: &DataFolder) -> Result<Self, StoreError> {
-        let attempted = "open the database of the data folder";
+        let store = Self::open_unmigrated(folder).await?;
+        upgrade::copy_if_outdated(&store).await?;
+        store.migrate_to(migrations::LATEST).await?;
+        Ok(store)
+    }
+
+    pub(crate) async fn open_unmigrated(folder: &DataFolder) -> Result<Self, StoreError> {
         let options = SqliteConnectOptions::new()
             .filename(folder.database())
             .create_if_missing(true)
@@ -54,18 +62,22 @@ impl SqliteStore {
             // Redacted text must not remain in free pages.
             .pragma("secure_delete", "on");
         let opened = SqliteConnections::open(options).await;
-        let connections = Arc::new(opened.map_err(StoreError::database(attempted))?);
-        let mut writer =
-            connections.acquire_writer().await.map_err(StoreError::database(attempted))?;
-        let connection = writer.connect().await.map_err(StoreError::database(attempted))?;
-        // `run` would make this future `!Send`.
-        let migrated = migrations::sqlite().run_direct(None, connection, false).await;
-        migrated.map_err(|source| StoreError::Migrate {
-            database: folder.database().display().to_string(),
-            source,
-        })?;
+        let connections = Arc::new(opened.map_err(StoreError::database(OPENING))?);
         let database = Database::Sqlite(connections.clone());
         Ok(Self { folder: folder.clone(), connections, database, listing: Arc::default() })
+    }
+
+    /// Keeps no copy.
+    pub(crate) async fn migrate_to(&self, version: usize) -> Result<(), StoreError> {
+        let mut writer =
+            self.connections.acquire_writer().await.map_err(StoreError::database(OPENING))?;
+        let connection = writer.connect().await.map_err(StoreError::database(OPENING))?;
+        // `run` would make this future `!Send`.
+        let migrated = migrations::sqlite(version).run_direct(None, connection, false).await;
+        migrated.map_err(|source| StoreError::Migrate {
+            database: self.folder.database().display().to_string(),
+            source,
+        })
     }
 
     pub fn people(&self) -> People {
@@ -182,6 +194,7 @@ impl Dialect for SqliteStore {
     }
 
     async fn purge(&self) -> Result<bool, StoreError> {
+        upgrade::remove_stale_copies(self).await?;
         // A blocked checkpoint is not an error: SQLite reports it in the first column.
         let blocked = self.connections.run_pragma("pragma wal_checkpoint(truncate)").await;
         Ok(blocked.map_err(StoreError::database("truncate the write-ahead log"))? == 0)

@@ -4,8 +4,9 @@ use crate::blobs::local::LocalBlobStore;
 use crate::blobs::{BlobStore, FileBlobStore, S3Config, open_shared};
 use crate::postgres::connection::{describe, parse_url};
 use crate::sql::Database;
-use crate::{DataFolder, Ledgers, People, PostgresStore, SqliteStore, StoreError};
+use crate::{DataFolder, Ledgers, People, PostgresStore, SqliteStore, StoreError, migrations};
 use sqlx::PgPool;
+use sqlx::migrate::MigrateError;
 use sqlx::postgres::PgConnectOptions;
 use std::fmt;
 use std::path::PathBuf;
@@ -89,6 +90,38 @@ impl Storage {
         }
     }
 
+    /// Opens the source of a [backup](crate::transfer::back_up), and leaves its schema as it is.
+    /// Other uses can fail if an earlier release wrote it.
+    pub async fn open_unmigrated(location: &Location) -> Result<Self, StoreError> {
+        let storage = match &location.0 {
+            Kind::Folder(path) => {
+                let folder = DataFolder::existing(path)?;
+                Self::from_sqlite(SqliteStore::open_unmigrated(&folder).await?, folder.blobs())
+            }
+            Kind::Postgres(options, bucket) => {
+                let store = Box::pin(PostgresStore::open_unmigrated((**options).clone())).await?;
+                Self::from_postgres(store, bucket.as_ref()).await?
+            }
+        };
+        let version = migrations::read_version(storage.database()).await?;
+        if version > migrations::LATEST {
+            let source = MigrateError::VersionMissing(version.try_into().unwrap_or_default());
+            return Err(StoreError::Migrate { database: location.to_string(), source });
+        }
+        Ok(storage)
+    }
+
+    /// Opens a temporary database, of which no copy is kept, and migrates it to `version`.
+    pub(crate) async fn open_scratch(
+        folder: &DataFolder,
+        blob_folder: PathBuf,
+        version: usize,
+    ) -> Result<Self, StoreError> {
+        let store = SqliteStore::open_unmigrated(folder).await?;
+        store.migrate_to(version).await?;
+        Ok(Self::from_sqlite(store, blob_folder))
+    }
+
     pub fn ledgers(&self) -> Arc<dyn Ledgers> {
         Arc::clone(&self.ledgers)
     }
@@ -123,10 +156,14 @@ impl Storage {
     }
 
     async fn from_folder(folder: DataFolder) -> Result<Self, StoreError> {
-        let store = Arc::new(SqliteStore::open(&folder).await?);
-        let (people, files) = (store.people(), FileBlobStore::new(folder.blobs()));
+        Ok(Self::from_sqlite(SqliteStore::open(&folder).await?, folder.blobs()))
+    }
+
+    fn from_sqlite(store: SqliteStore, blob_folder: PathBuf) -> Self {
+        let store = Arc::new(store);
+        let (people, files) = (store.people(), FileBlobStore::new(blob_folder));
         let blobs = Arc::new(LocalBlobStore::new(people.database.clone(), files));
-        Ok(Self { ledgers: store.clone(), people, blobs, sqlite: Some(store) })
+        Self { ledgers: store.clone(), people, blobs, sqlite: Some(store) }
     }
 
     async fn from_postgres(

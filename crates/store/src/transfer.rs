@@ -8,6 +8,7 @@ mod backup;
 mod migrate;
 mod restore;
 mod schema;
+mod scratch;
 mod tables;
 
 pub use archive::ArchiveContents;
@@ -22,11 +23,7 @@ use crate::{LedgerRow, Storage, StoreError};
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::BlobRef;
-use std::fs::Permissions;
 use std::io;
-use std::os::unix::fs::PermissionsExt;
-use std::path::Path;
-use tempfile::TempDir;
 
 /// Copying a small blob is mostly waiting for a commit or for S3.
 const CONCURRENT_BLOBS: usize = 4;
@@ -147,12 +144,4 @@ async fn copy_blob(
         writer.write(&chunk).await?;
     }
     writer.finish(metadata.cut).await.map(drop)
-}
-
-/// Creates a folder that only this user can read, and that is removed on drop.
-fn create_scratch_folder(parent: &Path) -> io::Result<TempDir> {
-    tempfile::Builder::new()
-        .prefix(".inquest-scratch-")
-        .permissions(Permissions::from_mode(0o700))
-        .tempdir_in(parent)
 }

@@ -9,6 +9,7 @@ use engine::audit::{AuditAction, Entry, record};
 use evidence::display::format_count;
 use sources::clock::Clock;
 use std::path::PathBuf;
+use store::Storage;
 use store::transfer::{Backup, back_up};
 
 /// Back up a data folder or a PostgreSQL database to one file. Safe while servers are running.
@@ -31,12 +32,14 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(Arguments { file, storage: options }: Arguments) -> Result<u8, CliError> {
+    options.require_one_target("could not back up")?;
     let context = format!("could not back {} up to {}", options.locate_quietly()?, file.display());
     if file.exists() {
         let hint = "Name a new file, or move the old one away.";
         return Err(CliError::with_cause(context, "the file already exists", hint));
     }
-    let storage = options.open(&context).await?;
+    let opened = Storage::open_unmigrated(&options.locate()?).await;
+    let storage = opened.map_err(|error| options.explain(&context, &error))?;
     let written = back_up(&storage, options.folder(), &file, &create_progress_printer()).await;
     if written.is_ok() {
         let entry = Entry::from_command_line(AuditAction::Exported).detail("Backup");

@@ -1,14 +1,15 @@
 //! Restores a backup. It is unpacked and verified in a scratch folder before the target gets data.
 
 use super::archive::{BLOBS, DATABASE, list_definitions, list_folder, unpack};
-use super::{Progress, TransferError, VerifiedLedger, create_scratch_folder, migrate, verify_all};
-use crate::{DataFolder, Location, Storage};
+use super::scratch::Scratch;
+use super::{Progress, TransferError, VerifiedLedger, migrate, verify_all};
+use crate::{DataFolder, Location, Storage, migrations};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection};
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use tempfile::{NamedTempFile, TempDir};
+use tempfile::NamedTempFile;
 
 /// The database is moved last, because it is what makes a folder a data folder.
 const DATA_FILES: [&str; 3] = [BLOBS, "inquest.db-wal", DATABASE];
@@ -68,14 +69,18 @@ fn check_vacant(folder: &Path) -> Result<(), TransferError> {
     Ok(())
 }
 
-async fn stage(file: &Path, parent: &Path) -> Result<TempDir, TransferError> {
-    let scratch = create_scratch_folder(parent)?;
+/// Unpacks a backup, and migrates it to the current schema.
+async fn stage(file: &Path, parent: &Path) -> Result<Scratch, TransferError> {
+    let scratch = Scratch::create(parent)?;
     unpack(file, scratch.path())?;
     let verdict = check_database(&scratch.path().join(DATABASE)).await;
-    match verdict.unwrap_or_else(|error| error.to_string()).as_str() {
-        "ok" => Ok(scratch),
-        cause => Err(TransferError::InvalidArchive(format!("{DATABASE} is damaged ({cause})"))),
+    let verdict = verdict.unwrap_or_else(|error| error.to_string());
+    if verdict != "ok" {
+        return Err(TransferError::InvalidArchive(format!("{DATABASE} is damaged ({verdict})")));
     }
+    let folder = DataFolder::existing(scratch.path())?;
+    Storage::open_scratch(&folder, folder.blobs(), migrations::LATEST).await?.close().await;
+    Ok(scratch)
 }
 
 /// Returns "ok", or the first problem that SQLite finds.

@@ -35,19 +35,20 @@ pub(super) struct Schema {
 }
 
 impl Schema {
-    /// Takes the names from an empty SQLite database, which has no other program's tables, and the
-    /// types from Postgres, which distinguishes booleans from integers.
+    /// Takes the names from an empty SQLite database of the same version, which has no other
+    /// program's tables, and the types from Postgres, which distinguishes booleans from integers.
     pub async fn load(postgres: &Storage) -> Result<Self, StoreError> {
+        let version = migrations::read_version(postgres.database()).await?;
         let loaded = match postgres.postgres_pool() {
-            Some(pool) => Self::describe(pool).await,
+            Some(pool) => Self::describe(pool, version).await,
             None => Err(sqlx::Error::Configuration("this needs a PostgreSQL database".into())),
         };
         loaded.map_err(StoreError::database("list the tables to copy"))
     }
 
-    async fn describe(postgres: &PgPool) -> sqlx::Result<Self> {
+    async fn describe(postgres: &PgPool, version: usize) -> sqlx::Result<Self> {
         let mut sqlite = SqliteConnection::connect("sqlite::memory:").await?;
-        migrations::sqlite().run(&mut sqlite).await?;
+        migrations::sqlite(version).run(&mut sqlite).await?;
         let names: Vec<String> = sqlx::query_scalar(LIST_TABLES).fetch_all(&mut sqlite).await?;
         let mut tables = Vec::new();
         for name in names.iter().filter(|name| !SKIPPED.contains(&name.as_str())) {
