@@ -268,6 +268,7 @@ const writes = [
   ["look-for-text", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
   ["look-for-text-scope", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
+  ["confirm-redaction", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact-scope", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   // The incident has no alert to scan for.
   ["scan-origin", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],

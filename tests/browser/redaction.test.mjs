@@ -55,7 +55,7 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
   const form = dialog(page, "Redact");
   await form.getByLabel("Exact text").fill(secret);
   await form.getByRole("button", { name: "Preview" }).click();
-  await form.getByText(/^Changes \d events and removes the stored data of E-1\.$/).waitFor();
+  await form.getByText("Deletes the stored data of E-1.").waitFor();
   await form.getByLabel("Reason").fill("It contained a password.");
   await form.getByRole("button", { name: "Redact" }).click();
   await other.page.getByText("The password is [redacted]").first().waitFor();
@@ -93,4 +93,18 @@ test("a text that nothing holds, one that is too short, and a reason that repeat
   ]) {
     await assert.rejects(room.ada.send("redact", { slug: room.slug, ...fields }), (error) => error.message.includes("422") && error.message.includes(words));
   }
+});
+
+test("the dialog of one result lists what it erases without being asked", async (t) => {
+  const { slug, ada } = room;
+  await ada.run(slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
+  await ada.send("publish", { slug, profile: "internal" });
+  const { context, page } = await room.open(browser, ada, `/i/${slug}/E-2?dialog=redact&item=E-2`);
+  t.after(() => context.close());
+  const form = dialog(page, "Redact");
+  await form.getByText("Deletes the stored data of E-2.").waitFor();
+  await form.getByText(/figures of published version 1/).waitFor();
+  await form.getByLabel("Reason").fill("It named a customer.");
+  await form.getByRole("button", { name: "Redact" }).click();
+  await page.getByText("The stored data was redacted.").first().waitFor();
 });
