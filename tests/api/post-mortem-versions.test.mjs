@@ -90,7 +90,6 @@ test("the draft invents no impact, start or end", async () => {
 test("every script is warned until a text is accepted", async () => {
   const { slug, send, download } = await openIncident("Unaccepted");
   await send("write-impact", { text: "Orders were late." });
-  await send("publish", { profile: "customer" });
   const rest = restClient(server.address, token, `/incidents/${slug}`);
   async function exportEverywhere(profile) {
     const viaRest = await rest.send(`/exports/post-mortem?audience=${profile}`);
@@ -113,9 +112,6 @@ test("every script is warned until a text is accepted", async () => {
     assert.doesNotMatch(warning, WARNING);
     assert.match(text, /We are sorry\./);
   }
-  const published = await download("version=1");
-  assert.match(published.headers.get("inquest-warning"), WARNING);
-  assert.doesNotMatch(await published.text(), /Orders|sorry|Unaccepted/);
 });
 
 test("no file for customers has the severity or an internal name", async () => {

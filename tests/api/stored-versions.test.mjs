@@ -118,6 +118,7 @@ test("redacting a word of the stored format does not damage a version", async ()
 
 test("versions that are published at the same time each get their own content", async () => {
   const { send, read } = connect((await openCase(server, token, stream)).slug);
+  await send("accept-for-customers", { title: "Late orders", text: "We are sorry." });
   await Promise.all(AUDIENCES.map((profile) => send("publish", { profile, why: "Ready." })));
   for (const version of [1, 2, 3]) assert.match(await read(`version=${version}`), new RegExp(`Version ${version}`));
 });

@@ -7,7 +7,7 @@ use crate::model::command::{DocumentCommand, FollowUpCommand};
 use crate::model::event::{Attribute, Event, Part, Profile};
 use crate::model::publication::{Appendix, EDITION, encode_appendices};
 use crate::model::refusal::Refusal;
-use crate::model::state::FollowUp;
+use crate::model::state::{FollowUp, State};
 use evidence::time::Micros;
 
 /// A shorter name would match inside too many words.
@@ -68,6 +68,12 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
 
 /// Open points do not block publishing.
 fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decision, Refusal> {
+    if profile == Profile::Customer && !has_customer_text(context.state) {
+        return Err(context.conflict(
+            "no text has been accepted for customers",
+            "Accept a text on the Post-mortem page, under Customer, and then publish.",
+        ));
+    }
     let why = context.optional_text("the change summary", why, MAX_SENTENCE_CHARS)?;
     let last = context.state.published.last();
     let version = last.map_or(1, |last| last.version.saturating_add(1));
@@ -91,6 +97,12 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
     let upto = context.state.seq + decision.events.len() as u64;
     decision.events.push(Event::PostMortemPublished { version, profile, upto, why });
     Ok(decision)
+}
+
+/// A heading without text beneath it is not printed.
+fn has_customer_text(state: &State) -> bool {
+    let accepted = state.attribute(None, Attribute::CustomerText).unwrap_or_default();
+    accepted.lines().any(|line| !line.trim().is_empty() && !line.starts_with("## "))
 }
 
 fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {

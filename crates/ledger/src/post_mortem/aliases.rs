@@ -1,12 +1,14 @@
 //! Replaces internal names in documents that leave the team.
 
+use super::customer::LINK_REMOVED;
 use super::report::Report;
 use crate::model::state::State;
-use crate::text::{Prose, escape_markdown};
+use crate::text::tokens::{Element, Token, tokenize};
+use crate::text::{Prose, escape_markdown, to_source};
 use pulldown_cmark::{Event, Parser, Tag};
 use std::ops::Range;
 
-/// Applies the incident's aliases to all text, including code and URLs.
+/// Applies the incident's aliases to all text, including code, in any letter case.
 pub(super) fn apply(report: &mut Report, state: &State) {
     // In Markdown, a name can also appear with its punctuation escaped.
     let escaped: Vec<_> =
@@ -15,8 +17,6 @@ pub(super) fn apply(report: &mut Report, state: &State) {
     let mut aliases: Vec<_> =
         spellings.map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
     aliases.retain(|(name, _)| !name.is_empty());
-    // Longest first, because one name may contain another.
-    aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
     if aliases.is_empty() {
         return;
     }
@@ -24,8 +24,29 @@ pub(super) fn apply(report: &mut Report, state: &State) {
         *text = replace_names(text, &aliases);
     }
     for Prose(text) in report.texts_mut() {
+        if let Some(unlinked) = remove_links_with_names(text, &aliases) {
+            *text = unlinked;
+        }
         *text = replace_in_markdown(text, &aliases);
     }
+}
+
+/// With an alias in its URL, a link would lead somewhere else. `None` if no URL has such a name.
+fn remove_links_with_names(text: &str, aliases: &[(&str, &str)]) -> Option<String> {
+    let has_name = |url: &str| replace_names(url, aliases) != url;
+    let (mut kept, mut has_removed) = (Vec::new(), false);
+    for token in tokenize(text) {
+        match token {
+            Token::Start(Element::Link(url)) if has_name(&url) => has_removed = true,
+            Token::End(Element::Link(url)) if has_name(&url) => {
+                let is_bare = kept.pop_if(|label| *label == Token::Text(url)).is_some();
+                let space = if is_bare { "" } else { " " };
+                kept.push(Token::Text(format!("{space}{LINK_REMOVED}")));
+            }
+            token => kept.push(token),
+        }
+    }
+    has_removed.then(|| to_source(&kept))
 }
 
 fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
@@ -60,12 +81,14 @@ fn replace_with(
     let mut rest = text;
     while let Some(character) = rest.chars().next() {
         let before = text.get(..text.len() - rest.len()).unwrap_or_default();
-        let found = aliases.iter().find_map(|(name, alias)| {
-            let after = rest.strip_prefix(name)?;
-            let is_whole = is_boundary(before.chars().rev()) && is_boundary(after.chars());
-            is_whole.then_some((*alias, after))
+        let starts_name = is_boundary(before.chars().rev());
+        let matches = aliases.iter().filter(|_| starts_name).filter_map(|(name, alias)| {
+            let after = strip_name(rest, name).filter(|after| is_boundary(after.chars()))?;
+            Some((*name, *alias, after))
         });
-        if let Some((alias, after)) = found {
+        // One name may contain another, and two may differ only in their case.
+        let found = matches.min_by_key(|(name, _, after)| (after.len(), !rest.starts_with(name)));
+        if let Some((_, alias, after)) = found {
             out.push_str(&write(alias, before.len()));
             rest = after;
         } else {
@@ -74,6 +97,18 @@ fn replace_with(
         }
     }
     out
+}
+
+/// What follows `name`, if `text` starts with it in any letter case.
+fn strip_name<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+    let mut rest = text.chars();
+    let is_same = |wanted: char| {
+        rest.next().is_some_and(|found| {
+            found.to_lowercase().eq(wanted.to_lowercase())
+                || found.to_uppercase().eq(wanted.to_uppercase())
+        })
+    };
+    name.chars().all(is_same).then_some(rest.as_str())
 }
 
 /// Underscores extend a name only if they join it to a word. Otherwise they mark emphasis.

@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 /// The title until one is accepted. The incident's own title usually names a service or an alert.
 pub(super) const DEFAULT_TITLE: &str = "Incident report";
 pub(super) const HEADING: &str = "\n## ";
+pub(super) const LINK_REMOVED: &str = "(link removed)";
 
 /// Whether a person has accepted a text for customers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,15 +108,30 @@ fn remove_links(source: &str) -> String {
     to_source(&tokens)
 }
 
-fn remove_urls(mut text: &str) -> String {
-    let mut kept = String::new();
-    while let Some((before, after)) = text.split_once("://") {
-        kept.push_str(before.trim_end_matches(|letter: char| letter.is_ascii_alphanumeric()));
-        kept.push_str("(link removed)");
-        let word = after.split(char::is_whitespace).next().unwrap_or_default();
-        text = after.strip_prefix(word.trim_end_matches(['.', ',', ';', ')'])).unwrap_or_default();
-    }
-    kept + text
+pub(super) fn remove_urls(text: &str) -> String {
+    let remove = |piece: &str| {
+        let Some((before, url)) = find_url(piece).and_then(|start| piece.split_at_checked(start))
+        else {
+            return piece.to_owned();
+        };
+        let after = url.strip_prefix(url.trim_end().trim_end_matches(['.', ',', ';', ')']));
+        format!("{before}{LINK_REMOVED}{}", after.unwrap_or_default())
+    };
+    text.split_inclusive(char::is_whitespace).map(remove).collect()
+}
+
+/// Where a URL starts in `word`. Mail programs and Markdown also make a link of one without a scheme,
+/// if it starts with `www.`.
+fn find_url(word: &str) -> Option<usize> {
+    let is_letter = |letter: char| letter.is_ascii_alphanumeric();
+    let scheme = word.split_once("://").map(|(before, _)| before.trim_end_matches(is_letter).len());
+    let lower = word.to_ascii_lowercase();
+    let host = lower.match_indices("www.").map(|(start, _)| start).find(|start| {
+        let (before, host) = lower.split_at_checked(*start).unwrap_or_default();
+        !before.ends_with(is_letter)
+            && host.trim_start_matches("www.").starts_with(char::is_alphanumeric)
+    });
+    scheme.into_iter().chain(host).min()
 }
 
 #[cfg(test)]

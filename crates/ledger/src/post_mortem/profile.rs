@@ -135,7 +135,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
     let mut facts = vec![(DRAFT.0.to_owned(), DRAFT.1.to_owned())];
     let title = if profile == Profile::Customer {
         facts.extend(customer::list_facts(incident));
-        customer::find_title(state).to_owned()
+        customer::remove_urls(customer::find_title(state))
     } else {
         facts.push((SEVERITY.to_owned(), format_severity(incident.severity)));
         facts.push((STATUS.to_owned(), status_label(incident).to_owned()));

@@ -166,7 +166,7 @@ fn only_a_version_that_an_earlier_release_published_has_the_draft() {
         render(build(&state, Profile::Customer, &[])).contains("Orders fail.")
     };
     assert!(has_draft(&fixture));
-    let publish = DocumentCommand::Publish { profile: Profile::Customer, why: String::new() };
+    let publish = DocumentCommand::Publish { profile: Profile::Management, why: String::new() };
     fixture.execute(&person("carla"), Command::Document(publish));
     assert_eq!(fixture.state.published[0].upto + 1, fixture.state.seq);
     assert!(!has_draft(&fixture));
