@@ -1,6 +1,7 @@
 //! Says who supplied evidence, which items are disputed or have lost their basis, and who has each
 //! action. The frame provides these facts, so that no page can leave them out.
 
+use super::absence::render_absence_status;
 use super::icon::Icon;
 use super::status::{Tone, label};
 use ledger::id::{ActionId, AnyId, EvidenceId};
@@ -85,6 +86,16 @@ pub(crate) fn render_retraction_flag(id: impl Into<AnyId>) -> AnyView {
         flag.into_any()
     }
     render(id.into())
+}
+
+/// Marks an entry of the note that rests on a zero, until a control has verified it.
+pub(crate) fn render_unverified_zero(id: AnyId) -> AnyView {
+    let cautions = PageCautions::current();
+    let mark = move || {
+        let absence = cautions.0?.try_read()?.find_unverified_zero(id)?;
+        Some(view! { <p>{render_absence_status(absence)}</p> })
+    };
+    mark.into_any()
 }
 
 fn render_label(tone: Tone, symbol: Icon, text: &str) -> AnyView {

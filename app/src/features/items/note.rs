@@ -1,5 +1,6 @@
 //! An entry of the running note, with its earlier versions.
 
+use crate::ui::cautions::render_unverified_zero;
 use crate::ui::dialog::dialog_button;
 use crate::ui::item::context::can_write;
 use crate::ui::item::details::{Properties, render_cited_by, render_section};
@@ -37,6 +38,7 @@ pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView 
         <div class="stack">
             {conflict}
             {checked_prose(entry.text, &[], chips)}
+            {render_unverified_zero(id)}
             {entry.fallen.map(|retraction| render_retraction(retraction, chips))}
             {entry.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {list.render()}

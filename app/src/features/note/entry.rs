@@ -3,7 +3,7 @@
 use super::feed::Row;
 use crate::format::hour_and_minute;
 use crate::layout::claims::render_author;
-use crate::ui::cautions::{render_retraction_flag, render_supplier};
+use crate::ui::cautions::{render_retraction_flag, render_supplier, render_unverified_zero};
 use crate::ui::chip::{Chip, id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -214,6 +214,7 @@ fn render_body(
     parts.extend(
         entry.marked.map(|warning| render_retraction_warning(id, warning, chips).into_any()),
     );
+    parts.push(render_unverified_zero(id));
     parts.extend(dispute);
     parts.extend(finding.and_then(render_supplier));
     parts.extend(finding.and_then(|finding| render_remarks(page, finding)));

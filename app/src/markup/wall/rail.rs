@@ -7,6 +7,7 @@ use crate::markup::changes::facts::draw_icon;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
 use crate::markup::overview::present::draw_label;
+use crate::ui::absence::UNVERIFIED_ZERO;
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
@@ -170,6 +171,7 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Ht
         let lost = entry.marked.as_ref().map(|lost| name_items(screen.state, &lost.describe()));
         html.extend(lost.as_deref().map(draw_warning));
         html.extend(cautions.find_retraction_warning(entry.id).map(draw_warning));
+        html.extend(cautions.find_unverified_zero(entry.id).map(|_| draw_warning(UNVERIFIED_ZERO)));
     }
     html
 }

@@ -52,8 +52,16 @@ fn render_paragraph(state: &State, names: &Names, paragraph: &Paragraph) -> Vec<
         }
         None => {
             let author = names.0.get(by).map_or(role(state, by), |known| known.name.as_str());
-            prose(format!("*{time}, {}*\n\n{}", escape_markdown(author), version.text))
+            let mark = mark_unverified_zero(state, paragraph);
+            prose(format!("*{time}, {}*{mark}\n\n{}", escape_markdown(author), version.text))
         }
     });
     blocks.collect()
+}
+
+/// Empty unless the paragraph rests on a zero without a control. A version that was published without
+/// the mark is rebuilt without it.
+pub(super) fn mark_unverified_zero(state: &State, paragraph: &Paragraph) -> &'static str {
+    let is_marked = state.find_unverified_zero(paragraph.id.into()).is_some();
+    if is_marked && !state.predates_editor() { " **(Unverified zero)**" } else { "" }
 }

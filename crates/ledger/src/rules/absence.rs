@@ -77,6 +77,29 @@ pub fn absence_of_finding(state: &State, finding: &Finding) -> Option<Absence> {
     evidence.max()
 }
 
+impl State {
+    /// The worst zero without a control on which a finding or a paragraph of the note rests. A
+    /// paragraph also rests on the evidence of the findings that it cites.
+    pub fn find_unverified_zero(&self, entry: AnyId) -> Option<Absence> {
+        let judge = |id: AnyId| match id {
+            _ if self.is_retracted(id) => None,
+            AnyId::EvidenceId(id) => absence_of(self, id),
+            AnyId::FindingId(id) => absence_of_finding(self, self.findings.get(&id)?),
+            _ => None,
+        };
+        let worst = match entry {
+            AnyId::ParagraphId(id) if !self.is_retracted(id) => {
+                let paragraph = self.paragraphs.get(&id)?;
+                let heads = (paragraph.versions.iter())
+                    .filter(|version| paragraph.heads.contains(&version.stamp.seq));
+                heads.flat_map(|version| &version.cites).filter_map(|cite| judge(cite.id)).max()
+            }
+            _ => judge(entry),
+        };
+        worst.filter(|absence| !absence.holds())
+    }
+}
+
 /// Returns the latest control of a run and whether it found data.
 fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceId, bool)> {
     let peers = state.shapes.get(&run.shape_key())?;

@@ -7,7 +7,7 @@ use crate::rules::action_status::{judge_action, pending_actions};
 use crate::rules::assessment::{Assessment, Level};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::check_pending_action;
-use crate::rules::{list_disputes, list_disputes_of};
+use crate::rules::{Absence, list_disputes, list_disputes_of};
 use crate::text::one_line;
 use crate::view::item_title::{name_items, quote_title};
 use crate::view::work::PendingAction;
@@ -24,6 +24,9 @@ pub struct Cautions {
     pending: Vec<PendingAction>,
     #[serde(default)]
     outcomes: Vec<DetailedOutcome>,
+    /// The findings and paragraphs that rest on a zero without a control.
+    #[serde(default)]
+    unverified_zeros: Vec<(AnyId, Absence)>,
 }
 
 /// The outcome of an action whose status alone would say too little.
@@ -96,6 +99,10 @@ impl Cautions {
         let warn = |id| Some((id, name_items(state, &impact.for_item(id)?.describe())));
         cautions.flagged = shown.filter_map(warn).collect();
         cautions.flag_disputes(state, names);
+        let findings = state.findings.keys().copied().map(AnyId::from);
+        let entries = findings.chain(state.paragraphs.keys().copied().map(AnyId::from));
+        cautions.unverified_zeros =
+            entries.filter_map(|id| Some((id, state.find_unverified_zero(id)?))).collect();
         for action in pending_actions(state) {
             // This warning also covers a hypothesis that was ruled out.
             if let Some(warning) = check_pending_action(state, &impact, action) {
@@ -140,6 +147,11 @@ impl Cautions {
     /// For a finding, who disputes it and why.
     pub fn find_retraction_warning(&self, id: AnyId) -> Option<&str> {
         self.flagged.iter().find(|(item, _)| *item == id).map(|(_, warning)| warning.as_str())
+    }
+
+    /// For a finding or a paragraph of the note.
+    pub fn find_unverified_zero(&self, id: AnyId) -> Option<Absence> {
+        self.unverified_zeros.iter().find(|(entry, _)| *entry == id).map(|(_, absence)| *absence)
     }
 
     fn flag_disputes(&mut self, state: &State, names: &Names) {

@@ -5,6 +5,7 @@ use crate::id::AnyId;
 use crate::model::state::{Action, LifecycleChange, Stamp, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{cite, format_time};
+use crate::post_mortem::note::mark_unverified_zero;
 use crate::post_mortem::sections::{prose, section, table};
 use crate::rules::action_status::{judge_action, pending_actions};
 use crate::rules::find_reopening;
@@ -237,7 +238,9 @@ fn list_paragraphs(state: &State) -> Vec<Item> {
         .filter(|paragraph| Some(paragraph.id) != quoted && !state.is_retracted(paragraph.id));
     let items = others.filter_map(|paragraph| {
         let version = newest_head(paragraph)?;
-        Some(Item::new(paragraph.id, &version.stamp, format!("**Note:** {}", quote(&version.text))))
+        let mark = mark_unverified_zero(state, paragraph);
+        let text = format!("**Note:** {}{mark}", quote(&version.text));
+        Some(Item::new(paragraph.id, &version.stamp, text))
     });
     items.collect()
 }

@@ -4,6 +4,7 @@ use crate::model::event::Attribute;
 use crate::model::state::{AuthoredText, Paragraph, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{cite, format_time};
+use crate::post_mortem::note::mark_unverified_zero;
 use crate::post_mortem::sections::{prose, section};
 use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
@@ -46,7 +47,8 @@ pub(super) fn find_latest_note(state: &State) -> Option<&Paragraph> {
 
 fn quote_latest_note(state: &State, now: Micros) -> Option<Section> {
     let paragraph = find_latest_note(state)?;
-    let text = abridge(&single_line(&newest_head(paragraph)?.text), MAX_NOTE_CHARS);
+    let text = abridge(&single_line(&newest_head(paragraph)?.text), MAX_NOTE_CHARS)
+        + mark_unverified_zero(state, paragraph);
     let heading = add_age("Latest note", paragraph.written.at, now);
     Some(section("latest-note", &heading, vec![prose(text + &cite([paragraph.id]))]))
 }
