@@ -3,6 +3,7 @@
 mod accounts;
 mod actions;
 mod charts;
+pub(crate) mod draft_area;
 pub(crate) mod endpoints;
 mod evidence;
 mod files;

@@ -37,3 +37,15 @@ test("a redacted word does not return, even where the author repeated it", () =>
   const before = "Mail to [redacted] failed.";
   assert.deepEqual(unseal(seal(edit), before), { id: "text", before, value: "Mail to [redacted] failed twice.\nWe called [redacted]." });
 });
+
+for (const [name, before, saved] of [
+  ["is part of a word", "The key is skHunter22x today.", "The key is sk[redacted]x today."],
+  ["has an escaped mark", "The key is Hunter22 today.", "The key is \\[redacted\\] today."],
+  ["has words that also stand alone", "Each hunter knows the key hunter horse, like any horse today.", "Each hunter knows the key [redacted], like any horse today."],
+]) {
+  test(`a sentence that the author changed loses a redacted text that ${name}`, () => {
+    const { value } = unseal(seal({ id: "text", before, value: before.replace("today", "tonight") }), saved);
+    assert.doesNotMatch(value, /Hunter22|hunter horse/);
+    assert.match(value, /\[redacted\].* tonight\.$/);
+  });
+}

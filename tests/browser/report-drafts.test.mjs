@@ -172,6 +172,67 @@ test("an added sentence survives an unrelated redaction and a colleague's rewrit
   await waitForText(page, `Orders stalled.\n\n${added}`);
 });
 
+test("a section that is open during a redaction loses the text, and is saved only after its author has checked it", async (t) => {
+  const { open, send, listTexts } = await openIncident(t, "We used the password Zq9_xv*Lm4_K7pw to log in.");
+  const page = await open(server.ben);
+  await link(page, "Edit Summary").click();
+  await textField(page).fill("We used the password Zq9_xv*Lm4_K7pw to log in twice.");
+  await Promise.all([page.waitForEvent("load"), send("redact", { text: "Zq9_xv*Lm4_K7pw", why: "A password." })]);
+  const check = page.getByLabel("My draft has nothing that was redacted");
+  await check.waitFor();
+  await reload(page);
+  await check.waitFor();
+  await waitForText(page, "We used the password [redacted] to log in twice.");
+  assert.deepEqual(await findBarriers(page), []);
+  await button(page, "Done").click();
+  await check.and(page.locator(":focus")).press("Space");
+  await save(page);
+  assert.deepEqual(await listTexts("summary"), ["We used the password [redacted] to log in twice."]);
+});
+
+test("a new note that was typed before a redaction is not posted unchecked, however much later it is restored", async (t) => {
+  const { open, path, send } = await openIncident(t, "The password is hunter22.");
+  const [page, overview] = [await open(server.ada), server.address + path.replace("/post-mortem", "")];
+  await page.goto(overview);
+  await hydrated(page);
+  await page.getByLabel("New note").fill("Rotate hunter22.");
+  await page.goto("about:blank");
+  await send("redact", { text: "hunter22", why: "A password." });
+  await page.goto(overview);
+  const check = page.getByLabel("My draft has nothing that was redacted");
+  await check.waitFor();
+  await page.getByLabel("New note").press("Control+Enter");
+  await check.and(page.locator(":focus")).press("Space");
+  await page.getByLabel("New note").fill("Rotate the password.");
+  await button(page, "Post").click();
+  await check.waitFor({ state: "detached" });
+  await page.locator("#N-1").getByText("Rotate the password.").waitFor();
+});
+
+for (const [name, isOpenedLate, isClosed] of [["is still open", false, false], ["lent its draft to the second", true, false], ["was closed", false, true]]) {
+  test(`saving in a second tab leaves the draft of a tab that ${name}`, async (t) => {
+    const first = await (await openIncident(t, "Orders failed.")).open(server.ada);
+    const url = first.url();
+    async function openTab() {
+      const tab = await first.context().newPage();
+      await tab.goto(url);
+      await waitForEditor(tab);
+      return tab;
+    }
+    let second = isOpenedLate ? undefined : await openTab();
+    await second?.getByRole("link", { name: "Edit Summary" }).click();
+    await link(first, "Edit Summary").click();
+    await textField(first).fill("Orders failed.\n\nFrom the first tab.");
+    if (isClosed) await first.close();
+    second ??= await openTab();
+    await textField(second).fill("Orders failed.\n\nFrom the second tab.");
+    await save(second);
+    const reader = isClosed ? second : first;
+    await reload(reader);
+    await waitForText(reader, "Orders failed.\n\nFrom the second tab.\n\nFrom the first tab.");
+  });
+}
+
 test("an old link to the dialog of a section opens that section in the editor", async (t) => {
   const { open, path } = await openIncident(t, "Orders failed.");
   const page = await open(server.ada);

@@ -41,6 +41,8 @@ extern "C" {
 extern "C" {
     #[wasm_bindgen(js_name = keepTyped)]
     pub(crate) fn keep_typed(form: &Element, key: &str, dialog: Option<&str>);
+    #[wasm_bindgen(js_name = discardTyped)]
+    pub(crate) fn discard_typed(form: &Element);
     #[wasm_bindgen(js_name = lockTexts)]
     pub(crate) fn lock_texts(form: &Element, is_locked: bool);
     #[wasm_bindgen(js_name = handOver)]

@@ -5,7 +5,7 @@ use super::dom::{close_dialog, hand_over, keep_typed, lock_texts};
 use super::draft::scope_to_account;
 use super::error::FormError;
 use super::field::hidden;
-use super::form_base::FormBase;
+use super::form_base::{FormBase, render_redaction_count};
 use super::reactive::effect;
 use super::submission::Submission;
 use super::toast::Toasts;
@@ -161,7 +161,8 @@ impl ErasedForm {
         let url =
             move || seq.map_or_else(|| url.to_owned(), |seq| format!("{url}?base={}", seq.get()));
         // Text that is about to be redacted must not be saved anywhere.
-        if slug.is_some() && name != "redact" {
+        let keeps_input = slug.is_some() && name != "redact";
+        if keeps_input {
             save_draft(form, name.clone(), base.and_then(|base| base.dialog));
         }
         let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
@@ -176,6 +177,7 @@ impl ErasedForm {
                 <form id=id method="post" action=url aria-busy=busy node_ref=form on:submit=send>
                     {slug.map(|slug| hidden("slug", slug))}
                     <input type="hidden" name="command_id" value=command/>
+                    {keeps_input.then(render_redaction_count)}
                     {children()}
                 </form>
                 <FormError error/>

@@ -44,3 +44,15 @@ impl FormBase {
         OwnedView::new_with_owner(view, owner).into_any()
     }
 }
+
+/// Says how many redactions the form's page has seen. The server refuses the form after another one,
+/// and the form's draft keeps the number. Nothing outside an incident.
+pub(crate) fn render_redaction_count() -> Option<AnyView> {
+    let page = use_context::<PageContext>()?;
+    // A redaction reloads the page, so only the page of an earlier time can learn of one otherwise.
+    let loaded = page
+        .frame
+        .with_value(|frame| frame.as_of.is_none().then_some(frame.header.redactions.len()));
+    let count = move || loaded.unwrap_or_else(|| page.header.read().redactions.len()).to_string();
+    Some(view! { <input type="hidden" name="redactions" value=count/> }.into_any())
+}

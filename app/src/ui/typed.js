@@ -4,7 +4,15 @@
  * @typedef {HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement} Field
  * @typedef {{ id: string, before: string, value: string }} Edit what a field began with, and what it holds
  * @typedef {import("../../web/src/drafts/sealing.js").SealedEdit} SealedEdit
- * @typedef {{ dialog?: string, place?: string, edits: (Edit | SealedEdit)[] }} Draft `place` lets a page reopen the form
+ */
+
+/**
+ * @typedef {object} Draft
+ * @property {string} [id] changes with every edit
+ * @property {string} [dialog]
+ * @property {string} [place] lets a page reopen the form
+ * @property {number} [redactions] how many of the incident's redactions its author had seen
+ * @property {(Edit | SealedEdit)[]} edits
  */
 
 /** @returns {Promise<typeof import("../../web/src/drafts.js")>} */
@@ -52,17 +60,62 @@ export function fill(field, value) {
 }
 
 /**
+ * Each tab that has typed into a form has a draft of its own. The newest comes first.
  * @param {string} key
- * @returns {Draft | null}
+ * @returns {Draft[]}
  */
-export function readDraft(key) {
+export function readDrafts(key) {
   try {
     const stored = JSON.parse(localStorage.getItem(key) ?? "null");
+    if (!stored) return [];
     // Releases up to 0.6.0 stored a list.
-    return Array.isArray(stored) ? { edits: stored.map(([id, value, before]) => ({ id, before, value })) } : stored;
+    if (Array.isArray(stored)) return [{ edits: stored.map(([id, value, before]) => ({ id, before, value })) }];
+    const { others = [], ...newest } = stored;
+    return [newest, ...others];
   } catch {
-    return null;
+    return [];
   }
+}
+
+/**
+ * @param {string} key
+ * @param {Draft[]} drafts
+ */
+export function writeDrafts(key, [newest, ...others]) {
+  if (newest) localStorage.setItem(key, JSON.stringify({ ...newest, others }));
+  else localStorage.removeItem(key);
+}
+
+/**
+ * The draft that this tab stored last, or else the newest.
+ * @param {HTMLFormElement} form
+ * @param {string} key
+ * @returns {{ draft?: Draft, isOwn: boolean }}
+ */
+function findDraft(form, key) {
+  try {
+    // Releases up to 0.8.0 stored the text of a new note under a key of its own.
+    const oldKey = form.querySelector("[data-old-key]")?.getAttribute("data-old-key");
+    const value = oldKey && localStorage.getItem(oldKey);
+    if (value) {
+      writeDrafts(key, [...readDrafts(key), { edits: [{ id: "text", before: "", value }] }]);
+      localStorage.removeItem(oldKey);
+    }
+    const drafts = readDrafts(key);
+    const own = drafts.find(({ id }) => id === sessionStorage.getItem(key));
+    return { draft: own ?? drafts[0], isOwn: own !== undefined };
+  } catch {
+    return { isOwn: false };
+  }
+}
+
+/**
+ * A form counts a redaction only once its author has checked the draft that was typed before it.
+ * @param {HTMLFormElement} form
+ */
+function countRedactions(form) {
+  const field = form.querySelector(".draft-check :invalid") ?? form.querySelector("[name=redactions]");
+  return Number(field?.getAttribute("value"));
 }
 
 /**
@@ -76,26 +129,40 @@ export function keepTyped(form, key, query) {
   const dialog = query && String(new URLSearchParams(query));
   const place = form.closest("[data-place]")?.getAttribute("data-place") ?? undefined;
   const listTexts = () => listFields(form).filter(isText);
+  const { draft, isOwn } = findDraft(form, key);
+  /** The draft that the form shows. It takes over another tab's draft only when it is edited. */
+  let shown = { id: draft?.id, isOwn };
+  let isRestoring = false;
   const store = (/** @type {Edit[]} */ edits) => {
+    const others = readDrafts(key).filter(({ id }) => id !== shown.id);
+    const id = String(Math.random());
+    shown = { id, isOwn: edits.some(isChanged) };
     try {
-      if (edits.some(isChanged)) localStorage.setItem(key, JSON.stringify({ dialog, place, edits }));
-      else localStorage.removeItem(key);
+      writeDrafts(key, shown.isOwn ? [{ id, dialog, place, redactions: countRedactions(form), edits }, ...others] : others);
+      sessionStorage.setItem(key, id);
     } catch {
       // The form also works without storage.
     }
   };
-  const keep = () => store(listTexts().map(readText));
+  const keep = () => isRestoring || store(listTexts().map(readText));
+  /** Another tab can take over this form's draft, and then save or discard it. */
+  const keepAgain = (/** @type {StorageEvent} */ event) => {
+    if (!form.isConnected) removeEventListener("storage", keepAgain);
+    else if (event.key === key && shown.isOwn && readDrafts(key).every(({ id }) => id !== shown.id)) keep();
+  };
   form.addEventListener("input", keep);
-  form.addEventListener("reset", () => store([]));
+  for (const type of ["reset", "discard"]) form.addEventListener(type, () => store([]));
+  addEventListener("storage", keepAgain);
 
-  const draft = readDraft(key);
   const predecessor = outdatedForm?.dataset.draftKey === key && outdatedForm;
   const current = listTexts().map(readText);
+  const isBeforeRedaction = (draft?.redactions ?? 0) < countRedactions(form);
   form.dataset.draftKey = key;
   if (predecessor) {
     outdatedForm = undefined;
     loadBundle().then((bundle) => bundle.carryOver(predecessor, form));
-  } else if (draft?.edits.every(({ id, before }) => current.some((edit) => edit.id === id && edit.before === before))) {
+  } else if (!isBeforeRedaction && draft?.edits.every(({ id, before }) => current.some((edit) => edit.id === id && edit.before === before))) {
+    isRestoring = true;
     for (const field of listTexts()) {
       const edit = /** @type {Edit | undefined} */ (draft.edits.find(({ id }) => id === identify(field)));
       // What was typed while the page loaded is newer than the draft.
@@ -103,15 +170,24 @@ export function keepTyped(form, key, query) {
       fill(field, edit.value);
       if (dialog && edit.before && field.type === "textarea") loadBundle().then((bundle) => bundle.markRestored(field));
     }
+    isRestoring = false;
   } else if (draft) {
     // Typing would overwrite the draft before it is merged.
     lockTexts(form, place !== undefined);
     loadBundle().then((bundle) => {
       lockTexts(form, false);
-      bundle.restore(form, key, dialog);
+      bundle.restore(form, draft, { dialog, isBeforeRedaction });
     });
   }
   if (!dialog && current.some(isChanged)) keep();
+}
+
+/**
+ * Removes the draft that a form shows, and leaves those of other tabs.
+ * @param {HTMLFormElement} form
+ */
+export function discardTyped(form) {
+  form.dispatchEvent(new Event("discard"));
 }
 
 /**

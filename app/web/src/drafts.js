@@ -1,12 +1,13 @@
 // Puts a draft into a form whose saved values have changed since the draft began.
 
-import { fill, identify, isChanged, isText, listFields, readDraft, readText } from "../../src/ui/typed.js";
+import { fill, identify, isChanged, isText, listFields, readDrafts, readText, writeDrafts } from "../../src/ui/typed.js";
 import { mergeTexts } from "./drafts/merge.js";
 import { seal, unseal } from "./drafts/sealing.js";
 
 /**
  * @typedef {import("../../src/ui/typed.js").Field} Field
  * @typedef {import("../../src/ui/typed.js").Edit} Edit
+ * @typedef {import("../../src/ui/typed.js").Draft} Draft
  */
 
 /**
@@ -165,38 +166,52 @@ export function carryOver(outdated, form) {
 }
 
 /**
+ * Nothing knows what was redacted, so only the author can tell whether their own words repeat it. The form cannot be sent until they have.
+ * @param {HTMLFormElement} form
+ * @param {Draft} draft
+ */
+function requireCheck(form, { redactions = 0 }) {
+  const notice = createNotice("Text was redacted from this incident after you began this draft. Saving must not bring it back.");
+  notice.classList.replace("info", "warning");
+  notice.classList.add("draft-check");
+  const label = Object.assign(document.createElement("label"), { className: "choice" });
+  label.append(Object.assign(document.createElement("input"), { type: "checkbox", required: true, value: redactions }), "My draft has nothing that was redacted");
+  notice.append(label);
+  (form.querySelector(".card-body") ?? form).prepend(notice);
+  for (const type of ["reset", "discard"]) form.addEventListener(type, () => notice.remove());
+}
+
+/** @param {Draft} draft */
+const sealEdits = ({ edits }) => edits.map((edit) => ("checksums" in edit || !edit.before ? edit : seal(edit)));
+
+/**
  * Restores a stored draft, unless it was typed for something else, such as another link's query.
  * @param {HTMLFormElement} form
- * @param {string} key
- * @param {string} [dialog]
+ * @param {Draft} draft
+ * @param {{ dialog?: string, isBeforeRedaction: boolean }} opening
  */
-export function restore(form, key, dialog) {
-  const draft = readDraft(key);
-  if (!draft) return;
-  const current = listFields(form).filter(isText).map(readText);
+export function restore(form, draft, { dialog, isBeforeRedaction }) {
+  const readTexts = () => listFields(form).filter(isText).map(readText);
+  const current = readTexts();
   const findSaved = (/** @type {string} */ id) => current.find((edit) => edit.id === id)?.before ?? "";
-  const edits = draft.edits.map((edit) => ("checksums" in edit ? unseal(edit, findSaved(edit.id)) : edit));
-  // If the user has typed while this code loaded, the stored draft is already the form's own.
+  const stored = isBeforeRedaction ? sealEdits(draft) : draft.edits;
+  const edits = stored.map((edit) => ("checksums" in edit ? unseal(edit, findSaved(edit.id)) : edit));
   const missing = edits.filter(({ id, value }) => !current.some((edit) => edit.id === id && edit.value === value));
   if (!(dialog && dialog === draft.dialog) && edits.some(({ id, before }) => before !== findSaved(id))) return;
   applyEdits(form, missing);
+  if (isBeforeRedaction && readTexts().some(isChanged)) requireCheck(form, draft);
   // This discards a draft that turns out to have been saved.
   form.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
 /**
- * Removes the saved text from an incident's drafts, once after each redaction.
+ * Removes the saved text from those of an incident's drafts that began before a redaction.
  * @param {string} slug
  * @param {number} redactions how many the incident has had
  */
 export function sealDrafts(slug, redactions) {
-  const countKey = `inquest:redactions:${slug}`;
-  if (Number(localStorage.getItem(countKey)) >= redactions) return;
+  const sealIfEarlier = (/** @type {Draft} */ draft) => ((draft.redactions ?? 0) < redactions ? { ...draft, edits: sealEdits(draft) } : draft);
   for (const key of Object.keys(localStorage)) {
-    const draft = key.match(/^inquest:form:(?:\/i\/)?([^:/]+)/)?.[1] === slug && readDraft(key);
-    if (!draft) continue;
-    const edits = draft.edits.map((edit) => ("checksums" in edit || !edit.before ? edit : seal(edit)));
-    localStorage.setItem(key, JSON.stringify({ ...draft, edits }));
+    if (key.match(/^inquest:form:(?:\/i\/)?([^:/]+)/)?.[1] === slug) writeDrafts(key, readDrafts(key).map(sealIfEarlier));
   }
-  localStorage.setItem(countKey, String(redactions));
 }

@@ -151,7 +151,7 @@ pub(crate) fn build_router(
         .route("/i/{slug}/{id}/chart.json", get(evidence::chart))
         .route("/i/{slug}/{id}/chart.svg", get(evidence::drawing))
         .route("/i/{slug}/s/{stream}/help/{what}", get(help::help))
-        .layer(middleware::from_fn(outdated_save::return_input))
+        .layer(middleware::from_fn_with_state(state.clone(), outdated_save::check_form))
         .layer(RequestBodyLimitLayer::new(FORM_BYTES))
         // Machines with a token, and pictures from the clipboard
         .route("/i/{slug}/s/{stream}/upload", put(upload::upload).post(upload::upload))

@@ -8,11 +8,12 @@ use crate::api::write::WriteParagraph;
 use crate::format::short_date;
 use crate::live::{Live, live_view};
 use crate::ui::dialog::{Overlays, dialog_url};
-use crate::ui::draft::DraftArea;
-use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::draft::scope_to_account;
+use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
+use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::{For, Show, effect};
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
@@ -192,21 +193,24 @@ fn assign_keys(
 #[component]
 fn NewEntry(page: PageContext) -> impl IntoView {
     let action = Submission::to::<WriteParagraph>();
-    let saved = count_successes(action);
+    let old_key = scope_to_account(&format!("inquest:draft:{}:paragraph", page.slug()));
     let buttons =
         view! { <button type="submit" class="button primary push">"Post"</button> }.into_any();
     view! {
         <CommandForm action name="paragraph" class="quick-note">
             <Composer page buttons>
-                <DraftArea
+                <TextArea
+                    text=""
+                    {..}
+                    class="input"
                     name="text"
-                    key=format!("{}:paragraph", page.slug())
-                    label="New note"
+                    rows="1"
+                    aria-label="New note"
                     placeholder="Add an update…"
-                    shortcut="n"
+                    data-key="n"
                     id="note-text"
-                    rows=1
-                    saved
+                    data-old-key=old_key
+                    required=true
                 />
             </Composer>
         </CommandForm>

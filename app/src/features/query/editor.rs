@@ -17,10 +17,12 @@ use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
 use crate::glue;
 use crate::live::Live;
+use crate::ui::dom::discard_typed;
 use crate::ui::draft::scope_to_account;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, count_successes, form_error};
+use crate::ui::form_base::render_redaction_count;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::query_fields::{Draft, Fields, format_field_time};
 use crate::ui::reactive::{Show, effect};
@@ -132,6 +134,7 @@ pub(crate) fn QueryEditor(
                 {hidden("slug", &slug)}
                 {hidden("stream", &stream)}
                 <input type="hidden" name="command_id" value=command/>
+                {render_redaction_count()}
                 {purpose.render(draft.text)}
                 <QueryControls text range on_range run_button added_boxes>
                     <EditorOptions source language draft prediction hypothesis/>
@@ -186,7 +189,7 @@ pub(super) fn save_unsent_input(form: NodeRef<html::Form>, key: String, successe
     let key = scope_to_account(&key);
     effect(move |_| match (form.get(), successes.get()) {
         (Some(form), 0) => glue::keep_typed(&form, &key),
-        (Some(_), _) => glue::storage::remove(&key),
+        (Some(form), _) => discard_typed(&form),
         (None, _) => {}
     });
 }

@@ -14,6 +14,7 @@ use crate::api::tools::{CallTool, TYPED_PARAM, read_tool_form};
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{count_successes, form_error};
+use crate::ui::form_base::render_redaction_count;
 use crate::ui::list::CollectView;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::{find_param, with_param};
@@ -207,6 +208,7 @@ fn CallForm(
                 {hidden("stream", &stream)}
                 {hidden("tool", &chosen)}
                 <input type="hidden" name="command_id" value=command/>
+                {render_redaction_count()}
                 {purpose.render(typed)}
                 <p class="tool-description">{description}</p>
                 <QueryControls text>

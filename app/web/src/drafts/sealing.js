@@ -14,6 +14,8 @@ import { align } from "./align.js";
  */
 
 const REDACTED = "[redacted]";
+/** A mark, which Markdown may escape, with what is left of the words in which the redacted text began and ended. */
+const MARKED_WORD = /[\p{L}\p{N}]*\\?\[redacted\\?\][\p{L}\p{N}]*/gu;
 /** Enough values to align two texts, and too few to identify a word. */
 const CHECKSUMS = 1021;
 /** Private-use characters, which stand for a word that was redacted, and for one that a colleague has changed. */
@@ -52,14 +54,19 @@ export function seal({ id, before, value }) {
     starts.set(sentence.trim(), position);
     position += listWords(sentence).length;
   }
-  const sealSentence = (/** @type {string} */ sentence) => {
-    const start = starts.get(sentence.trim());
-    return split(sentence).map((piece, index) => {
-      if (index % 2 === 0 || !words.includes(piece)) return piece;
-      return start === undefined ? { word: piece, positions: [words.indexOf(piece), words.lastIndexOf(piece)] } : [start + (index - 1) / 2];
+  const sealText = (/** @type {string} */ text) => {
+    const places = align(listWords(text), words).values();
+    return splitSentences(text).flatMap((sentence) => {
+      const start = starts.get(sentence.trim());
+      return split(sentence).map((piece, index) => {
+        if (index % 2 === 0) return piece;
+        const place = places.next().value ?? -1;
+        if (!words.includes(piece)) return piece;
+        if (start !== undefined) return [start + (index - 1) / 2];
+        return { word: piece, positions: place >= 0 ? [place] : [words.indexOf(piece), words.lastIndexOf(piece)] };
+      });
     });
   };
-  const sealText = (/** @type {string} */ text) => splitSentences(text).flatMap(sealSentence);
   return { id, checksums: words.map(computeChecksum), before: sealText(before), value: sealText(value) };
 }
 
@@ -69,13 +76,15 @@ export function seal({ id, before, value }) {
  * @returns {string[]} for each word of the base, that word, `ERASED` or `CHANGED`
  */
 function recoverWords(checksums, saved) {
+  const marks = saved.match(MARKED_WORD) ?? [];
+  const markedWords = marks.flatMap(listWords);
   const words = listWords(saved);
   const places = align(checksums, words.map(computeChecksum));
   return places.map((place, position) => {
     if (place >= 0) return words[place];
     const previous = places.slice(0, position).findLast((other) => other >= 0) ?? -1;
     const replacement = words.slice(previous + 1, places.slice(position).find((other) => other >= 0));
-    const isRedacted = saved.includes(REDACTED) && replacement.length > 0 && replacement.every((word) => `[${word}]` === REDACTED);
+    const isRedacted = replacement.some((word) => `[${word}]` === REDACTED) && replacement.every((word) => markedWords.includes(word));
     return isRedacted ? ERASED : CHANGED;
   });
 }

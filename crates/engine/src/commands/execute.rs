@@ -1,5 +1,6 @@
 //! The write path that all commands share.
 
+use super::replacements::check_redactions;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::{forbid, refuse};
@@ -191,6 +192,7 @@ impl Engine {
             let Decision { mut events, hint } =
                 self.decide_write(ledger, Draft::new(&folded.state, at), write).await?;
             if let Some(base) = write.base.filter(|base| *base < folded.state.seq) {
+                check_redactions(&folded.state, base)?;
                 self.check_replacements(ledger, base, commands, &events).boxed().await?;
             }
             if attempt == 0 {

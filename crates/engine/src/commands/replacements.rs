@@ -13,6 +13,7 @@ use ledger::model::actor::Names;
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Event};
 use ledger::model::record::decode;
+use ledger::model::state::State;
 use ledger::post_mortem::heading;
 use ledger::replay::apply::Content;
 use std::collections::BTreeMap;
@@ -125,6 +126,14 @@ impl Engine {
             }
         }
     }
+}
+
+/// A redaction changes earlier events, so any text that a form showed before it may be outdated.
+pub(super) fn check_redactions(state: &State, base: u64) -> Result<(), ApiError> {
+    if state.redactions.last().is_some_and(|redaction| redaction.stamp.seq > base) {
+        return Err(ApiError::outdated_save("text was redacted while this form was open"));
+    }
+    Ok(())
 }
 
 /// Adding or removing one step stores the whole list, but builds it from the current one.

@@ -8,6 +8,7 @@ use crate::api::report_editor::{
 use crate::features::note::composer::Composer;
 use crate::glue::storage;
 use crate::markup::report_screen::{FormStart, SheetForm};
+use crate::ui::dom::{closest, discard_typed};
 use crate::ui::field::{SelectField, TextAreaField, TextField, hidden, offer_rename};
 use crate::ui::form::{CommandForm, name_form};
 use crate::ui::form_base::FormBase;
@@ -18,6 +19,7 @@ use crate::ui::submission::Submission;
 use ledger::id::AnyId;
 use ledger::model::authoring::{SectionKey, Suggestion};
 use ledger::model::command::CommandResult;
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 /// Returns `None` if the form's question does not exist.
@@ -38,7 +40,7 @@ pub(super) fn render_form(editor: Editor, form: SheetForm) -> Option<AnyView> {
     let id = format!("edit-{place}");
     let is_saved = close_when_shown(editor, form.clone(), action);
     let (draft_key, has_draft) = (find_key(editor.context, &name), RwSignal::new(false));
-    let buttons = render_buttons(editor, &form, draft_key.clone(), has_draft);
+    let buttons = render_buttons(editor, &form, has_draft);
     let content = create_base(editor, &name).provide(move || {
         let fields = render_fields(editor, &form, start, action, buttons);
         view! { <CommandForm action name answers_here=true>{fields}</CommandForm> }.into_any()
@@ -246,16 +248,13 @@ fn offer_figure(item: &str) -> Option<AnyView> {
     })
 }
 
-fn render_buttons(
-    editor: Editor,
-    form: &SheetForm,
-    draft_key: String,
-    has_draft: RwSignal<bool>,
-) -> AnyView {
+fn render_buttons(editor: Editor, form: &SheetForm, has_draft: RwSignal<bool>) -> AnyView {
     let submit = if matches!(form, SheetForm::Suggest(_)) { "Suggest" } else { "Done" };
     let form = form.clone();
-    let discard = move |_| {
-        storage::remove(&draft_key);
+    let discard = move |event: MouseEvent| {
+        if let Some(element) = closest(&event, "form") {
+            discard_typed(&element);
+        }
         editor.close(&form);
     };
     view! {
