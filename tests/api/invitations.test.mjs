@@ -196,3 +196,35 @@ test("ending solo mode or removing a member proposes only an owner who asked for
   assert.deepEqual(await listOwners(slug), [null, "Jo"]);
   await assert.rejects(ivy.get("/rpc/incidents"), /401/);
 });
+
+const join = (cookie, secret) => post(server.address, cookie, "join", { secret, name: `Guest ${++serial}` });
+const readRemovalDialog = async (slug, member) => (await server.ada.get(`/i/${slug}/people?dialog=remove-member&member=${member}`)).text();
+
+for (const visibility of ["open", "private"]) {
+  for (const name of ["Ben", "Gus"]) {
+    test(`the link by which ${name} joined an incident that is ${visibility} admits no new guest after his removal`, async () => {
+      const fields = { title: `Team ${++serial}`, severity: "2", onset: "", description: "", labels: "", private: String(visibility === "private") };
+      const slug = await server.ada.send("start-incident", fields);
+      const [[used], [other]] = [await invite(slug, []), await invite(slug, [])];
+      const colleague = await joinAsGuest(used, "Ida");
+      await (name === "Ben" ? join(server.ben.cookie, used) : joinAsGuest(used, name));
+      const member = await findId(slug, name);
+      const dialog = await readRemovalDialog(slug, member);
+      await server.ada.send("remove-member", { slug, member });
+
+      assert.match(await (await join(undefined, used)).text(), /admits no new guests/);
+      assert.match(await (await fetch(`${server.address}/join/${used}`)).text(), /admits no new guests/);
+      assert.match(dialog, /link by which they joined will admit no new guests/);
+      assert.ok((await join(colleague.cookie, used)).status < 400);
+      assert.ok((await join(undefined, other)).status < 400);
+    });
+  }
+}
+
+test("a second link that a removed guest has followed admits no new guest either", async () => {
+  const slug = await openWithStreams();
+  const [first, second] = await invite(slug, ["prometheus", "second"]);
+  await join((await joinAsGuest(first, "Gus")).cookie, second);
+  await server.ada.send("remove-member", { slug, member: await findId(slug, "Gus") });
+  assert.match(await (await join(undefined, second)).text(), /admits no new guests/);
+});

@@ -15,6 +15,7 @@ use crate::ui::owner_form::render_owner_form;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use ledger::access::agents::find_stream_to_give_up;
+use ledger::access::invitations::list_followed_links;
 use ledger::id::ActorId;
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
@@ -143,7 +144,14 @@ fn describe_loss(request: &DialogRequest<'_>, member: &ActorId) -> Option<String
 
 fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id = ActorId::from(request.param("member")?);
-    let effect = if request.state.members.get(&id)?.by_link {
+    let by_link = request.state.members.get(&id)?.by_link;
+    let is_guest = request.names.0.get(&id).is_some_and(|name| name.by_link && !name.agent);
+    let links = if is_guest || !list_followed_links(request.state, &id).is_empty() {
+        " The invite link by which they joined will admit no new guests."
+    } else {
+        ""
+    };
+    let effect = if by_link {
         "They lose access at once."
     } else if request.state.is_private() {
         "They lose access at once, along with the agents that they connected."
@@ -164,7 +172,7 @@ fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
         view! {
             <DialogForm action name="remove-member" submit="Remove" danger=true>
                 {field}
-                <p>{effect} " Everything they recorded stays."</p>
+                <p>{format!("{effect}{links} Everything they recorded stays.")}</p>
                 {owners}
             </DialogForm>
         }

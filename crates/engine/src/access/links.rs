@@ -89,6 +89,7 @@ impl JoinLinks for Engine {
     async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
+        self.check_no_member_removed(&link).await?;
         let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
             Err(error @ AuthError::BadName { .. }) => {
                 return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name."));
@@ -132,7 +133,7 @@ impl JoinLinks for Engine {
         }
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
-        self.assign_invited_streams(&link, &signed_in(session)?.actor.id).await?;
+        self.welcome_member(&link, &signed_in(session)?.actor.id).await?;
         Ok(link.slug)
     }
 
@@ -142,7 +143,7 @@ impl JoinLinks for Engine {
         let state = self.state(&link.ledger).await?;
         if !Audience::of(&state).includes(actor) {
             self.admit_outsider(actor, &link, &state).await?;
-            self.assign_invited_streams(&link, &actor.id).await?;
+            self.welcome_member(&link, &actor.id).await?;
             return Ok(link.slug);
         }
         let role = may(&state, actor, Act::ReadIncident)?.role();
@@ -158,7 +159,7 @@ impl JoinLinks for Engine {
             )
             .await?;
         }
-        self.assign_invited_streams(&link, &actor.id).await?;
+        self.welcome_member(&link, &actor.id).await?;
         Ok(link.slug)
     }
 }
@@ -211,6 +212,15 @@ impl Engine {
         self.record_events(&link.ledger, &link.made_by, record).await
     }
 
+    /// For an account or a returning guest who has followed `link`.
+    async fn welcome_member(&self, link: &LinkRow, person: &ActorId) -> Result<(), ApiError> {
+        let record = |state: &State| {
+            Vec::from_iter(invitations::record_joining(state, &link.link, &link.made_by, person))
+        };
+        self.record_events(&link.ledger, person, record).await?;
+        self.assign_invited_streams(link, person).await
+    }
+
     /// Gives someone who has joined by `link` the streams that it names.
     async fn assign_invited_streams(
         &self,
@@ -243,7 +253,12 @@ impl Engine {
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
         match session.account() {
-            None => self.check_admits_guests(&link).await?,
+            None => {
+                self.check_admits_guests(&link).await?;
+                if !self.is_returning_guest(session, secret).await? {
+                    self.check_no_member_removed(&link).await?;
+                }
+            }
             Some(me) if Audience::of(&state).includes(&me.actor) => {}
             Some(me) => check_admits_outsider(&link, &state, &me.actor)?,
         }
@@ -271,6 +286,22 @@ impl Engine {
         self.require_passwords(JOIN_FAILED)?;
         let state = self.state(&link.ledger).await?;
         check_not_suspended(link, &state)
+    }
+
+    /// A removed member still knows their link, and could return as a guest under another name.
+    async fn check_no_member_removed(&self, link: &LinkRow) -> Result<(), ApiError> {
+        let state = self.state(&link.ledger).await?;
+        for (removed, _) in state.assigned_roles.iter().filter(|(_, role)| role.is_none()) {
+            let guest = self.auth.people.find_guest(removed).await.map_err(failed)?;
+            if guest.is_some_and(|guest| guest.link == link.link)
+                || invitations::list_followed_links(&state, removed).contains(&link.link)
+            {
+                let hint =
+                    "Sign in and open the link again, or ask the coordinator for a new link.";
+                return Err(refuse(JOIN_FAILED, "the link admits no new guests", hint));
+            }
+        }
+        Ok(())
     }
 
     async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {

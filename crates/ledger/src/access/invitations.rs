@@ -1,4 +1,4 @@
-//! The streams that invite links name, and who gets them.
+//! The streams that invite links name, who gets them, and who has joined by each link.
 //!
 //! Whoever joins by a link gets each of its streams that has no owner, or that the coordinator holds
 //! in solo mode. For example, a link names Logs and Metrics, and Cleo already owns Metrics. Ben joins
@@ -9,7 +9,7 @@ use crate::model::event::{Attribute, Event, Role};
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The value of [`Attribute::Invitations`]. It is stored, so its JSON must stay readable.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -19,6 +19,16 @@ struct Invitations {
     links: BTreeMap<String, Vec<StreamKey>>,
     /// The streams that a person's latest link named, and that they did not get.
     missed: BTreeMap<ActorId, BTreeMap<StreamKey, Obstacle>>,
+    /// By the link's ID. The store knows the first link of each guest, so that is left out.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    joined: BTreeMap<String, Joined>,
+}
+
+/// The members who have followed one link.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct Joined {
+    inviter: ActorId,
+    members: BTreeSet<ActorId>,
 }
 
 /// Why a person did not get a stream of their link.
@@ -50,8 +60,36 @@ impl Invitations {
 pub fn record_link(state: &State, link: &str, streams: &[StreamKey], expired: &[String]) -> Event {
     let mut invitations = Invitations::of(state);
     invitations.links.retain(|id, _| !expired.contains(id));
+    invitations.joined.retain(|id, _| !expired.contains(id));
     invitations.links.insert(link.to_owned(), streams.to_vec());
     invitations.to_event()
+}
+
+/// Records that a member has followed a link, unless they created it or that is known.
+pub fn record_joining(
+    state: &State,
+    link: &str,
+    inviter: &ActorId,
+    person: &ActorId,
+) -> Option<Event> {
+    if person == inviter || !state.members.contains_key(person) {
+        return None;
+    }
+    let mut invitations = Invitations::of(state);
+    let nobody = Joined { inviter: inviter.clone(), members: BTreeSet::new() };
+    let joined = invitations.joined.entry(link.to_owned()).or_insert(nobody);
+    joined.members.insert(person.clone()).then(|| invitations.to_event())
+}
+
+/// The IDs of the links that [`record_joining`] has recorded for `person`.
+pub fn list_followed_links(state: &State, person: &ActorId) -> Vec<String> {
+    let links = Invitations::of(state).joined.into_iter();
+    links.filter(|(_, joined)| joined.members.contains(person)).map(|(link, _)| link).collect()
+}
+
+/// Whether somebody has joined by a link of `account`.
+pub(super) fn has_invited(state: &State, account: &ActorId) -> bool {
+    Invitations::of(state).joined.values().any(|joined| joined.inviter == *account)
 }
 
 /// The streams that a link names.

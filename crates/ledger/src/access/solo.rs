@@ -16,6 +16,7 @@
 
 use crate::access::agents::{SeatRole, find_agent_role, find_seat, is_open_to_solo_agent};
 use crate::access::authorization::{Act, may};
+use crate::access::invitations::has_invited;
 use crate::access::team::can_start_solo;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
@@ -190,6 +191,7 @@ pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
         && state.streams.iter().all(|stream| stream.owner.as_ref() != Some(account))
         && !state.list_own_agents().any(|joined| joined.belongs_to(account))
         && !has_contributed(state, account)
+        && !has_invited(state, account)
 }
 
 /// Whether `actor` has written anything that a webhook does not.
