@@ -33,5 +33,5 @@ pub async fn create_alert_token(
 pub async fn list_alert_tokens() -> Result<Vec<ListedAlertToken>, ApiError> {
     let (backend, session) = request_context().await?;
     let tokens = backend.administration()?.list_alert_tokens(&session).await?;
-    Ok(tokens.into_iter().map(|token| describe_token(token, backend.now())).collect())
+    Ok(tokens.into_iter().map(describe_token).collect())
 }

@@ -22,15 +22,6 @@ pub(crate) fn draw_steps(token: &IssuedAlertToken) -> Html {
                 "reach, and let Inquest listen there with " code { "--listen" } "."
             }
         }
-        @if let Some(pauses) = token.info.pauses {
-            p {
-                b {
-                    "Because your account uses single sign-on, this token pauses on " (pauses.day())
-                    " unless you sign in again."
-                }
-                " The token of an account with a password never pauses."
-            }
-        }
         h2 { "2. Check " code { "group_by" } }
         p {
             "Each group of alerts becomes one incident. List the labels that name an environment "
@@ -93,11 +84,10 @@ fn is_local(server_url: &str) -> bool {
     LOCAL_HOSTS.iter().any(|local| format!("{host}/").starts_with(local))
 }
 
-pub(crate) fn describe_token(token: AlertTokenInfo, now: Micros) -> ListedAlertToken {
+pub(crate) fn describe_token(token: AlertTokenInfo) -> ListedAlertToken {
     let lifetime = match token.pauses {
-        None => "Never expires".to_owned(),
-        Some(pauses) if pauses <= now => "Paused until you sign in again".to_owned(),
-        Some(pauses) => format!("Pauses on {} unless you sign in again", pauses.day()),
+        None => "Never expires",
+        Some(_) => "Paused until you sign in again",
     };
     let first_look = if token.runs_first_pass { " · Starts a first look" } else { "" };
     let last_use = match (token.last_used.map(Micros::day_time), token.failed_with) {
@@ -129,16 +119,5 @@ mod tests {
         for url in ["https://inquest.example", "http://10.0.0.7:3000", "http://localhost.example"] {
             assert!(!is_local(url), "{url}");
         }
-    }
-
-    #[test]
-    fn a_token_under_single_sign_on_says_when_it_pauses() {
-        let describe = |now_secs| {
-            let mut token = AlertTokenInfo::new(String::new(), String::new(), "ada".into(), false);
-            token.pauses = Some(Micros::from_secs(86_400));
-            describe_token(token, Micros::from_secs(now_secs)).terms
-        };
-        assert_eq!(describe(0), "Pauses on 2 Jan 1970 unless you sign in again");
-        assert_eq!(describe(86_400), "Paused until you sign in again");
     }
 }

@@ -16,7 +16,7 @@ pub struct AlertTokenInfo {
     pub last_used: Option<Micros>,
     /// The HTTP status of the last notification, if that was not accepted.
     pub failed_with: Option<u16>,
-    /// With single sign-on, when it stops working unless its owner signs in again.
+    /// Set while single sign-on does not admit its owner, to the time of their last sign-in.
     pub pauses: Option<Micros>,
 }
 

@@ -51,7 +51,7 @@ impl Engine {
 
     /// Resolves an alert token; `SignIn` if it is unknown or revoked, or its owner has no access.
     pub async fn authenticate_alert_token(&self, secret: &str) -> Result<AlertSender, ApiError> {
-        let found = self.auth.find_alert_token(secret, self.clock.now()).await.map_err(failed)?;
+        let found = self.auth.find_alert_token(secret).await.map_err(failed)?;
         let AlertTokenInfo { id, name, owner, runs_first_pass, .. } =
             found.ok_or(ApiError::SignIn)?;
         let me = self.identify_account(&owner).await?;

@@ -517,7 +517,7 @@ async fn a_sweep_keeps_the_content_of_a_published_version() {
 #[tokio::test]
 async fn a_watch_that_may_no_longer_run_records_a_failure() {
     let restricted = "[sign_in.oidc]\nissuer = 'https://id.example'\nclient_id = 'inquest'\n\
-                      source_groups.metrics = ['sre']";
+                      allowed_groups = ['*']\nsource_groups.metrics = ['sre']";
     for (settings, cause) in [(restricted, "groups: sre"), ("policy.max_points = 2", "points")] {
         let fixture = Fixture::new().await;
         let evidence = fixture.run_query().await;

@@ -103,7 +103,7 @@ impl Fixture {
         };
         let text = format!(
             "{}[sign_in]\npasswords = true\n[sign_in.oidc]\nissuer = '{ISSUER}'\nclient_id = 'inquest'\n\
-             token_days = 3\nsource_groups.payments = ['sre']",
+             allowed_groups = ['*']\ntoken_days = 3\nsource_groups.payments = ['sre']",
             ["metrics", "payments", "edge"].map(describe).concat()
         );
         let config = Config::parse(&text, "inquest.toml".as_ref(), &|_| None).unwrap();

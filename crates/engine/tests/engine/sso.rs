@@ -32,7 +32,8 @@ const DAY: i64 = 24 * HOUR;
 async fn start_engine(folder: &TempDir, passwords: bool) -> Engine {
     let config = format!(
         "[sign_in]\npasswords = {passwords}\n[sign_in.oidc]\nissuer = '{ISSUER}'\n\
-         client_id = 'inquest'\nadmin_groups = ['admins']\nsession_hours = 2\ntoken_days = 3"
+         client_id = 'inquest'\nallowed_groups = ['staff']\nadmin_groups = ['admins']\n\
+         session_hours = 2\ntoken_days = 3"
     );
     let config = SignInConfig::parse(&config, "inquest.toml".as_ref()).unwrap();
     let data = DataFolder::create(folder.path()).unwrap();
@@ -116,16 +117,15 @@ async fn sessions_and_tokens_outlive_the_last_sign_in_by_a_limited_time() {
 }
 
 #[tokio::test]
-async fn an_alert_token_pauses_at_the_time_that_it_shows() {
+async fn an_alert_token_pauses_only_while_its_owner_is_not_admitted() {
     let folder = tempdir().unwrap();
     let engine = start_engine(&folder, true).await;
     let (_, session) = sign_in(&engine, "1", "staff").await;
     let token = engine.create_alert_token(&session, "production", true).await.unwrap();
-    assert_eq!(token.info.pauses, Some(START.plus_secs(3 * DAY)));
-    for (secs, is_accepted) in [(3 * DAY - 1, true), (3 * DAY, false)] {
-        engine.clock.set(START.plus_secs(secs));
-        assert_eq!(engine.authenticate_alert_token(&token.secret).await.is_ok(), is_accepted);
-    }
+    engine.clock.set(START.plus_secs(4 * DAY));
+    assert!(engine.authenticate_alert_token(&token.secret).await.is_ok());
+    assert!(engine.sign_in_with_provider(&user("1", "alumni"), None).await.is_err());
+    assert!(engine.authenticate_alert_token(&token.secret).await.is_err());
     sign_in(&engine, "1", "staff").await;
     assert!(engine.authenticate_alert_token(&token.secret).await.is_ok());
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use url::{Host, Url};
 
-/// Authenticates anybody with a Google account.
-const GOOGLE: &str = "https://accounts.google.com";
+/// In `allowed_groups`, it stands for all of the provider's users.
+const EVERYBODY: &str = "*";
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -35,7 +35,7 @@ pub struct OidcConfig {
     pub scopes: Vec<String>,
     /// A claim's name, or a dotted path into nested claims.
     pub groups_claim: String,
-    /// `None` admits all of the provider's users.
+    /// Required, because anybody can have an account at a public provider.
     pub allowed_groups: Option<Vec<String>>,
     /// `None` leaves administrator rights to Inquest.
     pub admin_groups: Option<Vec<String>>,
@@ -115,10 +115,12 @@ impl SignInConfig {
 }
 
 impl OidcConfig {
+    pub fn admits_everybody(&self) -> bool {
+        self.allowed_groups.iter().flatten().any(|group| group == EVERYBODY)
+    }
+
     pub fn uses_groups(&self) -> bool {
-        self.allowed_groups.is_some()
-            || self.admin_groups.is_some()
-            || !self.source_groups.is_empty()
+        !self.admits_everybody() || self.admin_groups.is_some() || !self.source_groups.is_empty()
     }
 
     fn validate(&self, sources: &[SourceTable]) -> Result<(), String> {
@@ -135,9 +137,9 @@ impl OidcConfig {
             "client_id is required"
         } else if self.session_hours == 0 || self.token_days == 0 {
             "session_hours and token_days must be at least 1"
-        } else if self.issuer == GOOGLE && self.allowed_groups.is_none() {
-            "would admit any Google account; set groups_claim = \"hd\" and list your domain in \
-             allowed_groups"
+        } else if self.allowed_groups.is_none() {
+            "allowed_groups is required; list the groups that may sign in, or use [\"*\"] to admit \
+             everybody who has an account at the provider"
         } else {
             return Ok(());
         };
@@ -175,7 +177,7 @@ mod tests {
         for (text, cause) in [
             ("[sign_in]\npasswords = false".to_owned(), "needs [sign_in.oidc]"),
             (oidc("http://id.example", ""), "must be an https URL"),
-            (oidc(GOOGLE, ""), "any Google account"),
+            (oidc(valid, ""), "allowed_groups is required"),
             (oidc(valid, "client_secret_env = 'INQUEST_UNSET'"), "$INQUEST_UNSET is not set"),
             (oidc(valid, "source_groups.log = ['sre']"), "\"log\", which is not a source"),
             (oidc(valid, "allowed_group = ['sre']"), "unknown field `allowed_group`"),

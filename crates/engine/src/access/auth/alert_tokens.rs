@@ -1,6 +1,5 @@
 //! Issues and looks up alert tokens.
 
-use super::policy::UNLIMITED;
 use super::{Auth, AuthError, name, token};
 use api::records::AlertTokenInfo;
 use evidence::time::Micros;
@@ -29,11 +28,11 @@ impl Auth {
         Ok((format!("{ALERT_TOKEN_PREFIX}{secret}"), self.describe_alert_token(row).await?))
     }
 
-    /// Returns `None` if the token is unknown or revoked, or waits for its owner to sign in.
+    /// Returns `None` if the token is unknown or revoked, or single sign-on refuses its owner. It
+    /// outlasts `token_days`, because people may sign in only during incidents, and it cannot read.
     pub(crate) async fn find_alert_token(
         &self,
         secret: &str,
-        now: Micros,
     ) -> Result<Option<AlertTokenInfo>, AuthError> {
         let Some(sha256) = secret.strip_prefix(ALERT_TOKEN_PREFIX).and_then(token::sha256_of)
         else {
@@ -41,7 +40,7 @@ impl Auth {
         };
         let Some(row) = self.people.find_alert_token(&sha256).await? else { return Ok(None) };
         let info = self.describe_alert_token(row).await?;
-        Ok(info.pauses.is_none_or(|pauses| pauses > now).then_some(info))
+        Ok(info.pauses.is_none().then_some(info))
     }
 
     /// Lists the tokens of all accounts, oldest first.
@@ -54,11 +53,11 @@ impl Auth {
     }
 
     async fn describe_alert_token(&self, row: AlertTokenRow) -> Result<AlertTokenInfo, AuthError> {
-        let deadline = self.find_token_deadline(&row.owner).await?;
+        let refused = self.find_refused_sign_in(&row.owner).await?;
         let mut info = AlertTokenInfo::new(row.id, row.name, row.owner, row.runs_first_pass);
         info.last_used = row.last_used_at;
         info.failed_with = row.last_status.filter(|status| !(200..300).contains(status));
-        info.pauses = (deadline != UNLIMITED).then_some(deadline);
+        info.pauses = refused;
         Ok(info)
     }
 }

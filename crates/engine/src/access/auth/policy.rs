@@ -8,7 +8,7 @@ use std::sync::Arc;
 use store::identities::Identity;
 use store::people::SessionRow;
 
-pub(super) const UNLIMITED: Micros = Micros(i64::MAX);
+const UNLIMITED: Micros = Micros(i64::MAX);
 
 impl Auth {
     #[must_use]
@@ -71,9 +71,19 @@ impl Auth {
         Ok(identity.map_or(UNLIMITED, |identity| self.valid_until(&identity)))
     }
 
+    /// The account's last sign-in, if the provider's answer at that time does not admit it.
+    pub(super) async fn find_refused_sign_in(
+        &self,
+        account: &ActorId,
+    ) -> Result<Option<Micros>, AuthError> {
+        let identity = self.oidc().zip(self.find_identity(account).await?);
+        let refused = identity.filter(|(oidc, identity)| !admits_identity(oidc, identity));
+        Ok(refused.map(|(_, identity)| identity.verified_at))
+    }
+
     fn valid_until(&self, identity: &Identity) -> Micros {
         match self.oidc() {
-            Some(oidc) if oidc.issuer == identity.issuer && admits(oidc, &identity.groups) => {
+            Some(oidc) if admits_identity(oidc, identity) => {
                 identity.verified_at.plus_secs(i64::from(oidc.token_days) * 86_400)
             }
             _ => Micros(0),
@@ -81,12 +91,17 @@ impl Auth {
     }
 }
 
+fn admits_identity(oidc: &OidcConfig, identity: &Identity) -> bool {
+    oidc.issuer == identity.issuer && admits(oidc, &identity.groups)
+}
+
 pub(super) fn session_deadline(oidc: &OidcConfig, started: Micros) -> Micros {
     started.plus_secs(i64::from(oidc.session_hours) * 3600)
 }
 
 pub(super) fn admits(oidc: &OidcConfig, groups: &[String]) -> bool {
-    oidc.allowed_groups.as_ref().is_none_or(|allowed| shares_group(allowed, groups))
+    oidc.admits_everybody()
+        || oidc.allowed_groups.as_ref().is_some_and(|allowed| shares_group(allowed, groups))
         || grants_admin(oidc, groups) == Some(true)
 }
 
