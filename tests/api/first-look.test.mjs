@@ -163,17 +163,32 @@ test("a source that hangs costs no alert its chart or its other scans", async (c
 });
 
 for (const signal of ["SIGKILL", "SIGTERM"]) {
-  test(`after ${signal}, the next start ends the passes and tells the chat`, async (context) => {
+  test(`after ${signal}, the next start runs the passes again and tells the chat`, async (context) => {
     const { metrics, server } = await start(context, holding(isOfAlert), "timeout_secs = 3");
     const slugs = [];
-    for (const name of ["One", "Two", "Three", "Four"]) slugs.push(await server.notify(buildGroup(name)));
+    for (const name of ["One", "Two", "Three"]) slugs.push(await server.notify(buildGroup(name)));
+    const fields = { title: "Pasted", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics" };
+    slugs.push(await server.ada.send("start-incident", { ...fields, alert: JSON.stringify(buildGroup("Pasted")) }));
     await until("the first query", () => metrics.requests.some(isOfAlert));
-    await server.restart(signal);
+    await server.restart(signal, () => (metrics.answer = answerAsQueue));
     // Nobody opens the incidents first.
-    for (const slug of slugs) assert.match(await server.chat.waitForReport(slug), /first look ended\n.*ended early: its server stopped\.\nThe alert was not charted\.\nmetrics was not scanned\.$/s);
-    for (const slug of slugs) assert.equal((await server.loadAlert(slug)).is_running, false);
+    for (const slug of slugs) assert.match(await server.chat.waitForReport(slug), /Impact began 09:55:00 UTC \(estimated from the chart\)/);
+    for (const slug of slugs) assert.ok((await server.listRuns(slug)).some((run) => isScan(run) && run.progress.answered));
   });
 }
+
+test("a pass runs again only once, and replaces its chart", async (context) => {
+  const { metrics, server } = await start(context, holding(isOfScan), "timeout_secs = 3");
+  const slug = await server.notify(buildGroup("Backlog"));
+  const countScans = async () => (await server.listRuns(slug)).filter(isScan).length;
+  for (const count of [1, 2]) {
+    await until(`scan ${count}`, async () => (await countScans()) === count && metrics.requests.some(isOfScan));
+    await server.restart("SIGKILL");
+  }
+  assert.match(await server.chat.waitForReport(slug), /ended early: its server stopped/);
+  assert.equal(await countScans(), 2);
+  assert.equal((await server.loadState(slug)).overview_pins.length, 1);
+});
 
 test("a retried notification records the alert that a crash has lost", async (context) => {
   const { server } = await start(context);

@@ -63,9 +63,9 @@ export async function startRoom(sources, source, env) {
   }
   return {
     address: server.address, pid: server.pid, password, data, slug, ada, ben, enter, open,
-    /** Sends SIGTERM; answers a promise of how the server ends. */
-    terminate() {
-      process.kill(server.pid, "SIGTERM");
+    /** Sends the signal; answers a promise of how the server ends. */
+    terminate(signal = "SIGTERM") {
+      process.kill(server.pid, signal);
       return server.ended;
     },
     /** Starts it again on the same folder; answers Ada, signed in there. */

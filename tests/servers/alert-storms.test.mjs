@@ -63,7 +63,7 @@ test("other sources are scanned while the chart's source hangs, and again for th
   assert.deepEqual((await listScans()).map(({ query }) => query.window.start / 1e6), [FAULT + 300, FAULT]);
 });
 
-test("the survivor of two servers ends the other's pass, but not while that one lives", async (context) => {
+test("the survivor of two servers repeats the other's pass, but not while that one lives", async (context) => {
   const metrics = await startWatchedSource(context, (request) => (request.query.includes("depth") ? hang() : answerAsQueue(request)));
   const chat = await startChat(context);
   const cluster = await startCluster(chat.config + describeSource("metrics", "prometheus", metrics, "timeout_secs = 300"));
@@ -74,7 +74,8 @@ test("the survivor of two servers ends the other's pass, but not while that one 
   const [lost, alive] = [await startPass(victim, "Lost"), await startPass(survivor, "Alive")];
   await until("both queries", () => metrics.requests.filter(({ query }) => query.includes("depth")).length === 2);
   await victim.kill();
-  assert.match(await chat.waitForReport(lost), /The first look ended early: its server stopped/);
+  metrics.answer = answerAsQueue;
+  assert.match(await chat.waitForReport(lost), /Impact began 09:55:00 UTC \(estimated from the chart\)/);
   const isRunning = async (slug) => (await (await survivor.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running;
   assert.deepEqual([await isRunning(lost), await isRunning(alive)], [false, true]);
 });

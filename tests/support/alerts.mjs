@@ -108,11 +108,10 @@ export async function startAlertServer(context, sources, env) {
       const records = Object.values((await site.loadState(slug)).evidence).filter(({ what }) => what.run);
       return records.map(({ id, what }) => ({ id, ...what.run }));
     },
-    async restart(signal) {
+    async restart(signal, whileStopped = () => {}) {
       isRestarted = true;
-      const ended = server.terminate();
-      if (signal === "SIGKILL") process.kill(server.pid, signal);
-      await ended;
+      await server.terminate(signal);
+      whileStopped();
       site.ada = await server.startAgain();
     },
     signInAsAdministrator() {

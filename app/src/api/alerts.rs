@@ -218,7 +218,7 @@ pub async fn load_alert_screen(
         && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
     {
         let Some(screen) = drawing.downcast_ref::<AlertScreen>().cloned() else { return Ok(None) };
-        return Ok(Some(add_scope_lines(backend.as_ref(), &session, &slug, None, screen).await));
+        return Ok(Some(adapt_to_viewer(backend.as_ref(), &session, &slug, None, screen).await));
     }
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
@@ -226,7 +226,29 @@ pub async fn load_alert_screen(
     };
     let screen = draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await;
     let earlier = at.map(|_| &*snapshot.state);
-    Ok(Some(add_scope_lines(backend.as_ref(), &session, &slug, earlier, screen).await))
+    Ok(Some(adapt_to_viewer(backend.as_ref(), &session, &slug, earlier, screen).await))
+}
+
+/// Adds what depends on the viewer's access, and so cannot be part of a shared drawing.
+#[cfg(feature = "ssr")]
+pub(super) async fn adapt_to_viewer(
+    backend: &dyn api::services::Services,
+    session: &api::backend::Session,
+    slug: &Slug,
+    earlier: Option<&ledger::model::state::State>,
+    mut screen: AlertScreen,
+) -> AlertScreen {
+    if earlier.is_none()
+        && let Ok(alerts) = backend.alerts()
+    {
+        match alerts.list_shareable_sources(session, slug).await {
+            Ok(sources) if sources.is_empty() => {}
+            Ok(sources) => screen.scan = format!("Scan {} for all readers", sources.join(", ")),
+            // The usual label would not say what the button shares.
+            Err(_) => screen.scan.clear(),
+        }
+    }
+    add_scope_lines(backend, session, slug, earlier, screen).await
 }
 
 #[cfg(feature = "ssr")]

@@ -172,7 +172,7 @@ async fn load_alert(
         let screen =
             super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;
         let earlier = at.map(|_| state);
-        let screen = super::scope::add_scope_lines(backend, session, slug, earlier, screen).await;
+        let screen = super::alerts::adapt_to_viewer(backend, session, slug, earlier, screen).await;
         return LoadedAlert { view, screen: Some(screen) };
     }
     let screen = crate::markup::overview::history::draw_without_alert(slug, state);

@@ -118,9 +118,19 @@ pub trait Alerts: Send + Sync {
     ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
-    /// Starts the first look of an alert that had none, or repeats its scans up to now.
+    /// Starts the first look of an alert that had none, or repeats its scans up to now. This
+    /// includes the sources of [`Self::list_shareable_sources`].
     async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
         Err(ApiError::Missing)
+    }
+    /// The restricted sources that a first look leaves out until the caller asks for their scan. Empty
+    /// while no first look can start.
+    async fn list_shareable_sources(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Vec<String>, ApiError> {
+        Ok(Vec::new())
     }
     /// Repeats the scans of a first look at the first episode or the start of a climb.
     async fn scan_origin(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {

@@ -46,7 +46,8 @@ use first_look::FirstLook;
 use ledger::id::Slug;
 use ledger::model::command::{CommandResult, NewStream};
 use ledger::model::state::State;
-use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use ledger::model::webhook::is_notification;
+use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS, ScanPeriod};
 use ledger::rules::episodes::LevelChoice;
 use ledger::rules::{leading_hypothesis, passed_tests, root_cause};
 use ledger::view::timeline;
@@ -120,6 +121,9 @@ impl Alerts for Engine {
         })?;
         let mut alert = Alert::new(&firing.name, firing.started, &firing.runbook);
         alert.set_further_labels(&state, &firing.labels);
+        if !state.evidence.keys().any(|id| is_notification(&state, *id)) {
+            alert.set_pasted_rule(firing.expression.clone(), firing.source.clone());
+        }
         if !runs_first_pass {
             return self.record_alert(&ledger, &alert).await.map(drop);
         }
@@ -224,11 +228,23 @@ impl Alerts for Engine {
     }
 
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
-        self.rescan(session, slug, rescan::Period::Latest).await
+        self.rescan(session, slug, ScanPeriod::Latest).await
+    }
+
+    async fn list_shareable_sources(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<String>, ApiError> {
+        let (_, state) = self.authorize_incident(session, slug).await?;
+        if state.is_first_look_running() || state.find_first_look_interruption().is_some() {
+            return Ok(Vec::new());
+        }
+        self.list_withheld_sources(&state, &signed_in(session)?.actor.id).await
     }
 
     async fn scan_origin(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
-        self.rescan(session, slug, rescan::Period::Origin).await
+        self.rescan(session, slug, ScanPeriod::Origin).await
     }
 
     async fn load_alert_chart(

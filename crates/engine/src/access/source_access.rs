@@ -45,6 +45,11 @@ impl Engine {
         self.auth.oidc()?.source_groups.get(source).map(Vec::as_slice)
     }
 
+    /// Whether Inquest may store results of the source in this incident without being asked.
+    pub(crate) fn may_store_unasked(&self, state: &State, source: &str) -> bool {
+        self.find_source_groups(source).is_none() || state.takes_restricted_results(source)
+    }
+
     /// Whether a stream's source is restricted to groups that the actor is not in.
     pub(crate) async fn is_restricted(
         &self,
@@ -100,10 +105,16 @@ impl Engine {
         }
     }
 
-    /// Empty for a token, which must claim its stream explicitly, so that a script's query never
-    /// changes who coordinates.
+    /// A script's query never changes who coordinates, or takes a stream from a team. So with a token,
+    /// only a coordinator in solo mode needs no claim.
     fn plan_taking(&self, state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Event> {
-        if self.token().is_some() { Vec::new() } else { plan_taking(state, actor, stream) }
+        let is_solo_coordinator =
+            state.incident.iter().any(|incident| incident.solo && incident.coordinator == actor.id);
+        if self.token().is_none() || is_solo_coordinator {
+            plan_taking(state, actor, stream)
+        } else {
+            Vec::new()
+        }
     }
 
     /// Fails unless the actor owns the stream, or would take it with a query.

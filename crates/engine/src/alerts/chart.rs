@@ -399,6 +399,11 @@ fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) ->
         Event::AttributeSet { item, attribute: Attribute::Title, value: name, cites: Vec::new() },
         Event::ChartPinned { pin: Pin { evidence: chart.id, view: String::new() }, pinned: true },
     ];
+    // A first look that its server's stop ended may have drawn the same chart.
+    events.extend(state.find_alert_chart().map(|evidence| Event::ChartPinned {
+        pin: Pin { evidence, view: String::new() },
+        pinned: false,
+    }));
     let threshold = measurement.threshold;
     let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
     let fires_above = threshold.map(|threshold| !threshold.fires_below).or(has_risen);

@@ -55,13 +55,13 @@ pub(super) fn explain_stop(status: FirstLookStatus) -> Option<String> {
 }
 
 impl Engine {
-    /// Ends the first looks that no live server is running, until this server begins to stop.
+    /// Takes over the first looks that no live server is running, until this server begins to stop.
     pub(crate) async fn end_lost_first_looks(self, rounds: Rounds) {
         let search = async {
             loop {
                 for ledger in self.0.summaries.list_running_first_looks() {
                     // A failure is logged, and the next round tries again.
-                    let _ = self.end_if_lost(ledger).await;
+                    let _ = self.take_over_if_lost(ledger).await;
                 }
                 rounds.wait().await;
             }
@@ -69,18 +69,33 @@ impl Engine {
         self.tasks().stopping().run_until_cancelled(search).await;
     }
 
-    /// A running first look whose lease nobody holds has lost its server.
-    async fn end_if_lost(&self, ledger: LedgerId) -> Result<(), ApiError> {
+    /// A running first look whose lease nobody holds has lost its server. It runs again or ends.
+    async fn take_over_if_lost(&self, ledger: LedgerId) -> Result<(), ApiError> {
         let name = name_lease(&ledger);
         if self.coordination().is_held(&name).await.map_err(failed)? {
             return Ok(());
         }
+        // Without this lock, one server could end the first look that another has just started again.
+        let turn =
+            self.coordination().try_lock(&format!("{name}/takeover")).await.map_err(failed)?;
+        if turn.is_none() || self.coordination().is_held(&name).await.map_err(failed)? {
+            return Ok(());
+        }
         // A lease is released after the end is recorded, so the state must be read second.
-        if !self.state(&ledger).await?.is_first_look_running() {
+        let state = self.state(&ledger).await?;
+        if !state.is_first_look_running() {
             self.0.summaries.invalidate(&ledger);
             return Ok(());
         }
         let lease = self.coordination().hold(&name).await.map_err(failed)?;
+        match Box::pin(self.resume_first_look(&ledger, &state)).await {
+            Ok(Some(first_look)) => {
+                self.tasks().spawn("first_look", first_look.run(lease));
+                return Ok(());
+            }
+            Ok(None) => {}
+            Err(error) => tracing::warn!(%ledger, %error, "could not run a first look again"),
+        }
         let engine = self.clone();
         self.tasks().spawn("first_look", async move {
             engine
@@ -238,7 +253,7 @@ fn settle_status(state: &State, status: FirstLookStatus, omissions: &Omissions) 
 }
 
 /// Ends the first look's open queries, which makes the servers that run them abort them.
-fn list_cancellations(state: &State) -> Vec<Event> {
+pub(super) fn list_cancellations(state: &State) -> Vec<Event> {
     let open = state.evidence.keys().filter(|id| state.is_pending(**id));
     let cancel = |evidence| Event::QueryEnded {
         evidence,

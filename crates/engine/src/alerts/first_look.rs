@@ -11,6 +11,9 @@
 //! After the scan of the rule's source, `lookback` reads the two weeks before the alert. For an
 //! alert about Kafka, `kafka` and `playbooks` do not wait for any scan, and nor do `commits`.
 //!
+//! A source that is restricted to groups is left out unless the incident is private, or somebody with
+//! access has asked for its scan.
+//!
 //! The ledger says whether a first look is running, and `may` limits how long it can query. Its
 //! server holds a lease from before it records the start until it has recorded the end.
 
@@ -171,8 +174,8 @@ impl FirstLook {
     }
 
     pub async fn run(self, _lease: Lease) {
-        // A stopping server does not record the end. The server that takes over does, and can still
-        // post to the chat.
+        // A stopping server does not record the end. The server that takes over runs the first look
+        // again or ends it, and can still post to the chat.
         let status = tokio::select! {
             biased;
             () = self.engine.tasks().stopping().cancelled() => return,

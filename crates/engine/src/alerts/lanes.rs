@@ -108,6 +108,13 @@ pub(super) struct LanePermit {
 
 impl FirstLook {
     pub(super) async fn acquire_lane(&self, source: &str, lane: Lane) -> Result<LanePermit, Skip> {
+        // The list of rules only identifies the alert's own, without which it cannot be followed.
+        if lane != Lane::Rules
+            && !self.engine.may_store_unasked(&*self.engine.state(&self.ledger).await?, source)
+        {
+            let why = format!("only somebody with access to {source} can share its results");
+            return Err(Skip::Because(why));
+        }
         self.engine.authorize_source(&self.opener, source).await?;
         let queue = self.engine.0.first_looks.lanes.find(source, lane);
         let permit = queue.acquire_owned().await.map_err(failed)?;

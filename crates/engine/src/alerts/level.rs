@@ -16,7 +16,7 @@ use evidence::import::paste::FiringAlert;
 use evidence::query::promql::parse;
 use evidence::time::{Micros, Window};
 use ledger::access::authorization::{Act, may};
-use ledger::id::LedgerId;
+use ledger::id::{ActorId, LedgerId};
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, CommandResult};
 use ledger::model::event::Attribute;
@@ -63,7 +63,7 @@ impl Engine {
         check(&state)?;
         let level = state.find_level().ok_or(ApiError::Missing)?;
 
-        let outlook = match self.plan_following(&state, actor, &level).await {
+        let outlook = match self.plan_following(&state, &actor.id, &level).await {
             Ok(firing) => {
                 self.start_following(ledger, actor, &level, firing).await?;
                 "Inquest now follows it.".to_owned()
@@ -94,16 +94,16 @@ impl Engine {
     }
 
     /// The level as a rule. The error says why it cannot be followed.
-    async fn plan_following(
+    pub(super) async fn plan_following(
         &self,
         state: &State,
-        actor: &Actor,
+        actor: &ActorId,
         level: &ChartLevel,
     ) -> Result<FiringAlert, &'static str> {
         let run = (state.find_run(level.choice.evidence))
             .filter(|run| run.query.ask.is_promql() && self.sources.is_live_source(&run.source))
             .ok_or("only PromQL on a live source can be followed")?;
-        self.authorize_source(&actor.id, &run.source)
+        self.authorize_source(actor, &run.source)
             .await
             .map_err(|_| "you may not query its source")?;
         if state.find_first_look_interruption().is_some() {

@@ -38,7 +38,9 @@ pub(super) struct ChartWork {
 impl AlertFollower {
     pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
         let effect = state.find_alert_metric().filter(|effect| {
-            self.sources.is_live_for(state, &effect.source) && !state.is_metric_redacted(effect)
+            self.sources.is_live_for(state, &effect.source)
+                && self.may_store_unasked(state, &effect.source)
+                && !state.is_metric_redacted(effect)
         })?;
         state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let charted = state.alert()?.charted_through.unwrap_or(0);

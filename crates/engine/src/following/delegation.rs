@@ -25,6 +25,11 @@ impl AlertFollower {
         is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
     }
 
+    /// Whether Inquest may store results of the source in this incident without being asked.
+    pub(super) fn may_store_unasked(&self, state: &State, source: &str) -> bool {
+        self.host.find_source_groups(source).is_none() || state.takes_restricted_results(source)
+    }
+
     /// The times for which access to the source is delegated. `None` if everybody has access.
     pub(super) fn find_delegation(&self, state: &State, source: &str) -> Option<Window> {
         self.host.find_source_groups(source).and_then(|_| state.find_delegation(source))

@@ -149,7 +149,9 @@ impl Engine {
             state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
         let author = match sponsor {
             Some(sponsor) => {
-                if self.authorize_source(sponsor, &effect.source).await.is_err() {
+                if !self.may_store_unasked(state, &effect.source)
+                    || self.authorize_source(sponsor, &effect.source).await.is_err()
+                {
                     self.authorize_source(&actor.id, &effect.source).await?;
                 }
                 system_actor()

@@ -49,12 +49,16 @@ impl AlertFollower {
         };
         let chosen = action.expects.as_ref().map(|(stamp, _)| stamp.at);
         let due = after.end.max(done.latest_stamp().at).max(chosen.unwrap_or_default());
+        // Any other metric was chosen or seen by the owner of its stream, who has access.
+        let may_store = |effect: &Effect| {
+            self.may_store_unasked(state, &effect.source) || !state.is_alert_metric(effect)
+        };
         state.find_measuring_sponsor(action).is_some()
             && after.start < after.end
             && self.clock.now() < due.plus_secs(MAX_DELAY_SECS)
-            && state
-                .choose_metric(action)
-                .is_some_and(|effect| self.sources.is_live_for(state, &effect.source))
+            && state.choose_metric(action).is_some_and(|effect| {
+                self.sources.is_live_for(state, &effect.source) && may_store(&effect)
+            })
             && measurement_stage(state, action) != Some(MeasurementStage::Final)
     }
 

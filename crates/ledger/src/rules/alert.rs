@@ -9,7 +9,7 @@ mod starts;
 
 pub use delegation::{DelegationEnds, record_delegation_ends};
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
-pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
+pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS, PastedRule, ScanPeriod, ScanRequest};
 pub use gaps::{plan_gap_end, plan_gap_start};
 pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
@@ -26,6 +26,7 @@ use crate::text::{escape_markdown, printable};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 #[doc(hidden)]
 pub use crate::compat::alert::*;
@@ -35,6 +36,7 @@ const MAX_NAME_CHARS: usize = 120;
 const MAX_LABELS: usize = 40;
 const MAX_LABEL_BYTES: usize = 300;
 const MAX_URL_BYTES: usize = 2_000;
+const MAX_EXPRESSION_BYTES: usize = 4_000;
 /// How much a chart shows after the last thing that is known to have happened.
 pub const AFTERMATH_SECS: i64 = 600;
 /// A shorter window has too few samples, so the scan of a fresh outage starts before its onset.
@@ -91,6 +93,17 @@ pub struct Alert {
     /// Whether somebody has had the scans repeated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_rescanned: bool,
+    /// Who asked for the latest first look, unless the alert started it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<ScanRequest>,
+    /// Whether the latest first look repeats one whose server stopped.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_resumed: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pasted_rule: Option<PastedRule>,
+    /// The restricted sources that somebody with access has had scanned for all readers.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub shared_sources: BTreeSet<String>,
     /// Until when the first look may run; `None` without one. [`State::first_look_status`] has its
     /// status.
     pub deadline: Option<Micros>,
@@ -113,6 +126,12 @@ impl Alert {
             !is_known && name != "alertname" && name.len() + value.len() <= MAX_LABEL_BYTES
         });
         self.further_labels = further.take(MAX_LABELS).cloned().collect();
+    }
+
+    /// Leaves out an expression that is too long, which its source may still list.
+    pub fn set_pasted_rule(&mut self, expression: Option<String>, source: Option<String>) {
+        let expression = expression.filter(|text| text.len() <= MAX_EXPRESSION_BYTES);
+        self.pasted_rule = Some(PastedRule { expression, source });
     }
 
     pub fn find_runbook(&self) -> Option<&str> {

@@ -6,7 +6,6 @@
 use crate::Engine;
 use crate::access::source_access::authorize_contributor;
 use crate::alerts::first_look::FirstLook;
-use crate::alerts::rescan::Period;
 use crate::queries::redacted::reject_redacted_text;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
@@ -20,6 +19,7 @@ use ledger::model::actor::Actor;
 use ledger::model::event::{Event, QueryEnd};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
+use ledger::rules::alert::ScanPeriod;
 use ledger::rules::scope::{Extent, RuleChoice, ScopeChange};
 use scan::changes::{check_label_filter, check_log_filter, measure_coverage};
 use std::future::pending;
@@ -66,7 +66,7 @@ impl Engine {
                 ),
             );
         } else {
-            self.restart_first_look(actor, ledger, &state, Period::Scanned).await?;
+            self.restart_first_look(actor, ledger, &state, ScanPeriod::Scanned).await?;
         }
         Ok(NextScan::FirstLook)
     }
@@ -116,7 +116,7 @@ impl Engine {
             if state.scope().changed_after != change {
                 return Ok(());
             }
-            self.restart_first_look(&actor, ledger.clone(), &state, Period::Scanned).await
+            self.restart_first_look(&actor, ledger.clone(), &state, ScanPeriod::Scanned).await
         };
         if let Some(Err(error)) = self.tasks().stopping().run_until_cancelled(scan).await {
             tracing::warn!(%ledger, %error, "could not scan a changed scope");

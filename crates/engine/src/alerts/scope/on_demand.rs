@@ -57,7 +57,10 @@ impl Engine {
             without_scope.and_then(|incident| self.find_configured_scope(&incident.labels));
         let mut scope = configured.unwrap_or_else(|| earlier.clone());
         let windows = choose_scope_windows(&state, self.query_now(&state));
+        let scanned = state.stream(&request.stream).and_then(|stream| stream.source.as_ref());
         if let Some(mut lookup) = self.prepare_scope_lookup(ledger, &state, windows)
+            && (scanned == Some(&lookup.search.source)
+                || self.may_store_unasked(&state, &lookup.search.source))
             && self.authorize_source(&actor.id, &lookup.search.source).await.is_ok()
         {
             lookup.search.scope = scope.clone();

@@ -28,7 +28,9 @@ impl AlertFollower {
         if !is_due || !state.redactions.is_empty() {
             return None;
         }
-        Some(LeadershipWork { resolution, stream: self.choose_stream(state, leadership::NAME)? })
+        let stream = self.choose_stream(state, leadership::NAME)?;
+        self.may_store_unasked(state, &stream.source)
+            .then_some(LeadershipWork { resolution, stream })
     }
 
     /// The caller holds the incident's lease.

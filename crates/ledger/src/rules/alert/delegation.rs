@@ -28,6 +28,12 @@ pub fn record_delegation_ends(ends: &DelegationEnds) -> Event {
 }
 
 impl State {
+    /// Whether Inquest may store results of a restricted source that nobody has asked for. Otherwise
+    /// every account could read them, although nobody with access has decided so.
+    pub fn takes_restricted_results(&self, source: &str) -> bool {
+        self.is_private() || self.alert().is_some_and(|alert| alert.shared_sources.contains(source))
+    }
+
     /// The longest period for which access to any source is delegated. The onset has no part in it, because
     /// every contributor can move that.
     pub fn find_delegation_period(&self) -> Option<Window> {

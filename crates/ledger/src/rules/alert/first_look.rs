@@ -1,11 +1,38 @@
 //! Whether an incident's first look runs, and how it ended.
 
-use crate::id::EvidenceId;
+use crate::id::{ActorId, EvidenceId};
 use crate::model::event::{Attribute, Event};
 use crate::model::state::{Stamp, State};
+use serde::{Deserialize, Serialize};
 
 /// For how long after its start a first look may query.
 pub const MAX_FIRST_LOOK_SECS: i64 = 600;
+
+/// The time for which scans are repeated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ScanPeriod {
+    /// The last period of the impact, up to now.
+    Latest,
+    /// The first episode or the start of a climb.
+    Origin,
+    /// The time of the latest scans, so that only the scope differs.
+    Scanned,
+}
+
+/// A first look that somebody started after the alert was recorded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScanRequest {
+    pub by: ActorId,
+    pub period: ScanPeriod,
+}
+
+/// What an alert said about its rule, if no stored notification has that.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PastedRule {
+    pub expression: Option<String>,
+    pub source: Option<String>,
+}
 
 /// Every status but [`Self::Running`] is final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
