@@ -22,6 +22,17 @@ pub use crate::compat::prometheus::*;
 const API: Api = Api { name: "Prometheus", code: "not_prometheus", default_port: 9_090 };
 /// The word with which a source warns that it has applied a limit.
 const TRUNCATION_WORD: &str = "truncated";
+/// How the remarks of PromQL's evaluation begin after which the result is still whole. With its other
+/// warnings, such as that about a mix of histograms and floats, it drops series. Thanos and Prometheus 2
+/// also send the infos as warnings.
+const HARMLESS_STARTS: [&str; 6] = [
+    "PromQL info:",
+    "PromQL warning: quantile value should be between",
+    "PromQL warning: ratio value should be between",
+    "PromQL warning: sort is ineffective",
+    "PromQL warning: this native histogram metric is not a",
+    "PromQL warning: conflicting counter resets",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
@@ -149,7 +160,8 @@ fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, info
         );
     }
     for text in warnings {
-        if text.contains(TRUNCATION_WORD) {
+        let is_harmful = indicates_partial_result(&text);
+        if is_harmful && text.contains(TRUNCATION_WORD) {
             let (series, items) = reading.data.counts();
             let returned = if matches!(reading.data, Data::Series { .. }) {
                 format!("{series} series")
@@ -157,7 +169,7 @@ fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, info
                 format!("{items} items")
             };
             reading.truncated = Some(format!("limited to {returned}"));
-        } else if indicates_partial_result(&text) {
+        } else if is_harmful {
             reading.missing.push(format!("the source warns: {text}"));
         }
         reading.remarks.push(Remark { level: RemarkLevel::Warning, text });
@@ -165,28 +177,10 @@ fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, info
     reading.remarks.extend(infos.into_iter().map(|text| Remark { level: RemarkLevel::Info, text }));
 }
 
-/// Whether a warning says that data is missing or was cut off. The remarks of PromQL's evaluation do not,
-/// although Thanos sends them as warnings.
+/// Whether a warning may mean that data is missing or was cut off. Each source has its own words for
+/// that, so every warning does unless it is known to be harmless.
 pub fn indicates_partial_result(warning: &str) -> bool {
-    let warning = warning.to_lowercase();
-    !warning.starts_with("promql ")
-        && [
-            TRUNCATION_WORD,
-            "partial",
-            "storeapi",
-            "remote read",
-            "remote_read",
-            "receive series",
-            "fetch",
-            "unavailable",
-            "timeout",
-            "deadline",
-            "failed",
-            "error",
-            "refused",
-        ]
-        .iter()
-        .any(|word| warning.contains(word))
+    !HARMLESS_STARTS.iter().any(|start| warning.starts_with(start))
 }
 
 /// The outer object of every response.
