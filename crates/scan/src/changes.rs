@@ -49,6 +49,7 @@ pub use find::events::sort_events;
 pub use interpret::catalog::{
     CatalogError, CustomEntries, describe_metric, find_catalog_title, find_metric_title,
 };
+pub use interpret::spacing::{plan_scrape_probe, read_scrape_probe};
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};

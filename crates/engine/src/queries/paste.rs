@@ -1,23 +1,58 @@
 //! Reads pasted text with the user's sources and time zone.
 
+use super::runs::intervals::mentions_interval;
+use crate::requests::actors::signed_in;
 use crate::requests::zones;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
+use evidence::query::{QueryKind, SourceKind};
+use std::collections::BTreeMap;
 
 impl Engine {
-    /// Parses on a blocking thread, because the text can be large.
+    /// A link with Grafana's intervals is read twice, because its query says which series to measure.
     pub(crate) async fn translate_paste(
         &self,
         session: &Session,
         text: String,
     ) -> Result<Pasted, ApiError> {
+        let mut scrape_intervals: BTreeMap<_, _> = self.sources.list_scrape_intervals().collect();
+        if !mentions_interval(&text) {
+            return self.read_paste(session, text, scrape_intervals).await;
+        }
+        let pasted = self.read_paste(session, text.clone(), scrape_intervals.clone()).await?;
+        let Pasted::Query { source, query, .. } = &pasted else { return Ok(pasted) };
+        if !matches!(
+            query.ask.kind(),
+            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. }
+        ) {
+            return Ok(pasted);
+        }
+        let actor = &signed_in(session)?.actor.id;
+        for known in self.visible_source_urls(session).await? {
+            if known.kind == SourceKind::Prometheus
+                && source.as_ref().is_none_or(|name| *name == known.name)
+                && let Some(secs) =
+                    Box::pin(self.find_scrape_interval(actor, &known.name, query)).await
+            {
+                scrape_intervals.insert(known.name, secs);
+            }
+        }
+        self.read_paste(session, text, scrape_intervals).await
+    }
+
+    /// Parses on a blocking thread, because the text can be large.
+    async fn read_paste(
+        &self,
+        session: &Session,
+        text: String,
+        scrape_intervals: BTreeMap<String, u32>,
+    ) -> Result<Pasted, ApiError> {
         let (sources, cards) =
             (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
         let (zone, now) = (session.zone.clone(), self.clock.now());
-        let scrape_intervals = self.sources.list_scrape_intervals().collect();
         let translate = move || {
             let mut context = Context::new(&sources, now);
             let described = cards.iter().map(|card| card.describe());

@@ -1,6 +1,7 @@
 //! Runs queries: resolves the form, records the query, queues it at its source and records the
 //! result.
 
+pub(super) mod intervals;
 mod long_ranges;
 mod orphans;
 mod shared;
@@ -21,6 +22,7 @@ use api::records::{Offer, QueuedQuery, RunForm, RunStarted, SourceDescription};
 use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QueryKind};
 use evidence::time::Micros;
+use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::model::actor::Actor;
@@ -115,9 +117,10 @@ pub(crate) struct RunRequest {
     pub original: Option<EvidenceId>,
     /// Adds an event about the query to its write.
     pub describe: Option<Describe>,
-    /// The text as it was typed, if the step may grow to keep the response within the source's size
-    /// limit. Grafana's intervals in it follow the step.
-    pub widenable_text: Option<String>,
+    /// The PromQL as it was typed. Grafana's intervals in it follow the step and the scrape interval.
+    pub typed_promql: Option<String>,
+    /// Whether the step may grow to keep the response within the source's size limit.
+    pub may_widen: bool,
 }
 
 type Describe = Box<dyn Fn(EvidenceId) -> Event + Send + Sync>;
@@ -146,7 +149,8 @@ impl RunRequest {
             link: None,
             original: None,
             describe: None,
-            widenable_text: None,
+            typed_promql: None,
+            may_widen: false,
         }
     }
 
@@ -184,9 +188,14 @@ impl Engine {
     fn resolve_request(&self, state: &State, form: RunForm) -> Result<RunRequest, ApiError> {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(state, &form, &source)?;
-        let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
+        let RunForm { stream, text, question, rerun_of, control_of, expects, .. } = form;
+        let typed_promql = matches!(
+            query.ask.kind(),
+            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. }
+        )
+        .then_some(text);
         let plain = RunRequest::new(stream, source, query);
-        Ok(RunRequest { question, rerun_of, control_of, expects, ..plain })
+        Ok(RunRequest { question, rerun_of, control_of, expects, typed_promql, ..plain })
     }
 
     /// Like [`run`](Self::run), for a query that is already resolved.
@@ -231,6 +240,13 @@ impl Engine {
             let cause = format!("{source} does not support ES|QL");
             return Err(refuse(OPERATION, cause, "Use KQL, Lucene or Query DSL."));
         }
+        let mut scrape_secs = None;
+        if let Some(typed) = &request.typed_promql {
+            if mentions_interval(typed) {
+                scrape_secs = Box::pin(self.find_scrape_interval(&actor.id, &source, &query)).await;
+            }
+            query = refill_intervals(typed, query, scrape_secs);
+        }
         if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
             // A query that is not sent takes no stream, and only an owner's attempts are recorded.
             if !takes_stream {
@@ -246,11 +262,11 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let admission = self.admit_query(actor, &source)?;
-        if let Some(typed) = &request.widenable_text
-            && let Command::AskQuery { query: recorded, .. } = &mut command
-        {
+        if let Some(typed) = request.typed_promql.as_ref().filter(|_| request.may_widen) {
             query = Box::pin(self.fit_step(actor, &source, query)).await;
-            query = self.refill_intervals(&source, typed, query);
+            query = refill_intervals(typed, query, scrape_secs);
+        }
+        if let Command::AskQuery { query: recorded, .. } = &mut command {
             recorded.clone_from(&query);
         }
         // No list shows a probe.
@@ -486,11 +502,7 @@ impl Engine {
         self.describe_source(source).ok_or_else(|| no_source(source))
     }
 
-    fn find_scrape_interval(&self, source: &str) -> Option<u32> {
-        self.sources.list_scrape_intervals().find(|(name, _)| name == source).map(|(_, secs)| secs)
-    }
-
-    /// Resolves relative times and defaults. The result is exactly the query that is shown and
+    /// Resolves relative times and defaults. Grafana's intervals can still change before the query is
     /// recorded.
     pub(crate) fn resolve_query(
         &self,
@@ -521,7 +533,12 @@ impl Engine {
         };
         let fields = [&form.index, &form.time_field, &form.size].map(String::as_str);
         let text = if key == "promql" {
-            fill_intervals(&form.text, plan.window, step_secs, self.find_scrape_interval(source))
+            fill_intervals(
+                &form.text,
+                plan.window,
+                step_secs,
+                self.find_configured_interval(source),
+            )
         } else {
             form.text.clone()
         };

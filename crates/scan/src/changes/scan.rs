@@ -12,8 +12,9 @@ use super::find::search::Search;
 use super::interpret::catalog::{CustomEntries, Meaning};
 use super::interpret::directory::Directory;
 use super::interpret::interpretation::{Inputs, interpret};
-use super::interpret::listing::{BulkQuery, Listing, SizedMetric, find_scrape_interval, split};
+use super::interpret::listing::{BulkQuery, Listing, SizedMetric, split};
 use super::interpret::screen::Screen;
+use super::interpret::spacing::find_scrape_interval;
 use super::interpret::track::{Track, build_tracks};
 use super::measure::describer::Describer;
 use super::measure::figures::{Answers, fetch_answers};
@@ -99,7 +100,10 @@ pub(super) fn write_report(
 ) -> (Report, Vec<u8>) {
     let mut client = Client::new(transport);
     let mut report = match Listing::load(&mut client, request.windows, roles, custom) {
-        Ok(listing) => read(&mut client, &listing),
+        Ok(mut listing) => {
+            listing.find_respelled(&mut client, &request.matchers, request.windows);
+            read(&mut client, &listing)
+        }
         Err(reason) => Report { stopped: Some(reason), ..Report::default() },
     };
     if report.is_empty() {
@@ -127,8 +131,9 @@ fn compare(
     let ranges = [windows.incident, windows.baseline].map(sample);
     let metrics = listing.measure(client, matchers, ranges);
     let typical = metrics.iter().find(|(name, _)| *name == "up").or(metrics.last());
-    let scrape_secs =
-        typical.map_or(60, |(name, _)| find_scrape_interval(client, name, matchers, ranges[0]));
+    let scrape_secs = typical.map_or(60, |(name, _)| {
+        find_scrape_interval(client, name, &listing.fit_filter(name, matchers), ranges[0])
+    });
     let search = Search::new(listing, request, scrape_secs, max_secs, max_points);
     let grid = Grid::new(*windows, scrape_secs, max_secs, max_points);
     let report = Report { total: metrics.len(), step_secs: grid.recent.step, ..Report::default() };

@@ -8,8 +8,7 @@ use crate::Engine;
 use api::error::ApiError;
 use api::plan::{DEFAULT_POINTS, Plan, Step, align_window, is_long_range};
 use api::records::{RunForm, RunStarted};
-use evidence::import::paste::fill_intervals;
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
 use evidence::time::default_step;
 use ledger::id::{CommandId, LedgerId};
@@ -37,7 +36,6 @@ impl Engine {
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
         let (from, chosen) = (form.from.clone(), form.step.trim().is_empty());
-        let typed = form.text.clone();
         let mut request = self.resolve_request(state, form)?;
         let window = request.query.window;
         if let Some(secs) = request.query.ask.step_secs() {
@@ -45,23 +43,11 @@ impl Engine {
             let plan = Plan { window, step: Step::Every { secs, chosen, piece_secs: None } };
             if let Plan { window, step: Step::Every { secs, .. } } = plan.keep_peaks(&from, &source)
             {
-                let query = Query { ask: request.query.ask.with_step(secs), window };
-                request.query = self.refill_intervals(&request.source, &typed, query);
+                request.query = Query { ask: request.query.ask.with_step(secs), window };
             }
-            let may_widen = chosen && !source.recording && is_long_range(window);
-            request.widenable_text = may_widen.then_some(typed);
+            request.may_widen = chosen && !source.recording && is_long_range(window);
         }
         self.enqueue(actor, (ledger, state), command_id, request).await
-    }
-
-    /// Fills in Grafana's intervals in the `typed` text again, after the query's step has changed.
-    pub(super) fn refill_intervals(&self, source: &str, typed: &str, query: Query) -> Query {
-        let QueryKind::PromqlRange { step_secs, piece_secs, .. } = query.ask.kind() else {
-            return query;
-        };
-        let scrape_secs = self.find_scrape_interval(source);
-        let text = fill_intervals(typed, query.window, Some(step_secs), scrape_secs);
-        Query { ask: QuerySpec::promql_range(text, step_secs).with_pieces(piece_secs), ..query }
     }
 
     /// Widens the step as far as the number of series requires. If they cannot be counted, the query

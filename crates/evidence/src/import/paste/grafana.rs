@@ -45,13 +45,12 @@ pub(super) fn translate_explore(
     let source = named.or_else(|| context.find_source(kind, url, "", notes));
     let spec = match kind {
         SourceKind::Prometheus => {
-            let declared = source.as_ref().and_then(|name| context.scrape_intervals.get(name));
-            translate_promql(
-                query,
-                window,
-                declared.copied().unwrap_or(DEFAULT_SCRAPE_SECS),
-                notes,
-            )?
+            let known = match &source {
+                Some(name) => context.scrape_intervals.get(name),
+                // The longest interval gives a rate on whichever source the user then chooses.
+                None => context.scrape_intervals.values().max(),
+            };
+            translate_promql(query, window, known.copied().unwrap_or(DEFAULT_SCRAPE_SECS), notes)?
         }
         SourceKind::Search => translate_lucene(query, source.as_deref(), context, notes)?,
     };

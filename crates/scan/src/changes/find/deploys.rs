@@ -15,7 +15,8 @@ use crate::changes::fetch::promql::{
 };
 use crate::changes::fetch::series::Series;
 use crate::changes::interpret::identity::RELAYED_SERVICE_LABELS;
-use crate::changes::interpret::listing::{Listing, find_scrape_interval};
+use crate::changes::interpret::listing::Listing;
+use crate::changes::interpret::spacing::find_scrape_interval;
 use api::changes::{Event, EventKind, LabelChange};
 use evidence::telemetry::{LabelRole, POD_SUFFIX, Roles, VERSION_WORDS};
 use evidence::time::Micros;
@@ -209,6 +210,7 @@ impl UnitHistory {
         let Self { metric, unit, history, interval, .. } = self;
         let subject = search.listing.identify(metric, unit).service;
         let matchers = match_unit(unit, search.listing);
+        let filter = search.listing.fit_filter(metric, &search.request.matchers);
         let replacements = find_replacements(history);
         let mut deploys = Vec::new();
         for &Replacement { at, old, new } in &replacements {
@@ -239,7 +241,7 @@ impl UnitHistory {
                 is_partial,
                 instances: BTreeMap::new(),
                 metric: metric.clone(),
-                selector: select(metric, &join_matchers(&matchers, &search.request.matchers)),
+                selector: select(metric, &join_matchers(&matchers, &filter)),
                 interval: *interval,
             });
         }
@@ -298,13 +300,16 @@ fn load_histories(
     let names: BTreeSet<&str> = changed.iter().map(|series| series.name.as_str()).collect();
     let intervals: BTreeMap<&str, i64> = names
         .into_iter()
-        .map(|name| (name, find_scrape_interval(client, name, matchers, last)))
+        .map(|name| {
+            (name, find_scrape_interval(client, name, &listing.fit_filter(name, matchers), last))
+        })
         .collect();
     let find_interval = |name: &str| intervals.get(name).copied().unwrap_or(search.scrape_secs);
     let mut histories = BTreeMap::<(String, Labels), VersionHistory>::new();
     for range in search.ranges() {
         let write = |Series { name, labels, .. }: &Series| {
-            let selector = select(name, &join_matchers(&match_unit(labels, listing), matchers));
+            let filter = listing.fit_filter(name, matchers);
+            let selector = select(name, &join_matchers(&match_unit(labels, listing), &filter));
             tag(&list_versions(&selector, choose_lookback(range.step, find_interval(name))), name)
         };
         for text in join_with_or(&changed.iter().map(write).collect::<Vec<_>>()) {

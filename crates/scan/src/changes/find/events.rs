@@ -55,9 +55,10 @@ const WORKLOADS: [(&str, &str); 3] = [
 impl<'a> Search<'a> {
     fn list_rules(&self, step: i64) -> Vec<Rule<'a>> {
         let has = |name: &str| self.listing.names.contains(name);
-        let all = |name: &str| select(name, &self.request.matchers);
-        let only =
-            |name: &str, own: &str| select(name, &join_matchers(own, &self.request.matchers));
+        let all = |name: &str| self.listing.select(name, &self.request.matchers);
+        let only = |name: &str, own: &str| {
+            self.listing.select(name, &join_matchers(own, &self.request.matchers))
+        };
         let now = |selector: &str| format!("last_over_time({selector}[{step}s])");
         // A failed scrape leaves a gap, but no new value.
         let earlier = |selector: &str| format!("last_over_time({selector}[1h] offset {step}s)");

@@ -1,11 +1,12 @@
-//! Finds out which metrics a source has, how large they are, and how often it scrapes.
+//! Finds out which metrics a source has, and how large they are.
 
 use super::catalog::{Catalog, CatalogError, CustomEntries, Meaning, Metric, MetricType, guess};
 use super::identity::Identity;
+use super::kubernetes::{NAMESPACE_LABEL, is_kubernetes_metric, respell_namespace};
 use crate::changes::fetch::client::{Client, Range, Request, TooLarge, explain};
 use crate::changes::fetch::labels::{Labels, is_named};
 use crate::changes::fetch::promql::{
-    WORKLOAD_LABEL, add_workload, join_with_or, select, select_all, tag, write_label,
+    WORKLOAD_LABEL, add_workload, join_matchers, join_with_or, select, select_all, tag, write_label,
 };
 use crate::changes::fetch::series::{Series, round};
 use api::changes::Windows;
@@ -18,8 +19,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Keeps a list of names well below the longest query.
 const MAX_PATTERN_BYTES: usize = 12_000;
-const SCRAPE_INTERVALS: [i64; 11] = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600];
-const DEFAULT_SCRAPE_SECS: i64 = 15;
 
 pub(in crate::changes) struct Listing {
     pub catalog: Catalog,
@@ -29,6 +28,8 @@ pub(in crate::changes) struct Listing {
     metadata: BTreeMap<String, Vec<Metadata>>,
     /// Some sources accept no pattern for the name of a metric.
     needs_exact_names: bool,
+    /// The metrics that name their namespace otherwise than the scan's filter does.
+    respelled: BTreeSet<String>,
 }
 
 #[derive(Deserialize)]
@@ -88,7 +89,41 @@ impl Listing {
         let labels: Vec<String> = labels.unwrap_or_default();
         let metadata = metadata.unwrap_or_default();
         let catalog = catalog.with_labels(&labels);
-        Ok(Self { catalog, names, roles, labels, metadata, needs_exact_names: probe.is_err() })
+        let (needs_exact_names, respelled) = (probe.is_err(), BTreeSet::new());
+        Ok(Self { catalog, names, roles, labels, metadata, needs_exact_names, respelled })
+    }
+
+    /// Finds the metrics for which [`Self::fit_filter`] must change a scan's `filter`.
+    pub fn find_respelled(&mut self, client: &mut Client<'_>, filter: &str, windows: Windows) {
+        if respell_namespace(filter) == filter
+            || !self.list_labels().any(|label| label == NAMESPACE_LABEL)
+        {
+            return;
+        }
+        let names = self.names.iter().map(String::as_str);
+        let names: Vec<_> = names.filter(|name| is_kubernetes_metric(name)).collect();
+        // OpenTelemetry's collector has metrics of such names too, with the labels of the targets.
+        let unlabelled = join_matchers(filter, &format!("{NAMESPACE_LABEL}=\"\""));
+        let count = |selector: &str| format!("count by (__name__) ({selector})");
+        let query =
+            BulkQuery { subject: "the metrics of Kubernetes", matchers: &unlabelled, wrap: &count };
+        let (start, end) = (windows.incident.start.secs(), windows.incident.end.secs());
+        let edges = Range { start, end, step: (end - start).max(1) };
+        let mut respelled: BTreeSet<_> = names.iter().copied().map(str::to_owned).collect();
+        for series in self.query_all(client, &query, &names, edges).series {
+            respelled.remove(&series.name);
+        }
+        self.respelled = respelled;
+    }
+
+    /// The scan's `filter`, as it applies to one metric.
+    pub fn fit_filter(&self, name: &str, filter: &str) -> String {
+        if self.respelled.contains(name) { respell_namespace(filter) } else { filter.to_owned() }
+    }
+
+    /// Selects the series of a metric within the scan's `filter`.
+    pub fn select(&self, name: &str, filter: &str) -> String {
+        select(name, &self.fit_filter(name, filter))
     }
 
     /// Queries that together apply `wrap` to these metrics. It must keep their names.
@@ -99,13 +134,19 @@ impl Listing {
         wrap: &dyn Fn(&str) -> String,
     ) -> Vec<String> {
         if self.needs_exact_names {
-            let parts = names.iter().map(|name| tag(&wrap(&select(name, matchers)), name));
+            let parts = names.iter().map(|name| tag(&wrap(&self.select(name, matchers)), name));
             return join_with_or(&parts.collect::<Vec<_>>());
         }
-        let write = |batch: &Vec<SizedMetric<'_>>| {
-            wrap(&select_all(&batch.iter().map(|(name, _)| *name).collect::<Vec<_>>(), matchers))
-        };
-        split(names.iter().map(|name| (*name, 0)), usize::MAX).iter().map(write).collect()
+        let (respelled, others): (Vec<&str>, Vec<&str>) =
+            names.iter().partition(|name| self.respelled.contains(**name));
+        let (own_filter, mut texts) = (respell_namespace(matchers), Vec::new());
+        for (names, filter) in [(others, matchers), (respelled, own_filter.as_str())] {
+            for batch in split(names.into_iter().map(|name| (name, 0)), usize::MAX) {
+                let names: Vec<_> = batch.iter().map(|(name, _)| *name).collect();
+                texts.push(wrap(&select_all(&names, filter)));
+            }
+        }
+        texts
     }
 
     /// Announces the requests of [`Self::query_all`] for each range.
@@ -318,25 +359,4 @@ pub(in crate::changes) fn split<'a>(
         }
     }
     batches
-}
-
-/// The typical seconds between the samples of a metric.
-pub(in crate::changes) fn find_scrape_interval(
-    client: &mut Client<'_>,
-    name: &str,
-    matchers: &str,
-    range: Range,
-) -> i64 {
-    for secs in [120, 1_200] {
-        let text = format!("quantile(0.5, count_over_time({}[{secs}s]))", select(name, matchers));
-        let counts = client.query_range("the scrape interval", &text, range).unwrap_or_default();
-        let samples = counts.first().map_or(0.0, Series::max_value);
-        if samples >= 2.0 {
-            // A range can hold one sample more than it has intervals.
-            let least = 0.95 * f64::from(secs) / samples;
-            let found = SCRAPE_INTERVALS.into_iter().find(|interval| *interval as f64 >= least);
-            return found.unwrap_or(DEFAULT_SCRAPE_SECS);
-        }
-    }
-    DEFAULT_SCRAPE_SECS
 }

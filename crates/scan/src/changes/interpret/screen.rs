@@ -2,8 +2,9 @@
 
 use super::catalog::{guess, health};
 use super::identity::{Identity, RELAYED_SERVICE_LABELS};
-use super::listing::{Listing, SizedMetric, find_scrape_interval};
+use super::listing::{Listing, SizedMetric};
 use super::share::keep_joining;
+use super::spacing::find_scrape_interval;
 use crate::changes::fetch::client::{Client, Range};
 use crate::changes::fetch::labels::{Label, Labels, is_named};
 use crate::changes::fetch::promql::{
@@ -45,13 +46,14 @@ impl Screen<'_> {
     ) -> Option<usize> {
         let Grid { baseline, recent, .. } = self.grid;
         let labels = self.list_total_labels(name);
-        let matchers = join_matchers(self.matchers, &self.listing.write_route_filter(name));
+        let filter = self.listing.fit_filter(name, self.matchers);
+        let matchers = join_matchers(&filter, &self.listing.write_route_filter(name));
         let matchers = join_matchers(&matchers, &health::write_filter(self.listing.list_labels()));
         let selector = select(name, &matchers);
         let middle = recent.start.midpoint(recent.end);
         // A metric can have fewer samples than the one that set the grid.
         let once = Range { start: middle, end: middle + recent.step, step: recent.step };
-        let spacing = find_scrape_interval(client, name, self.matchers, once);
+        let spacing = find_scrape_interval(client, name, &filter, once);
         let secs = self.grid.rate_secs().max(SCRAPES_PER_RATE * spacing);
         let present = format!("last_over_time({selector}[{secs}s])");
         let text = format!("count({})", self.listing.group("count", &labels, &present));
@@ -143,7 +145,8 @@ impl Screen<'_> {
 
     /// The level of a gauge, the rate of a counter or the mean of a histogram over `range`.
     fn write_average(&self, name: &str, range: &str) -> String {
-        let rate = |name: &str| format!("rate({}{range})", select(name, self.matchers));
+        let rate =
+            |name: &str| format!("rate({}{range})", self.listing.select(name, self.matchers));
         if self.listing.is_native_histogram(name) {
             format!("(histogram_sum({0}) / histogram_count({0}))", rate(name))
         } else if let Some(count) = self.find_count(name) {
@@ -151,7 +154,7 @@ impl Screen<'_> {
         } else if self.listing.is_counter(name) {
             rate(name)
         } else {
-            format!("avg_over_time({}{range})", select(name, self.matchers))
+            format!("avg_over_time({}{range})", self.listing.select(name, self.matchers))
         }
     }
 

@@ -169,7 +169,8 @@ fn write_usage(describer: &Describer<'_>, part: &Part<'_>, matchers: &str, secs:
             format!("{share} / ({} > 0)", read(metric, &join_matchers(matchers, &own)))
         } else {
             let labels = list(&entry.limit_on);
-            let limits = read(metric, &join_matchers(&own, describer.matchers));
+            let filter = describer.listing.fit_filter(metric, describer.matchers);
+            let limits = read(metric, &join_matchers(&own, &filter));
             format!("{share} / on ({labels}) group_left () max by ({labels}) ({limits} > 0)")
         };
     } else if entry.share_of_time && entry.units_in_one_second() != 1.0 {
@@ -232,7 +233,8 @@ fn write_matchers(describer: &Describer<'_>, part: &Part<'_>) -> String {
     for label in separating.into_iter().filter(|label| !shared.contains_key(*label)) {
         matchers.push(match_any(label, &part.list_values(label), ""));
     }
-    matchers.push(remove_implied(describer.matchers, &shared));
+    let filter = describer.listing.fit_filter(track.find_source_name(), describer.matchers);
+    matchers.push(remove_implied(&filter, &shared));
     matchers.retain(|matcher| !matcher.is_empty());
     matchers.join(",")
 }

@@ -4,6 +4,9 @@ use super::ScopeFinder;
 use super::target_list::{Target, is_observer};
 use crate::changes::fetch::promql::{join_matchers, select};
 use crate::changes::fetch::series::Series;
+use crate::changes::interpret::kubernetes::{
+    NAMESPACE_LABEL, match_kubernetes_metrics, respell_namespace,
+};
 use evidence::query::promql::quote;
 use evidence::telemetry::{POD_SUFFIX, normalize_service, parse_ip, shorten_instance};
 use ledger::rules::scope::{Contents, Extent, Link, Member, match_values};
@@ -33,9 +36,6 @@ impl ScopeFinder<'_> {
                     - &contents.services;
             contents.services.extend(contents.clients.iter().cloned());
             contents.nodes = self.list_nodes();
-            // Kubernetes' own series have `namespace`, and one selector cannot accept either spelling.
-            self.is_incomplete |=
-                !contents.nodes.is_empty() && contents.namespace_label != "namespace";
         }
         for names in list_name_sets(&mut contents) {
             names.remove("");
@@ -55,7 +55,12 @@ impl ScopeFinder<'_> {
             return BTreeSet::new();
         }
         let label = self.target_list.service_label.clone();
-        let text = format!("count by ({label}) ({{{}}})", self.select_members(&whole));
+        let filter = self.select_members(&whole);
+        let mut text = format!("count by ({label}) ({{{filter}}})");
+        if self.target_list.namespace_label != NAMESPACE_LABEL {
+            let own = join_matchers(&match_kubernetes_metrics(), &respell_namespace(&filter));
+            text = format!("{text} or count by ({label}) ({{{own}}})");
+        }
         if let Some(all) = self.query_any_metric(&text) {
             let read = |series: &Series| series.labels.get(&label).cloned().unwrap_or_default();
             return all.iter().map(read).collect();
@@ -142,8 +147,10 @@ impl ScopeFinder<'_> {
         if namespaces.is_empty() {
             return BTreeSet::new();
         }
-        let matchers =
-            join_matchers(&self.scope.write_environment(), &match_values("namespace", namespaces));
+        let matchers = join_matchers(
+            &self.scope.write_environment(),
+            &match_values(NAMESPACE_LABEL, namespaces),
+        );
         self.query_values("node", &select("kube_pod_info", &matchers))
     }
 }

@@ -15,7 +15,8 @@ use crate::changes::fetch::promql::{
 };
 use crate::changes::fetch::samples::SCRAPES_PER_RATE;
 use crate::changes::fetch::series::Series;
-use crate::changes::interpret::listing::{Listing, find_scrape_interval};
+use crate::changes::interpret::listing::Listing;
+use crate::changes::interpret::spacing::find_scrape_interval;
 use evidence::telemetry::is_proxy_name;
 use ledger::rules::scope::{Link, Member, match_values};
 use std::collections::BTreeSet;
