@@ -45,7 +45,7 @@ pub(super) fn export_menu(
             download("Markdown with images", "tar"),
             MenuItem::action("Copy as rich text", move || copy_document(toasts)),
         ];
-        // The bundle ignores the audience.
+        // The server refuses the bundle for any other audience.
         items.extend(is_internal.then(|| download("Whole incident (JSON)", "json")));
         let class = if writes.get() { "button" } else { "button primary" };
         let face = view! { {icon(Icon::Download)} "Export" {icon(Icon::Down)} };
