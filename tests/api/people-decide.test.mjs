@@ -6,8 +6,10 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { succeed } from "../support/released.mjs";
 
+const NO_DATA = JSON.stringify({ status: "success", data: { resultType: "matrix", result: [] } });
+let hasData = true;
 const server = await startPrometheusRoom(async (_, response) => {
-  response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
+  response.writeHead(200, { "content-type": "application/json" }).end(hasData ? await sample("prometheus3/range.json") : NO_DATA);
 });
 after(() => server.stop());
 
@@ -83,6 +85,27 @@ for (const [name, object] of Object.entries(objections)) {
     assert.match(await incident.read("/timeline"), /objects to the root cause “/);
   });
 }
+
+/** Ada's finding against H-1 rests on an unverified zero, so it does not count. Returns the query that verifies it. */
+async function recordUnverifiedRuling({ ada }) {
+  const query = { ...QUERY, query: "disk_full" };
+  hasData = false;
+  const { id } = await ada.call("/queries", query).finally(() => (hasData = true));
+  await ada.call("/findings", { stream, text: "No disk was full", evidence: [id], meaning: "rules_out", hypothesis: "H-1" });
+  return { ...query, from: "2026-09-10T12:00:00Z" };
+}
+
+test("an agent's control query contradicts the root cause, and only a person's rules it out", async () => {
+  const incident = await markRootCause();
+  await incident.agent.call("/queries", await recordUnverifiedRuling(incident));
+  await assertCauseStands(incident);
+  const { contradictions } = await incident.loadState();
+  assert.deepEqual(Object.values(contradictions).map(({ sides }) => sides), [["H-1", "F-5"]]);
+
+  const other = await markRootCause();
+  await other.ada.call("/queries", await recordUnverifiedRuling(other));
+  assert.notEqual((await other.ada.call("/items/H-1")).rank, "root_cause");
+});
 
 test("an agent disputes a step of the root cause, which is marked until a person upholds it", async () => {
   const { agent, ada, slug, read } = await markRootCause();

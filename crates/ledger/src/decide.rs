@@ -56,6 +56,7 @@ mod visibility;
 mod watch;
 
 pub(crate) use action::is_metric;
+pub use marked_cause::{has_dormant_ruling, object_to_answer};
 
 #[doc(hidden)]
 pub use crate::compat::decide::*;

@@ -15,7 +15,9 @@ use evidence::secrets::mask;
 use evidence::time::Micros;
 use futures::FutureExt;
 use ledger::access::authorization::{Act, may};
-use ledger::decide::{Decision, decide, decide_system, summarize_events};
+use ledger::decide::{
+    Decision, decide, decide_system, has_dormant_ruling, object_to_answer, summarize_events,
+};
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{Command, CommandResult, SystemCommand, WatchCommand};
@@ -426,14 +428,34 @@ impl Engine {
         prepared: Option<Candidates>,
     ) -> Result<(), ApiError> {
         let warnings = self.raise_traps(ledger, command, prepared).await?;
+        let is_guarded = self.may_rule_out_for_agent(ledger, command).await?;
         let derive = |state: &State| {
             let mut events = decide_system(state, command);
+            if let Some(answer) = events.first().filter(|_| is_guarded) {
+                let objections = object_to_answer(state, answer);
+                events.extend(objections);
+            }
             if !events.is_empty() {
                 events.extend_from_slice(&warnings);
             }
             events
         };
         self.record_events(ledger, &system_actor().id, derive).await
+    }
+
+    /// Whether `command` answers an agent's query, and could thereby rule out a marked root cause.
+    async fn may_rule_out_for_agent(
+        &self,
+        ledger: &LedgerId,
+        command: &SystemCommand,
+    ) -> Result<bool, ApiError> {
+        let SystemCommand::RecordAnswer { evidence, .. } = command else { return Ok(false) };
+        let state = self.state(ledger).await?;
+        let Some(run) = state.evidence.get(evidence).filter(|_| has_dormant_ruling(&state)) else {
+            return Ok(false);
+        };
+        let names = self.auth.names().await.map_err(failed)?;
+        Ok(names.0.get(&run.recorded.by).is_some_and(|name| name.agent))
     }
 
     /// Appends the events that `derive` returns for the current state. The caller authorizes them.

@@ -7,6 +7,7 @@
 //! | The agent's event | What happens |
 //! |---|---|
 //! | Rules the cause out, with a finding or a failed test | A contradiction is recorded instead |
+//! | Is a query whose answer makes an earlier finding against the cause count | The same |
 //! | Retracts the cause, or a claim that one of its steps rests on | The same |
 //! | Changes the cause in any other way, such as its title or a step's finding | The write is refused |
 //!
@@ -15,15 +16,15 @@
 
 use super::{Context, Decision};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
-use crate::model::actor::ActorKind;
+use crate::model::actor::{ActorKind, SYSTEM_ACTOR};
 use crate::model::event::{Attribute, Event, Observed, Part};
 use crate::model::publication::section_text;
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Hypothesis, State};
 use crate::replay::apply::{Content, Entry, apply};
-use crate::rules::root_causes;
 use crate::rules::steps::rows::list_steps;
 use crate::rules::titles::{Statement, StepText};
+use crate::rules::{linked_findings, root_causes, ruling_findings};
 use std::collections::BTreeMap;
 
 /// Everything that pages and reports give as the cause.
@@ -99,6 +100,49 @@ pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decis
         ));
     }
     Ok(protected)
+}
+
+/// Whether a finding against a root cause does not count, which a control query could change.
+pub fn has_dormant_ruling(state: &State) -> bool {
+    let has_ruling =
+        |cause: &Hypothesis| linked_findings(state, cause.id).any(|(_, rules_out)| rules_out);
+    root_causes(state).into_iter().any(has_ruling)
+}
+
+/// What must follow the `answer` to an agent's query, which cannot be refused, so that it rules out no
+/// root cause. Each such cause is reopened, and contradicts the findings that would have ruled it out.
+pub fn object_to_answer(state: &State, answer: &Event) -> Vec<Event> {
+    let mut draft = state.clone();
+    let record = |draft: &mut State, event: &Event| {
+        let (seq, at, event) = (draft.seq + 1, draft.at, Content::Event(event.clone()));
+        apply(draft, &Entry { seq, at, wall: at, actor: SYSTEM_ACTOR.into(), event });
+    };
+    record(&mut draft, answer);
+    let mut events = Vec::new();
+    for cause in root_causes(state).into_iter().map(|cause| cause.id) {
+        let rulings: Vec<_> = ruling_findings(&draft, cause).iter().map(|found| found.id).collect();
+        if rulings.is_empty() {
+            continue;
+        }
+        for finding in rulings {
+            let contradiction = Event::ContradictionNoted {
+                contradiction: ContradictionId::next(&draft.contradictions),
+                text: format!(
+                    "An agent's query verifies {finding}, which rules out the root cause {cause}."
+                ),
+                sides: vec![cause.into(), finding.into()],
+            };
+            record(&mut draft, &contradiction);
+            events.push(contradiction);
+        }
+        events.push(Event::AttributeSet {
+            item: Some(cause.into()),
+            attribute: Attribute::Dispute,
+            value: "Only a person can rule out a marked root cause.".to_owned(),
+            cites: Vec::new(),
+        });
+    }
+    events
 }
 
 /// Spares frequent writes the copy of the state. These events add nothing that a cause can already
