@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../support/agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { desk, post } from "../browser/desk.mjs";
 import { openIncident } from "../support/operator.mjs";
@@ -122,6 +122,19 @@ test("readers, responders, tokens, refused queries and pages take nothing", asyn
   assert.match(page, /\/rpc\/run-query/);
   for (const path of ["changes", "s/metrics/help/metric-names"]) await server.ada.get(`/i/${slug}/${path}`);
   assert.equal((await server.loadState(slug)).seq, seq);
+});
+
+test("in solo mode, the coordinator's token and agent query a stream that was opened later", async (context) => {
+  const token = createToken(server.data, "Solo script", { user: "Ada" });
+  const { slug } = await restClient(server.address, token).call("/incidents", { title: "Opened later", solo: true });
+  const [script, bensScript] = [token, createToken(server.data, "Ben's script", { user: "Ben" })].map((secret) => restClient(server.address, secret, `/incidents/${slug}`));
+  for (const name of ["Second", "Third"]) await script.call("/streams", { name, source: "metrics" });
+  const ask = (stream) => ({ stream, query: "depth", from: query.from, to: query.to });
+  assert.equal((await bensScript.send("/queries", ask("second"))).status, 403);
+  assert.equal((await script.call("/queries", ask("second"))).outcome, "value");
+  const agent = await connectHttp(server.address, createToken(server.data, "Solo agent", { user: "Ada", agent: true }));
+  context.after(() => agent.client.close());
+  await agent.call("run_query", { incident: slug, ...ask("third") });
 });
 
 test("solo mode cannot be undone once a finding rests on it", async () => {

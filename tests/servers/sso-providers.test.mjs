@@ -12,7 +12,7 @@ import { after, before, test } from "node:test";
 import { desk, until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startRelay } from "../support/relay.mjs";
@@ -87,15 +87,28 @@ test("a failed userinfo request refuses a sign-in only if the groups were needed
   }
 });
 
+test("every issuer needs allowed_groups, in which * stands for everybody", async (context) => {
+  const own = await mkdtemp(join(folder, "everybody-"));
+  const start = async (groups) => {
+    const started = await startService(own, `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "../provider.pem"\n${groups}`);
+    context.after(() => started.stop());
+    return started;
+  };
+  await assert.rejects(start(""), /allowed_groups is required/);
+  const { address } = await start('allowed_groups = ["*"]');
+  assert.ok(await openSession(address, { groups: undefined }, { "/userinfo": 503 }));
+  assert.equal(await signIn({ sub: "eve", groups: ["*"] }), false);
+});
+
 test("an empty key set is logged as a missing signing key", async () => {
   assert.equal(await signIn({}, { "/keys": {} }), false);
   await service.waitForLog(/publishes no signing key; select one/);
 });
 
-const restrictToStaff = (source) => `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "${join(folder, "provider.pem")}"\nsource_groups.${source} = ["staff"]\n`;
+const restrictToStaff = (source) => `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "${join(folder, "provider.pem")}"\nallowed_groups = ["staff"]\nsource_groups.${source} = ["staff"]\n`;
 
 /** An alert's incident, whose source Cleo may query and Ben may not. `member` is Cleo's cookie. */
-async function openRestrictedIncident(context, ageSecs = 60, env = undefined) {
+async function openUnsharedIncident(context, ageSecs = 60, env = undefined) {
   const source = await startWatchedSource(context, answerAsQueue);
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", source) + restrictToStaff("metrics"), env);
   const member = await openSession(site.address, { sub: "cleo", name: "Cleo" });
@@ -104,6 +117,81 @@ async function openRestrictedIncident(context, ageSecs = 60, env = undefined) {
   await site.waitForEnd(slug);
   return { source, site, member, slug };
 }
+
+/** The same, after Cleo has had the source scanned for all readers. */
+async function openRestrictedIncident(context, ageSecs = 60, env = undefined) {
+  const incident = await openUnsharedIncident(context, ageSecs, env);
+  const { site, member, slug } = incident;
+  await desk(site.address, member).send("scan-again", { slug });
+  await site.waitForEnd(slug);
+  return incident;
+}
+
+/** A real Prometheus whose `depth` jumped at `started`. */
+function serveBacklog(started) {
+  const times = Array.from({ length: 240 }, (_, index) => started - 1_800 + 15 * index);
+  return serveSamples(`${times.map((time) => `depth ${time < started ? 3 : 500} ${time}\n`).join("")}# EOF\n`);
+}
+
+test("Inquest stores no result of a restricted source until somebody with access asks for its scan", async (context) => {
+  const started = Math.floor(Date.now() / 1000) - 300;
+  const metrics = await serveBacklog(started);
+  context.after(() => metrics.stop());
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: metrics.url }) + restrictToStaff("metrics"));
+  const insider = desk(site.address, await openSession(site.address, { sub: "cleo", name: "Cleo" }));
+  const sender = restClient(site.address, createToken(site.data, "Staff alerts", { user: "Cleo" }));
+  const { incident: slug } = await sender.call("/webhooks/alertmanager", buildGroup("Backlog", { started, base: metrics.url }));
+  await site.waitForEnd(slug);
+  const look = async (viewer) => (await viewer.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const readOffer = async (viewer) => (await look(viewer)).scan;
+  await until("the live value", async () => (await look(insider)).now.includes("now-value"));
+  assert.deepEqual(await site.listRuns(slug), []);
+  assert.match((await site.loadAlert(slug)).skipped.join(" "), /metrics was not scanned: only somebody with access/);
+  assert.deepEqual([await readOffer(insider), await readOffer(site.ben)], ["Scan metrics for all readers", "Scan again"]);
+
+  await site.ben.send("scan-again", { slug });
+  await site.waitForEnd(slug);
+  await site.ben.send("record-action", { slug, text: "Restarted", at: "now-15m" });
+  await assert.rejects(site.ben.send("measure-action", { slug, action: "A-1" }), /restricted to these groups/);
+  await insider.send("change-state", { slug, state: "mitigated", why: "" });
+  await waitForIdle(site);
+  assert.deepEqual(await site.listRuns(slug), []);
+
+  await insider.send("scan-again", { slug });
+  await site.waitForEnd(slug);
+  assert.ok((await site.listRuns(slug)).some(isScan));
+  assert.equal(await readOffer(insider), "Scan again");
+  await until("the verdict", async () => (await site.loadState(slug)).actions["A-1"].measured);
+});
+
+test("the first look at a pasted alert scans a restricted source only in a private incident", async (context) => {
+  const { site, member } = await openUnsharedIncident(context);
+  const insider = desk(site.address, member);
+  async function countScans(slug) {
+    await until("the end", async () => !(await (await insider.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running);
+    const { evidence } = (await (await insider.get(`/i/${slug}/state`)).json()).state;
+    return Object.values(evidence).filter(({ what }) => what.run && isScan(what.run)).length;
+  }
+  const fields = { title: "Pasted", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", alert: JSON.stringify(buildGroup("Pasted")) };
+  assert.equal(await countScans(await insider.send("start-incident", { ...fields, private: "true" })), 1);
+  const slug = await insider.send("start-incident", fields);
+  assert.equal(await countScans(slug), 0);
+  await insider.send("scan-again", { slug });
+  assert.equal(await countScans(slug), 1);
+  assert.match((await site.loadAlert(slug)).onset, /09:55:00 UTC \(estimated from the chart/);
+});
+
+test("an alert token delivers after token_days, but no longer lends its owner's access", async (context) => {
+  const clock = await createClock(context);
+  const { source, site, member } = await openUnsharedIncident(context, 60, clock.env);
+  const { steps } = await desk(site.address, member).send("create-alert-token", { name: "Production" });
+  const sender = restClient(site.address, steps.match(/inq_alerts_\w+/)[0]);
+  await clock.shift("+31d");
+  const group = buildGroup("Later", { expression: "later_depth > 100", labels: { service: "later" }, started: Math.floor(Date.now() / 1000) + 31 * 86_400 - 60 });
+  assert.equal((await sender.call("/webhooks/alertmanager", group)).opened, true);
+  await waitForIdle(site);
+  assert.deepEqual(source.requests.filter(({ query }) => query.includes("later_depth")), []);
+});
 
 test("the opener's access to a source is lent only for the incident's period", async (context) => {
   const { source, site, member, slug } = await openRestrictedIncident(context);
@@ -213,8 +301,7 @@ test("the drawing of an alert that viewers share shows its current value only to
 
 test("a viewer without access to the source of a second rule does not make that rule unknown", async (context) => {
   const started = Math.floor(Date.now() / 1000) - 300;
-  const times = Array.from({ length: 240 }, (_, index) => started - 1_800 + 15 * index);
-  const metrics = await serveSamples(`${times.map((time) => `depth ${time < started ? 3 : 500} ${time}\n`).join("")}# EOF\n`);
+  const metrics = await serveBacklog(started);
   const [payments, clock] = [await startRelay(metrics.url), await createClock(context)];
   context.after(() => Promise.all([payments.close(), metrics.stop()]));
   const sources = describeSource("metrics", "prometheus", { address: metrics.url }) + describeSource("payments", "prometheus", payments);
