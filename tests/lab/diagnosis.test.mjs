@@ -25,7 +25,7 @@ async function openIncident(title) {
 before(async () => {
   prometheus = await serveSamples(openMetrics);
   const source = (name, kind, url) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
-  const config = `${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\n`;
+  const config = `${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\nallowed_indices = ["*"]\n`;
   server = await startRoom(config, "metrics");
   token = createToken(server.data, "Tests", { user: "Ada" });
   await openIncident("Empty results");

@@ -11,7 +11,7 @@ test("the log explorer on a search source", async (t) => {
   const { index, remove } = await createLogIndex(process.env.LAB_SEARCH);
   const mixed = await createMixedIndices(process.env.LAB_SEARCH);
   t.after(() => Promise.all([remove(), mixed.remove()]));
-  const incident = await connect(t, { logs: describeSource("search", process.env.LAB_SEARCH, `index = "${index}"`) });
+  const incident = await connect(t, { logs: describeSource("search", process.env.LAB_SEARCH, `index = "${index}"`, 'allowed_indices = ["*"]') });
   for (const [name, check] of Object.entries(listSourceChecks(incident, "logs", index, mixed.index))) await t.test(name, check);
 });
 

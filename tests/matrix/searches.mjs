@@ -67,7 +67,7 @@ export async function prepareSearchChecks(t, server) {
   const diagnosisCases = listSearchCases((await createIndices(url)).index);
   const grafana = await startGateway(t, url, GRAFANA_PATH, (method, path) => method === "GET" || path === "/_msearch");
   const readOnly = await startGateway(t, url, "", (_, path) => /^\/app\/_(search|field_caps)/.test(path));
-  const source = (base, ...keys) => describeSource("search", base, 'index = "app"', ...keys);
+  const source = (base, ...keys) => describeSource("search", base, 'index = "app"', 'allowed_indices = ["*"]', ...keys);
   const lenient = 'params.ignore_unavailable = "true"';
   const incident = await connect(t, {
     logs: source(url),

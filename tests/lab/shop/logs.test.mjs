@@ -120,9 +120,11 @@ step("a search works without JavaScript", async () => {
 });
 
 step("the bar returns to a KQL search that was run in the editor", async () => {
-  await server.ada.run(slug, { stream: STREAM, language: "kql", text: "log.level: warn", index: "logs-shop-*", from: leak.onset, to: leak.end, step: "" });
+  // The source allows only one index, so this is the way to differ from its default.
+  const index = "logs-shop-dev,logs-shop-dev";
+  await server.ada.run(slug, { stream: STREAM, language: "kql", text: "log.level: warn", index, from: leak.onset, to: leak.end, step: "" });
   const html = await (await server.ada.get(`/i/${slug}/s/${STREAM}`)).text();
-  for (const part of [">log.level: warn</textarea>", 'value="logs-shop-*"']) assert.ok(html.includes(part), part);
+  for (const part of [">log.level: warn</textarea>", `value="${index}"`]) assert.ok(html.includes(part), part);
 });
 
 step("an uploaded log gets the same view", async () => {

@@ -67,18 +67,29 @@ impl Connector for SearchConnector {
         keys: &SourceKeys<'_>,
         config: &mut SourceConfig,
     ) -> Result<Arc<dyn Client>, ConfigError> {
-        config.index = keys.get("index")?.unwrap_or_default();
+        if let Some(index) = keys.get("index")? {
+            config.index = index;
+        }
         config.time_field = keys.get("time_field")?.unwrap_or_else(|| "@timestamp".to_owned());
-        let patterns = keys.get::<Vec<String>>("allowed_indices")?;
-        let allowed_indices = (patterns.as_deref().map(AllowList::new).transpose())
-            .map_err(|why| keys.invalid("allowed_indices", why))?;
-        // Completion and health checks use the default index, so it must be within the list.
-        if let Some(list) = &allowed_indices {
-            if config.index.is_empty() {
-                config.index = list.to_expression();
-            } else if list.check_index(&config.index).is_err() {
-                return Err(keys.invalid("index", "is not covered by allowed_indices"));
+        let list = match keys.get::<Vec<String>>("allowed_indices")? {
+            Some(patterns) => {
+                let list = AllowList::new(&patterns)
+                    .map_err(|why| keys.invalid("allowed_indices", why))?;
+                if config.index.is_empty() {
+                    config.index = list.to_expression();
+                }
+                list
             }
+            None => {
+                let list = AllowList::of_index(&config.index);
+                config.index = list.to_expression();
+                list
+            }
+        };
+        let allowed_indices = list.is_restrictive().then_some(list);
+        // Completion and health checks use the default index, so it must be within the list.
+        if allowed_indices.as_ref().is_some_and(|list| list.check_index(&config.index).is_err()) {
+            return Err(keys.invalid("index", "is not covered by allowed_indices"));
         }
         let url = keys.get::<String>("url")?.unwrap_or_default();
         let msearch = keys.get("msearch")?.unwrap_or(url.contains("/api/datasources/proxy/"));

@@ -17,15 +17,19 @@ pub(super) fn explain(search: &Search<'_>) -> Planned<FoundCause> {
         (verdict.clone().with_note(&format!("`{index}` has documents in this time range.")))
             .with_correction(search.filter.to_query(index, search.time_field))
     };
-    for length in [wanted.chars().count() / 2, 0] {
+    let is_other = !default.is_empty() && default != wanted;
+    let by_prefix = [wanted.chars().count() / 2, 0].map(|length| {
         let prefix: String = wanted.chars().take(length.max(MIN_PREFIX_CHARS)).collect();
-        let names = list_indices(search, &format!("{prefix}*"))?;
+        format!("{prefix}*")
+    });
+    // The source's default may be all that it allows.
+    for pattern in by_prefix.iter().map(String::as_str).chain(is_other.then_some(default)) {
+        let names = list_indices(search, pattern)?;
         let names: Vec<_> = names.iter().map(|name| imitate_wildcard(wanted, name)).collect();
         if let Some(index) = find_similar(wanted, names.iter().map(String::as_str)) {
             return Ok(suggest(index));
         }
     }
-    let is_other = !default.is_empty() && default != wanted;
     Ok(if is_other && !list_indices(search, default)?.is_empty() {
         suggest(default)
     } else {

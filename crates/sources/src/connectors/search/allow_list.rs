@@ -9,13 +9,14 @@ use super::esql;
 use crate::QueryRejection;
 use evidence::query::{QueryKind, QuerySpec};
 
+/// The parts of an index expression. An exclusion applies to the parts before it.
 #[derive(Clone, Debug)]
 pub(super) struct AllowList(Vec<String>);
 
 impl AllowList {
     pub fn new(patterns: &[String]) -> Result<Self, String> {
         if patterns.is_empty() {
-            return Err("is empty; omit it to allow all indices".to_owned());
+            return Err("is empty; write [\"*\"] to allow all indices".to_owned());
         }
         match patterns.iter().find(|pattern| split_cluster(pattern).is_none()) {
             Some(pattern) => Err(format!(
@@ -23,6 +24,17 @@ impl AllowList {
             )),
             None => Ok(Self(patterns.to_vec())),
         }
+    }
+
+    /// Allows what a source's `index` selects.
+    pub fn of_index(expression: &str) -> Self {
+        let parts = expression.split(',').map(str::trim).filter(|part| !part.is_empty());
+        Self(parts.map(|part| resolve_all(part).to_owned()).collect())
+    }
+
+    /// A lone `*` stands for everything, including other clusters and queries that hide their indices.
+    pub fn is_restrictive(&self) -> bool {
+        !self.0.is_empty() && self.0 != ["*"]
     }
 
     /// An index expression that selects everything on the list.
@@ -50,11 +62,16 @@ impl AllowList {
 
     /// Checks a comma-separated index expression.
     pub fn check_index(&self, expression: &str) -> Result<(), QueryRejection> {
-        for (position, part) in expression.split(',').map(str::trim).enumerate() {
+        // The source does not trim the parts, so one that begins with a space excludes nothing.
+        let parts: Vec<_> = expression.trim().split(',').collect();
+        if parts == self.0 {
+            return Ok(());
+        }
+        for (position, part) in parts.iter().map(|part| resolve_all(part.trim())).enumerate() {
             // A leading exclusion can mean "everything except".
-            let only_narrows =
-                position > 0 && part.strip_prefix('-').and_then(split_cluster).is_some();
-            if !only_narrows && !self.allows(part) {
+            let only_narrows = position > 0
+                && read_exclusion(part).is_some_and(|name| split_cluster(&name).is_some());
+            if !only_narrows && !self.allows(part, parts.get(position + 1..).unwrap_or_default()) {
                 return Err(
                     self.refuse(format!("the index \"{part:.100}\" is not allowed on this source"))
                 );
@@ -63,15 +80,22 @@ impl AllowList {
         Ok(())
     }
 
-    fn allows(&self, part: &str) -> bool {
-        let Some(name) = widen_date_math(if part == "_all" { "*" } else { part }) else {
-            return false;
+    /// `later` are the parts that follow in the query. A pattern that reaches an index which the list
+    /// excludes needs that exclusion among them.
+    fn allows(&self, part: &str, later: &[&str]) -> bool {
+        let Some(name) = widen_date_math(part) else { return false };
+        let stays_out = |excluded: String| {
+            let mut own = later.iter().filter_map(|part| read_exclusion(part));
+            // The source applies an exclusion only after a wildcard.
+            !may_overlap(&excluded, &name)
+                || part.contains('*') && own.any(|own| covers_name(&own, &excluded))
         };
-        let Some((cluster, index)) = split_cluster(&name) else { return false };
-        self.0.iter().filter_map(|pattern| split_cluster(pattern)).any(|(clusters, indices)| {
-            clusters.is_empty() == cluster.is_empty()
-                && covers(clusters, cluster)
-                && covers(indices, index)
+        self.0.iter().enumerate().any(|(position, entry)| {
+            let mut exclusions =
+                self.0.iter().skip(position).filter_map(|part| read_exclusion(part));
+            (entry == part || covers_name(entry, &name))
+                && read_exclusion(entry).is_none()
+                && exclusions.all(stays_out)
         })
     }
 
@@ -84,6 +108,38 @@ impl AllowList {
             "Query only the allowed indices. Nothing was sent.",
         )
     }
+}
+
+fn resolve_all(part: &str) -> &str {
+    if part == "_all" { "*" } else { part }
+}
+
+/// What `-index`, `-cluster:*` or `cluster:-index` excludes. `None` for any other part.
+fn read_exclusion(part: &str) -> Option<String> {
+    let in_cluster = || part.split_once(":-").map(|(cluster, index)| format!("{cluster}:{index}"));
+    part.strip_prefix('-').map(str::to_owned).or_else(in_cluster)
+}
+
+/// Like [`covers`], for names that may have a cluster.
+fn covers_name(pattern: &str, name: &str) -> bool {
+    compare_names(pattern, name, covers).unwrap_or(false)
+}
+
+/// Whether an index can match both. That is assumed if one of them is not understood.
+fn may_overlap(excluded: &str, name: &str) -> bool {
+    let compare = |excluded: String| compare_names(&excluded, name, overlaps);
+    widen_date_math(excluded).and_then(compare).unwrap_or(true)
+}
+
+/// Whether both the clusters and the indices pass the `test`. `None` unless both are names or patterns.
+fn compare_names(left: &str, right: &str, test: fn(&str, &str) -> bool) -> Option<bool> {
+    let (left_cluster, left_index) = split_cluster(left)?;
+    let (right_cluster, right_index) = split_cluster(right)?;
+    Some(
+        left_cluster.is_empty() == right_cluster.is_empty()
+            && test(left_cluster, right_cluster)
+            && test(left_index, right_index),
+    )
 }
 
 /// Splits `cluster:index`; the local cluster is empty. `None` unless both are names or patterns.
@@ -130,4 +186,17 @@ fn covers(pattern: &str, name: &str) -> bool {
     literals
         .try_fold(rest, |rest, literal| Some(rest.split_once(literal)?.1))
         .is_some_and(|rest| rest.ends_with(last))
+}
+
+/// Whether some name matches both. Between two wildcards anything fits, so only the ends matter.
+fn overlaps(left: &str, right: &str) -> bool {
+    let starts = left.split_once('*').zip(right.split_once('*'));
+    let ends = left.rsplit_once('*').zip(right.rsplit_once('*'));
+    let Some((((left_start, _), (right_start, _)), ((_, left_end), (_, right_end)))) =
+        starts.zip(ends)
+    else {
+        return covers(left, right) || covers(right, left);
+    };
+    (left_start.starts_with(right_start) || right_start.starts_with(left_start))
+        && (left_end.ends_with(right_end) || right_end.ends_with(left_end))
 }
