@@ -15,9 +15,12 @@ pub mod sample;
 pub mod series;
 mod table;
 mod timestamp;
+pub mod uncounted;
 
 pub use aggregations::is_top_list;
+pub use completeness::EXISTING_INDICES;
 pub use hits::{drop_unrelated_warnings, read_documents};
+pub use lists::is_numeric;
 
 use crate::formats::json::{self, Json};
 use crate::reading::{Data, Headline, Outcome, Reading, Table, Total};
@@ -179,7 +182,9 @@ fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
         reading.remarks.extend(hits::ignored_fields(found));
     }
     completeness.annotate(&mut reading);
-    reading.missing.extend(fields::describe_omitted(response));
+    reading
+        .missing
+        .extend(fields::describe_omitted(response).or_else(|| uncounted::describe(response)));
     Some(reading)
 }
 
@@ -187,6 +192,7 @@ fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
 fn has_own_reader((name, _): &(String, Json)) -> bool {
     [histogram::AGGREGATION, series::AGGREGATION, sample::SELECTED, sample::OTHERS, fields::OMITTED]
         .contains(&name.as_str())
+        || uncounted::is_added(name)
 }
 
 /// The aggregations determine the outcome. The total is used only if they contain no numbers.

@@ -5,7 +5,7 @@
 //! as `per_minute > total > 99.0`.
 
 use super::table::{Row, TableBuilder};
-use super::{hits, timestamp};
+use super::{hits, timestamp, uncounted};
 use crate::display::format_count;
 use crate::formats::json::Json;
 use crate::reading::{Cell, ColumnRole, Headline, Remark, Table};
@@ -76,7 +76,8 @@ impl Reader {
     fn read_row(&mut self, bucket: &Json, path: &str, keys: &[Key], mut row: Row) {
         let index = self.table.reserve();
         let mut nested = Vec::new();
-        for (name, value) in bucket.entries() {
+        for (name, value) in bucket.entries().iter().filter(|(name, _)| !uncounted::is_added(name))
+        {
             if matches!(
                 name.as_str(),
                 "key"
@@ -130,6 +131,7 @@ impl Reader {
             let formatted = aggregation.get(&format!("{name}_as_string")).and_then(Json::text);
             match (name.as_str(), value) {
                 ("meta", _) => {}
+                (name, _) if uncounted::is_added(name) => {}
                 ("doc_count", Json::Number(count)) => self.put_count(row, path, count),
                 ("value", value) => {
                     self.table.put(row, path, ColumnRole::Value, to_value_cell(value, formatted))

@@ -4,6 +4,9 @@ use super::error;
 use crate::formats::json::Json;
 use crate::reading::{Reading, Total};
 
+/// The key under which Inquest adds the searched indices to an empty response that reports zero shards.
+pub const EXISTING_INDICES: &str = "inquest_existing_indices";
+
 pub(super) struct Completeness<'a> {
     response: &'a Json,
     total_shards: Option<u64>,
@@ -31,7 +34,7 @@ impl<'a> Completeness<'a> {
     pub fn detect_total_failure(&self) -> Option<Reading> {
         let total = self.total_shards?;
         // Amazon OpenSearch Serverless reports zero shards in every response.
-        if total == 0 && self.has_matches() {
+        if total == 0 && (self.has_matches() || self.response.get(EXISTING_INDICES).is_some()) {
             return None;
         }
         let clusters = self.missing_clusters();

@@ -222,7 +222,8 @@ pub(super) fn read_version(response: &Json) -> Option<String> {
     Some(format!("{} {version}", if opensearch { "OpenSearch" } else { "Elasticsearch" }))
 }
 
-fn is_numeric(kind: &str) -> bool {
+/// Whether a type of a mapping holds numbers.
+pub fn is_numeric(kind: &str) -> bool {
     matches!(
         kind,
         "long"

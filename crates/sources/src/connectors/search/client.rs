@@ -1,5 +1,7 @@
 //! The requests to a search source.
 
+mod zero_shards;
+
 use super::allow_list::AllowList;
 use super::index_groups::{self, search_matching_shards};
 use super::time_field::VerifiedFields;
@@ -12,7 +14,7 @@ use crate::connectors::{Client, Request, Response, async_trait};
 use crate::{CompletionRequest, QueryRejection, RequestPreview, Source};
 use evidence::query::{Query, dsl};
 use evidence::reading::Reason;
-use evidence::responses::elasticsearch::{self, Endpoint, sample};
+use evidence::responses::elasticsearch::{self, Endpoint, sample, uncounted};
 use evidence::time::Window;
 use futures::future::BoxFuture;
 use ledger::model::event::SourceMode;
@@ -36,36 +38,10 @@ pub(super) struct SearchClient {
 
 #[async_trait]
 impl Client for SearchClient {
-    /// The histogram fails on every shard whose time field cannot be aggregated as a date, so the
-    /// search is then sent again without it. The same goes for the seed of a sample, which fails on an
-    /// index without sequence numbers.
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let Some((path, mut body)) = build_request(source, query) else {
-            return Response::invalid_request();
-        };
-        // A gateway that takes only `_msearch` neither lists mappings nor passes on parameters.
-        if !self.msearch
-            && let Some(sum) = Box::pin(index_groups::fetch(source, query, &path, &body)).await
-        {
-            return sum;
-        }
-        let mut response = self.post(source, &path, body.clone()).await;
-        let mut unseeded = body.clone();
-        if sample::remove_seed(&mut unseeded)
-            && reports_error(&response.body, &[sample::SEED_FIELD])
-        {
-            body = unseeded;
-            response = self.post(source, &path, body.clone()).await;
-        }
-        let has_histogram = elasticsearch::histogram::remove_from_request(&mut body);
-        if has_histogram && reports_error(&response.body, &AGGREGATION_ERRORS) {
-            return self.post(source, &path, body).await;
-        }
-        let may_be_partial = response.status == Some(200) && body.get("aggs").is_some();
-        if may_be_partial && !self.msearch && reports_error(&response.body, &[TEXT_FIELD_ERROR]) {
-            // An old index with another mapping then no longer makes the result seem partial.
-            let repeated = search_matching_shards(source, &path, body).await;
-            return if repeated.status == Some(200) { repeated } else { response };
+        let mut response = self.search(source, query).await;
+        if let Some(body) = Box::pin(zero_shards::add_indices(source, query, &response)).await {
+            response.body = body;
         }
         response
     }
@@ -170,10 +146,50 @@ fn build_request(source: &Source, query: &Query) -> Option<(String, Value)> {
     } else {
         elasticsearch::histogram::add_to_request(&mut body, query);
     }
+    if index_groups::is_grouping(query) {
+        // The user named `pod`, so a value that only `pod.keyword` lacks is lost too.
+        uncounted::add_to_request(&mut body, index_groups::remove_keyword_suffix);
+    } else {
+        uncounted::add_to_request(&mut body, |field| field);
+    }
     Some((path, body))
 }
 
 impl SearchClient {
+    /// The histogram fails on every shard whose time field cannot be aggregated as a date, so the
+    /// search is then sent again without it. The same goes for the seed of a sample, which fails on an
+    /// index without sequence numbers.
+    async fn search(&self, source: &Source, query: &Query) -> Response {
+        let Some((path, mut body)) = build_request(source, query) else {
+            return Response::invalid_request();
+        };
+        // A gateway that takes only `_msearch` neither lists mappings nor passes on parameters.
+        if !self.msearch
+            && let Some(sum) = Box::pin(index_groups::fetch(source, query, &path, &body)).await
+        {
+            return sum;
+        }
+        let mut response = self.post(source, &path, body.clone()).await;
+        let mut unseeded = body.clone();
+        if sample::remove_seed(&mut unseeded)
+            && reports_error(&response.body, &[sample::SEED_FIELD])
+        {
+            body = unseeded;
+            response = self.post(source, &path, body.clone()).await;
+        }
+        let has_histogram = elasticsearch::histogram::remove_from_request(&mut body);
+        if has_histogram && reports_error(&response.body, &AGGREGATION_ERRORS) {
+            return self.post(source, &path, body).await;
+        }
+        let may_be_partial = response.status == Some(200) && body.get("aggs").is_some();
+        if may_be_partial && !self.msearch && reports_error(&response.body, &[TEXT_FIELD_ERROR]) {
+            // An old index with another mapping then no longer makes the result seem partial.
+            let repeated = search_matching_shards(source, &path, body).await;
+            return if repeated.status == Some(200) { repeated } else { response };
+        }
+        response
+    }
+
     async fn post(&self, source: &Source, path: &str, body: Value) -> Response {
         let request = self.build_post(source, path, body);
         let mut response = source.send(&request).await;

@@ -12,6 +12,7 @@ use crate::Source;
 use crate::connectors::{Request, Response};
 use evidence::query::Query;
 use evidence::responses::elasticsearch::fields::{OMITTED, count_omitted};
+use evidence::responses::elasticsearch::is_numeric;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,6 +46,15 @@ struct Group {
     indices: Vec<String>,
 }
 
+/// Whether the log explorer groups lines by a field with this query.
+pub(super) fn is_grouping(query: &Query) -> bool {
+    query.ask.exploration().is_some_and(|task| GROUPING_TASKS.contains(&task.kind.as_str()))
+}
+
+pub(super) fn remove_keyword_suffix(field: &str) -> &str {
+    KEYWORD_SUFFIXES.iter().find_map(|suffix| field.strip_suffix(suffix)).unwrap_or(field)
+}
+
 /// `None` if one request serves all indices, or if the source does not say how they map the fields.
 pub(super) async fn fetch(
     source: &Source,
@@ -52,7 +62,9 @@ pub(super) async fn fetch(
     path: &str,
     body: &Value,
 ) -> Option<Response> {
-    query.ask.exploration().filter(|task| GROUPING_TASKS.contains(&task.kind.as_str()))?;
+    if !is_grouping(query) {
+        return None;
+    }
     let fields = list_fields(body);
     let groups = list_groups(&fields, &fetch_mappings(source, query, &fields).await?);
     if !needs_separate_requests(&fields, &groups) {
@@ -92,7 +104,8 @@ pub(super) async fn search_matching_shards(source: &Source, path: &str, body: Va
     source.send(&Request::PostJson { path, body }).await
 }
 
-/// The aggregation within a request or another aggregation, with its name.
+/// The aggregation within a request or another aggregation, with its name. The count of the lines
+/// without a value comes after it.
 fn find_inner(outer: &Value) -> Option<(&String, &Value)> {
     outer.get("aggs")?.as_object()?.iter().find(|(name, _)| *name != OMITTED)
 }
@@ -100,9 +113,9 @@ fn find_inner(outer: &Value) -> Option<(&String, &Value)> {
 /// The outermost first.
 fn list_fields(body: &Value) -> Vec<Field> {
     let nested = std::iter::successors(find_inner(body), |(_, outer)| find_inner(outer));
-    let to_field = |requested: &str| {
-        let name = KEYWORD_SUFFIXES.iter().find_map(|suffix| requested.strip_suffix(suffix));
-        Field { requested: requested.to_owned(), name: name.unwrap_or(requested).to_owned() }
+    let to_field = |requested: &str| Field {
+        requested: requested.to_owned(),
+        name: remove_keyword_suffix(requested).to_owned(),
     };
     nested.filter_map(|(_, inner)| inner.pointer("/terms/field")?.as_str()).map(to_field).collect()
 }
@@ -136,7 +149,9 @@ fn find_form(field: &Field, index: &str, mappings: &FieldCaps) -> Form {
             None | Some("unmapped" | "object" | "nested") => {}
             Some("text" | "match_only_text") => form = Form::Text,
             Some(written) => {
-                return Form::Exact { name: name.clone(), mapped_as: written.to_owned() };
+                // The source itself adds up numbers of different types.
+                let mapped_as = if is_numeric(written) { "number" } else { written };
+                return Form::Exact { name: name.clone(), mapped_as: mapped_as.to_owned() };
             }
         }
     }

@@ -2,11 +2,10 @@
 
 use super::find_inner;
 use evidence::responses::elasticsearch::fields::OMITTED;
+use evidence::responses::elasticsearch::uncounted::RESPONSES;
 use serde_json::{Map, Value, json};
 use std::cmp::Reverse;
 
-/// The key under which the sum keeps the responses as they arrived.
-const RESPONSES: &str = "inquest_responses";
 const OTHER_LINES: &str = "sum_other_doc_count";
 const ERROR_BOUND: &str = "doc_count_error_upper_bound";
 
@@ -77,7 +76,9 @@ fn add_results(definition: &Value, results: &[&Value]) -> Option<Value> {
 }
 
 fn add_buckets(definition: &Value, same: &[&Value]) -> Option<Value> {
-    let mut sum = same.first()?.as_object()?.clone();
+    // A search for `200` finds all of them, but one for `200.0` would miss the keyword.
+    let plainest = same.iter().min_by_key(|bucket| bucket.get("key").is_some_and(Value::is_f64));
+    let mut sum = plainest?.as_object()?.clone();
     sum.insert("doc_count".to_owned(), json!(add_counts(same.iter().copied(), "/doc_count")));
     sum.extend(add_inner(definition, same));
     Some(Value::Object(sum))
@@ -98,10 +99,11 @@ fn list_buckets(result: &Value) -> &[Value] {
     result.get("buckets").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default()
 }
 
-/// The number 200 and the keyword `200` have the same name.
+/// The numbers 200 and 200.0 and the keyword `200` have the same name.
 fn name_bucket(bucket: &Value) -> Option<String> {
     let key = bucket.get("key_as_string").or(bucket.get("key"))?;
-    Some(key.as_str().map_or_else(|| key.to_string(), str::to_owned))
+    let write_number = || key.to_string().trim_end_matches(".0").to_owned();
+    Some(key.as_str().map_or_else(write_number, str::to_owned))
 }
 
 fn read_count(value: &Value, pointer: &str) -> u64 {
