@@ -47,10 +47,10 @@ pub(in crate::operations) struct LogPattern {
     /// `error`, `warn`, `info` or `other`.
     #[schema(value_type = String)]
     level: Severity,
-    /// `new`, `grown`, `gone`, `shrunk`, `unchanged` or `rare`. `possibly_new` and `possibly_gone`
-    /// rest on a sample alone.
+    /// `new`, `returned`, `grown`, `gone`, `shrunk`, `unchanged` or `rare`. `possibly_new` and
+    /// `possibly_gone` rest on a sample alone.
     #[schema(value_type = Option<String>)]
-    change: Option<Change>,
+    change: Option<PatternChange>,
     count: u64,
     baseline_count: Option<u64>,
     /// If the baseline lacks it: when it was logged before, or that less than seven days were searched.
@@ -68,6 +68,15 @@ pub(in crate::operations) struct LogPattern {
     query: Option<String>,
     /// Such as `E-3:4`.
     cite: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "snake_case")]
+enum PatternChange {
+    /// The baseline lacks it, but the days before have it.
+    Returned,
+    #[serde(untagged)]
+    SinceBaseline(Change),
 }
 
 #[derive(Serialize, ToSchema)]
@@ -313,7 +322,10 @@ impl LogPattern {
         Self {
             template: shorten(&row.template, MAX_TEXT_CHARS),
             level: row.severity,
-            change: row.change,
+            change: row.change.map(|change| match change {
+                Change::New if row.has_returned() => PatternChange::Returned,
+                change => PatternChange::SinceBaseline(change),
+            }),
             count: row.current.count,
             baseline_count: has_baseline.then_some(row.baseline.count),
             history: row.describe_history(),
