@@ -6,6 +6,7 @@ import { line, repeat, scan } from "./log-scan.mjs";
 
 const DAY = 86_400;
 const ERROR = { level: "error" };
+const UNREAD = /Rare patterns may be missing among [\d,]+ lines that were not read/;
 
 /** A word without digits for each number. */
 const spell = (n) => [...n.toString(26).padStart(3, "0")].map((digit) => String.fromCharCode(97 + parseInt(digit, 26))).join("");
@@ -37,14 +38,41 @@ for (const type of ["text", "keyword"]) {
       "keystore reload gave up": 1,
       "clock jumped by <*>": 40,
     });
+    // Words cannot tell these kinds from longer messages.
+    assert.match(String(notices), UNREAD);
+  });
+}
+
+const USUAL = "failed to deliver webhook";
+const CAUSE = "because the signing certificate of the gateway has expired";
+
+/** Scans frequent errors, and one that goes on to name a cause. */
+function scanLongerMessage(t, write, message) {
+  const usual = repeat(24_000, (n) => line(n / 20, write(n), ERROR));
+  const longer = line(900, `${write(0)} ${CAUSE}`, ERROR);
+  return scan(t, [...usual, longer], { properties: { message } });
+}
+
+for (const [name, mapping] of Object.entries({ "a keyword": { type: "keyword" }, "text with a keyword form": undefined })) {
+  test(`a longer message is found behind a constant one, in ${name}`, async (t) => {
+    const { rows, notices } = await loadPatterns(await scanLongerMessage(t, () => USUAL, mapping));
+    const errors = rows.filter(({ severity }) => severity === "error");
+    assert.deepEqual(Object.fromEntries(errors.map(({ template, current }) => [template, current.count])), { [USUAL]: 12_000, [`${USUAL} ${CAUSE}`]: 1 });
     assert.deepEqual(notices, []);
   });
 }
 
+test("the lines that may hide a longer message count as unread", async (t) => {
+  for (const [write, mapping] of [[() => USUAL, { type: "text" }], [(n) => `${USUAL} ${n}`, undefined]]) {
+    const { result } = await scanLongerMessage(t, write, mapping);
+    assert.match(String(result.warnings), UNREAD);
+  }
+});
+
 test("a scan says so if it could not read all rare lines", async (t) => {
   const unlike = repeat(9000, (n) => line(600 + n / 15, `ka${spell(n)} lo${spell(n)} mi${spell(n)}`));
   const { result } = await scan(t, unlike);
-  assert.match(result.warnings.join(" "), /Rare patterns may be missing among [\d,]+ lines that were not read/);
+  assert.match(result.warnings.join(" "), UNREAD);
 });
 
 const FAILURES = [
@@ -58,6 +86,7 @@ test("an error that the week before has is no lead if it is rare, and otherwise 
   assert.equal(findPattern(scanned, "receipt"), undefined);
   assert.equal(findPattern(scanned, "relay").history, "also logged 3 d earlier");
   assert.equal(findPattern(scanned, "spool").history, undefined);
+  assert.deepEqual(["relay", "spool"].map((words) => findPattern(scanned, words).change), ["returned", "new"]);
   assert.doesNotMatch(JSON.stringify(scanned.result), /New error “relay/);
 });
 

@@ -25,7 +25,7 @@ test("settings are found behind thousands of other changes, and in fields", asyn
     ...repeat(3000, (n) => line(n / 3, `order ${n} changed from paid to shipped`)),
   ]);
   assert.deepEqual(titles, ["Flag beta off → on", "Setting cache.ttl 60 → 1", "Setting pool size 10 → 50"]);
-  assert.deepEqual(result.warnings, []);
+  assert.deepEqual(result.warnings.filter((warning) => !warning.startsWith("Rare patterns")), []);
 });
 
 test("periodic lines, a controller's steps and the settings listed at a start are no changes", async (t) => {

@@ -40,6 +40,9 @@ pub(super) struct Annotation {
     /// The filters of each pattern that a [`Part::Remainder`] leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub excluded: Vec<Vec<Filter>>,
+    /// Set for a page that leaves out kinds by their words, and with them any longer message.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub excludes_by_words: bool,
     /// Set for patterns that someone explored, which are no scan for "What changed".
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_ad_hoc: bool,

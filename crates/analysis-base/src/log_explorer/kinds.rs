@@ -4,14 +4,17 @@
 //! the most frequent get a clause with all their phrases and their code, and the others share a list of
 //! first words, such as `"loaded cached tariff" "stored weekly receipt"`. The fewer words, the more
 //! unknown lines match by chance, so each description is as long as the room allows.
+//!
+//! Words also match every longer message that has them. Only a constant message with a keyword form
+//! can be described by its whole value.
 
 use super::clause::Clause;
-use super::filter::any_of;
+use super::filter::{all_of, any_of, list_values};
 use super::patterns::group_lines;
 use super::sample::Sample;
 use super::schema::{FieldType, Schema};
 use super::selector::{Description, Matching, Selector};
-use api::explore::{Condition, Filter};
+use api::explore::{Condition, Filter, LogLine};
 use evidence::query::{MAX_QUERY_CHARS, Query};
 use file_readers::logs::patterns::Grouping;
 use serde_json::{Value, json};
@@ -29,6 +32,8 @@ const DETAILS: [Detail; 4] = [
 const SHORTEST: Detail = Detail { whole_kinds: 0, words: MIN_WORDS };
 /// For each of these kinds, the source reads every distinct value of a field.
 const MAX_COSTLY_KINDS: usize = 20;
+/// By default, the keyword form of a text field omits longer values.
+const MAX_KEYWORD_CHARS: usize = 256;
 /// What a word of a `simple_query_string` has to escape, besides white space.
 const SPECIAL_CHARS: &str = r#"+|-"*()~\"#;
 
@@ -44,9 +49,18 @@ pub(super) struct Kind {
     /// The estimated number of its lines in the window.
     pub lines: u64,
     pub is_in_baseline: bool,
-    clause: Clause,
+    clause: Value,
+    /// Whether the clause matches no longer message.
+    is_exact: bool,
     /// `None` if it has no phrase that can stand for it.
     phrase: Option<Phrase>,
+}
+
+/// The clause that selects some kinds.
+pub(super) struct Selection {
+    pub clause: Value,
+    /// Whether it describes each kind by its whole value.
+    pub is_exact: bool,
 }
 
 struct Phrase {
@@ -69,7 +83,8 @@ pub(super) fn list_kinds(
     for pattern in mined.patterns.iter().filter(|pattern| pattern.current.sampled > 0) {
         let Some(Description { filters, lines }) = selector.describe(pattern) else { continue };
         let clause = Clause::new(&pattern.template, &filters, &lines, schema);
-        let is_costly = clause.reads_all_values
+        let exact = match_whole_value(&pattern.template, &filters, &lines, schema);
+        let is_costly = clause.reads_all_values && exact.is_none()
             || filters.iter().any(|filter| filter.field == Filter::ANY_FIELD);
         costly_kinds += usize::from(is_costly);
         if !is_costly || costly_kinds <= MAX_COSTLY_KINDS {
@@ -77,16 +92,46 @@ pub(super) fn list_kinds(
                 lines: pattern.current.count,
                 is_in_baseline: pattern.baseline.sampled > 0,
                 phrase: filters.first().and_then(|filter| Phrase::find(filter, &clause, schema)),
-                clause,
+                is_exact: exact.is_some(),
+                clause: exact.unwrap_or(clause.query),
             });
         }
     }
     kinds
 }
 
+/// `None` unless the template is the whole value of a keyword in all `lines`. The filters for other
+/// fields, such as that of a code, are kept.
+fn match_whole_value(
+    template: &str,
+    filters: &[Filter],
+    lines: &[&LogLine],
+    schema: &Schema,
+) -> Option<Value> {
+    let field = filters.first()?.field.as_str();
+    let value = list_values(lines.first()?, field).find(|value| value.trim() == template)?;
+    let keyword = match schema.find_type(field)? {
+        FieldType::Keyword => field.to_owned(),
+        FieldType::Text if value.chars().count() <= MAX_KEYWORD_CHARS => {
+            schema.find_exact(field).ok()?
+        }
+        _ => return None,
+    };
+    if !lines.iter().all(|line| list_values(line, field).any(|own| own == value)) {
+        return None;
+    }
+    let others: Vec<_> = filters.iter().filter(|filter| filter.field != field).cloned().collect();
+    let mut clauses = vec![json!({ "term": { keyword: value } })];
+    if !others.is_empty() {
+        let Clause { query, reads_all_values, .. } = Clause::new(template, &others, lines, schema);
+        clauses.push((!reads_all_values).then_some(query)?);
+    }
+    Some(all_of(clauses))
+}
+
 /// The most exact request that can be recorded. `build` gets the clause that selects the kinds. If even
 /// their shortest descriptions are too long, the last kinds are left out.
-pub(super) fn fit_kinds(kinds: &[Kind], build: &dyn Fn(Value) -> Query) -> Option<Query> {
+pub(super) fn fit_kinds(kinds: &[Kind], build: &dyn Fn(Selection) -> Query) -> Option<Query> {
     let fit = |kinds: &[Kind], detail| {
         Some(build(match_kinds(kinds, detail)))
             .filter(|request| request.ask.text().len() <= MAX_QUERY_CHARS)
@@ -98,7 +143,7 @@ pub(super) fn fit_kinds(kinds: &[Kind], build: &dyn Fn(Value) -> Query) -> Optio
     })
 }
 
-fn match_kinds(kinds: &[Kind], detail: Detail) -> Value {
+fn match_kinds(kinds: &[Kind], detail: Detail) -> Selection {
     let mut clauses = Vec::new();
     let mut by_field: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (position, kind) in kinds.iter().enumerate() {
@@ -106,9 +151,10 @@ fn match_kinds(kinds: &[Kind], detail: Detail) -> Value {
             Some(phrase) => {
                 by_field.entry(&phrase.field).or_default().push(phrase.write(detail.words));
             }
-            None => clauses.push(kind.clause.query.clone()),
+            None => clauses.push(kind.clause.clone()),
         }
     }
+    let is_exact = by_field.is_empty() && kinds.iter().all(|kind| kind.is_exact);
     for (field, mut phrases) in by_field {
         phrases.sort();
         phrases.dedup();
@@ -117,7 +163,7 @@ fn match_kinds(kinds: &[Kind], detail: Detail) -> Value {
             "simple_query_string": { "query": query, "fields": [field], "lenient": true }
         }));
     }
-    any_of(clauses)
+    Selection { clause: any_of(clauses), is_exact }
 }
 
 impl Phrase {

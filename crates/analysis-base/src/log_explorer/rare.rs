@@ -12,7 +12,7 @@
 //! The baseline's sample lacks many of these kinds by chance. A page of the baseline with only those
 //! kinds leaves few enough for the source to count.
 
-use super::annotation::{Part, find_comparison};
+use super::annotation::{Annotation, Part, find_comparison};
 use super::counts::find_unfinished;
 use super::filter::{all_of, build_query, none_of};
 use super::kinds::{Kind, fit_kinds, list_kinds};
@@ -84,7 +84,11 @@ impl Planner<'_> {
         let end = self.window.start;
         let window = Window { start: end.plus_secs(-MAX_LEAD_IN_SECS), end };
         let errors = vec![query, match_errors(self.schema)?];
-        Some(self.request_page(&Task::Lines, Part::Main, window, errors))
+        Some(self.request_page(
+            Annotation::new(self.search, &Task::Lines, Part::Main),
+            window,
+            errors,
+        ))
     }
 
     async fn find_next_pages(
@@ -130,9 +134,11 @@ impl Planner<'_> {
         let (known, schema) = (group.known.clone(), self.schema.clone());
         let mut kinds = store.compute(move || list_kinds(&known, None, &schema)).await.ok()?;
         keep_frequent(&mut kinds);
-        fit_kinds(&kinds, &|is_known| {
-            let unknown = [clauses.clone(), vec![none_of(vec![is_known])]].concat();
-            self.request_page(task, group.part, window, unknown)
+        fit_kinds(&kinds, &|known| {
+            let mut annotation = Annotation::new(self.search, task, group.part);
+            annotation.excludes_by_words = !known.is_exact;
+            let unknown = [clauses.clone(), vec![none_of(vec![known.clause])]].concat();
+            self.request_page(annotation, window, unknown)
         })
     }
 
@@ -160,18 +166,19 @@ impl Planner<'_> {
         if kinds.len() <= MAX_COUNTED_KINDS {
             return None;
         }
-        fit_kinds(&kinds, &|is_lacking| {
-            self.request_page(task, Part::Usual, window, vec![query.clone(), is_lacking])
+        fit_kinds(&kinds, &|lacking| {
+            let annotation = Annotation::new(self.search, task, Part::Usual);
+            self.request_page(annotation, window, vec![query.clone(), lacking.clause])
         })
     }
 
-    fn request_page(&self, task: &Task, part: Part, window: Window, clauses: Vec<Value>) -> Query {
+    fn request_page(&self, annotation: Annotation, window: Window, clauses: Vec<Value>) -> Query {
         let query = shuffle(&all_of(clauses));
         let mut body = json!({ "query": query, "size": PAGE_LINES, "track_total_hits": true });
         if let Some((body, fields)) = body.as_object_mut().zip(self.choose_sampled_fields()) {
             body.insert("_source".to_owned(), fields);
         }
-        self.annotate(task, part, window, body)
+        self.annotate_for_index(&self.search.index, annotation, window, body)
     }
 }
 

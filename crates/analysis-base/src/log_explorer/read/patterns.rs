@@ -116,18 +116,33 @@ impl Reader<'_> {
         let groups = load_whole_groups(self.store, self.id).await.ok();
         let mut pages = Vec::new();
         let mut unread_lines = 0;
+        let mut may_hide_lines = false;
         for (position, part) in [Part::RareSevere, Part::RareOthers].into_iter().enumerate() {
             let own = self.load_optional_pages(part).await;
-            let densest = own.last().or(groups.as_ref().and_then(|groups| groups.get(position)));
+            let group = groups.as_ref().and_then(|groups| groups.get(position));
+            may_hide_lines |= !group.is_some_and(Sample::is_whole) && self.excludes_by_words(part);
+            let densest = own.last().or(group);
             unread_lines +=
                 densest.map_or(0, |sample| sample.total.saturating_sub(sample.lines.len() as u64));
             pages.extend(own);
+        }
+        let known = self.add_pages(self.id, first, pages).await?;
+        if may_hide_lines {
+            let read = known.lines.iter().filter(|(line, _)| !is_early(line.at, self.window));
+            unread_lines = unread_lines.max(known.total.saturating_sub(read.count() as u64));
         }
         if unread_lines > 0 && self.status == Status::Complete {
             let unread = format_grouped(unread_lines);
             self.note(&format!("Rare patterns may be missing among {unread} lines that were not read. Narrow the search to find them."));
         }
-        self.add_pages(self.id, first, pages).await
+        Ok(known)
+    }
+
+    /// Whether a page may have left out new messages, because they have the words of known ones.
+    fn excludes_by_words(&self, part: Part) -> bool {
+        let pages = list_parts(self.store.state(), self.id, part);
+        let mut annotations = pages.iter().filter_map(|(_, run)| Annotation::find(&run.query));
+        annotations.any(|annotation| annotation.excludes_by_words)
     }
 
     async fn load_baseline_sample(&mut self) -> Loaded<Sample> {
