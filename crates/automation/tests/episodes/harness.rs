@@ -42,7 +42,8 @@ pub async fn run(module: &str, row: &str, mut case: Case) {
     };
     let notifications = recording.notifications.clone();
     assert!(!notifications.is_empty(), "no alert fires");
-    let source = Source::start(recording, prometheus.as_ref().map(|real| real.url.clone())).await;
+    let prometheus_url = prometheus.as_ref().map(|real| real.url.clone());
+    let source = Source::start(recording, case.list_recording_rules(), prometheus_url).await;
 
     let failures = tokio::select! {
         biased;

@@ -237,6 +237,14 @@ impl Case {
         steps
     }
 
+    /// The body in which Prometheus lists the row's recording rules.
+    pub(super) fn list_recording_rules(&self) -> Value {
+        let records = self.rules.iter().flat_map(|rule| &rule.records);
+        let describe = |(name, query)| json!({ "type": "recording", "name": name, "query": query });
+        let rules: Vec<_> = records.map(describe).collect();
+        json!({ "status": "success", "data": { "groups": [{ "rules": rules }] } })
+    }
+
     /// The input of `tests/support/serve-case.mjs`.
     pub(super) fn write_input(&mut self) -> Value {
         let end = self.find_last_look() + SPARE_SECS;

@@ -15,6 +15,8 @@ use tokio::sync::watch;
 /// Without the routes that list names, a first look cannot scan. That keeps the recordings small,
 /// and independent of the queries of a scan.
 const ROUTES: [&str; 3] = ["/api/v1/query", "/api/v1/query_range", "/api/v1/rules"];
+/// The row itself has the answer to this request.
+const RECORDING_RULES: &str = "/api/v1/rules type=record";
 
 pub struct Source {
     pub url: String,
@@ -23,16 +25,27 @@ pub struct Source {
 
 struct Shared {
     recording: Mutex<Recording>,
+    recording_rules: Value,
     prometheus_url: Option<String>,
     unrecorded: watch::Sender<Option<String>>,
     is_reachable: AtomicBool,
 }
 
 impl Source {
-    pub async fn start(recording: Recording, prometheus_url: Option<String>) -> Self {
+    pub async fn start(
+        recording: Recording,
+        recording_rules: Value,
+        prometheus_url: Option<String>,
+    ) -> Self {
         let (recording, unrecorded) = (Mutex::new(recording), watch::Sender::new(None));
         let is_reachable = AtomicBool::new(true);
-        let shared = Arc::new(Shared { recording, prometheus_url, unrecorded, is_reachable });
+        let shared = Arc::new(Shared {
+            recording,
+            recording_rules,
+            prometheus_url,
+            unrecorded,
+            is_reachable,
+        });
         let router =
             ROUTES.iter().fold(Router::new(), |router, path| router.route(path, any(respond)));
         Self { url: serve(router.with_state(shared.clone())).await, shared }
@@ -64,6 +77,9 @@ async fn respond(
         return (StatusCode::BAD_GATEWAY, Json(Value::Null));
     }
     let request = describe_request(uri.path(), &form);
+    if request == RECORDING_RULES {
+        return (StatusCode::OK, Json(shared.recording_rules.clone()));
+    }
     if let Some(base) = &shared.prometheus_url {
         let url = format!("{base}{}?{}", uri.path(), String::from_utf8_lossy(&form));
         // If the task panics, the request stays unrecorded, which fails the row.
