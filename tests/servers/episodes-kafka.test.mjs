@@ -39,7 +39,8 @@ test("the actions on a Kafka cluster", async (context) => {
   await check("a broker's exporter is back, but writes are still refused", "07:06:40", crash, "A-1", (alert, effect) => {
     assert.ok(!saysRecovered(alert), alert.now);
     assert.doesNotMatch(effect.summary, /Recovered|Worse/);
-    assert.deepEqual(["KafkaBrokerDown", "KafkaUnderMinIsr"].map((rule) => findStatus(alert, rule)), ["clear", "firing"]);
+    assert.deepEqual(["KafkaBrokerDown", "KafkaUnderMinIsr"].map((rule) => findStatus(alert, rule)), ["unconfirmed", "firing"]);
+    assert.match(alert.now, /KafkaBrokerDown has cleared, but a Kafka broker is missing/);
   });
   await check("the restart has restored the writes, but not the leaders", "07:09:55", crash, "A-1", (alert, effect) => {
     assert.deepEqual([effect.outcome, effect.verdict.kind], ["improved", "still_failing"]);

@@ -262,6 +262,7 @@ impl ShownLanes {
                     Some(Doubt::DataMissing) => "no data",
                     Some(Doubt::TrafficFell) => "traffic fell",
                     Some(Doubt::StillFailing) => "still failing",
+                    Some(doubt) if doubt.is_about_kafka() => doubt.describe(),
                     _ => "not proven",
                 };
                 text = format!("Cleared{}, but {reason}", ended.unwrap_or_default());

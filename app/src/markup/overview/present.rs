@@ -95,7 +95,8 @@ fn doubt_recovery(
     present: &Present,
     lanes: &ShownLanes,
 ) -> Option<String> {
-    assessment.recovered_at.filter(|_| assessment.failed_again_at.is_none())?;
+    let is_qualified = assessment.failed_again_at.is_some() || assessment.find_doubt().is_some();
+    assessment.recovered_at.filter(|_| !is_qualified)?;
     if lanes.are_unsettled() {
         return Some(
             "The metric had recovered, but the last reading does not confirm it".to_owned(),

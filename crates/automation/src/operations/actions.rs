@@ -206,7 +206,8 @@ pub(crate) struct ActionEffect {
 #[derive(Serialize, ToSchema)]
 struct DetailedVerdict {
     /// `recovered`, `recovered_briefly`, `improved`, `still_failing`, `no_effect`, `worse`, `mixed`,
-    /// `already_recovering`, `usual_pause`, `too_early`, `no_data`, `lost_traffic` or `inconclusive`.
+    /// `already_recovering`, `usual_pause`, `too_early`, `cut_short`, `past_normal`, `no_data`,
+    /// `lost_traffic` or `inconclusive`.
     #[schema(value_type = String)]
     kind: Judgement,
     /// The mean just before the action.
@@ -225,7 +226,8 @@ struct DetailedVerdict {
     rule: Option<String>,
     /// What the rules did, such as `DiskFull still fires`.
     details: Vec<String>,
-    /// Set if the alert cleared without its metric. It has the values of a rule's `doubt`.
+    /// Set if the alert cleared without its metric. It has the values of a rule's `doubt`, or
+    /// `kafka_failed_longer` once such a fault has ended.
     #[schema(value_type = Option<String>)]
     doubt: Option<Doubt>,
     /// Whether more data is unlikely to change it, except by a relapse.
@@ -241,7 +243,7 @@ impl DetailedVerdict {
         });
         Self {
             kind: found.judgement,
-            before: found.before.map(|level| level.value),
+            before: found.find_level_before().map(|level| level.value),
             after: found.after.map(|level| level.value),
             normal: found.normal,
             threshold: found.threshold,
@@ -251,7 +253,7 @@ impl DetailedVerdict {
             data_ended_at: found.data_ended_at.map(Micros::rfc3339),
             rule,
             details: findings.map(|findings| findings.details.clone()).unwrap_or_default(),
-            doubt: findings.and_then(|findings| findings.doubt),
+            doubt: found.find_doubt(),
             settled: found.is_settled(),
         }
     }

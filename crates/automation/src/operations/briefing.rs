@@ -22,12 +22,15 @@ use crate::operation::{Access, Operation, Route};
 use crate::paging::measure;
 use crate::problem::Problem;
 use alert::OpeningAlert;
+use api::alerts::{Alerts, Present};
 use api::error::ApiError;
 use api::services::Services;
 use changes::RecentChange;
 use history::FaultHistory;
 use leads::Leads;
 use ledger::model::event::Attribute;
+use ledger::model::state::State;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::stale::check_live_summary;
 use ledger::view::hypothesis_standing::StandingCount;
 use opening::build_opening;
@@ -129,9 +132,14 @@ pub(super) async fn build_briefing(
     context: &Context,
     scans: Option<Box<LatestScans>>,
 ) -> Result<Briefing, Problem> {
-    let briefing = describe_investigation(context)?;
+    let present = context.engine().read_present(context.session(), &context.slug).await;
+    let present = present.unwrap_or_default();
+    let mut briefing = describe_investigation(context)?;
+    if let Some(present) = &present {
+        update_verdicts(&mut briefing.actions, &context.state, present);
+    }
     let room = context.pager.max_bytes.saturating_sub(measure(&briefing));
-    let opening = build_opening(context, room, scans).await?;
+    let opening = build_opening(context, room, scans, present.as_ref()).await?;
     let mut briefing = Briefing {
         alert: opening.alert,
         history: opening.history,
@@ -144,6 +152,17 @@ pub(super) async fn build_briefing(
     };
     shorten_digests(&mut briefing, context.pager.max_bytes.saturating_sub(WRAPPER_BYTES));
     Ok(briefing)
+}
+
+/// A measurement is stored only when its verdict changes, so the reading is newer than the record.
+fn update_verdicts(actions: &mut Digest, state: &State, present: &Present) {
+    let live = present.action.zip(present.assessment.as_ref());
+    for preview in actions.latest.iter_mut().filter(|preview| preview.effect_summary.is_some()) {
+        let action = state.actions.values().find(|action| action.id.to_string() == preview.id);
+        preview.effect_summary = action.map(|action| {
+            judge_action(state, action).follow_reading(live, &present.lanes).summarize()
+        });
+    }
 }
 
 /// Drops the last entries of the longest digests until the briefing fits. Otherwise the changes at the

@@ -3,6 +3,7 @@
 //! The servers share the newest reading, which the next one continues. Without it, as after a restart,
 //! the reading continues from the record.
 
+use super::kafka::{awaits_cluster, has_cluster_changed};
 use super::kept_steps::Steps;
 use super::subject::{INTERVAL_SECS, MAX_AGE_SECS};
 use super::{AlertFollower, is_ongoing};
@@ -183,13 +184,14 @@ impl AlertFollower {
         }
         let lanes = state.list_lanes();
         let is_quiet = lanes.is_quiet();
-        lanes.rules.iter().any(|lane| {
-            let rule = state.find_alert_rule(lane.rule);
-            (lane.is_open() || is_quiet)
-                && !lane.is_redacted
-                && !lane.episodes.is_empty()
-                && rule.is_none_or(|rule| !rule.is_surveyed || rule.query.is_some())
-        })
+        awaits_cluster(state)
+            || lanes.rules.iter().any(|lane| {
+                let rule = state.find_alert_rule(lane.rule);
+                (lane.is_open() || is_quiet)
+                    && !lane.is_redacted
+                    && !lane.episodes.is_empty()
+                    && rule.is_none_or(|rule| !rule.is_surveyed || rule.query.is_some())
+            })
     }
 
     async fn read_histories(
@@ -240,6 +242,7 @@ impl AlertFollower {
         for _ in 0..MAX_CATCH_UP_QUERIES {
             self.read_batch(&round, &mut unread, &mut histories).await?;
         }
+        Box::pin(self.read_kafka_faults(ledger, sponsor, &mut histories)).await?;
         Ok(RulesReading { read_at, ended_at: self.clock.now(), histories })
     }
 
@@ -373,11 +376,16 @@ impl AlertFollower {
             let ends_quiet =
                 state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
             let resolved = state.find_all_resolved();
+            let cluster_keeper =
+                histories.keys().next().filter(|_| has_cluster_changed(state, histories));
             let to_event = |(id, history): (&TimelineEntryId, &History)| {
                 let recorded = state.find_history(*id).unwrap_or_default();
                 let is_disputed = resolved.is_some_and(|at| outlasts(&recorded, history, at));
-                (ends_quiet || is_disputed || has_changed(&recorded, history))
-                    .then(|| history.to_change_event(*id, &recorded))
+                (ends_quiet
+                    || is_disputed
+                    || cluster_keeper == Some(id)
+                    || has_changed(&recorded, history))
+                .then(|| history.to_change_event(*id, &recorded))
             };
             histories.iter().filter_map(to_event).collect::<Vec<_>>()
         };

@@ -3,9 +3,11 @@
 //! The incident alone decides the source, the filter and the time of a reading. A viewer chooses none of
 //! them, and therefore needs access to the source, but no stream.
 
+mod faults;
 mod reading;
 mod resolution;
 
+pub(super) use faults::{awaits_cluster, has_cluster_changed};
 pub(crate) use reading::{Cluster, Content, Topic};
 pub(crate) use resolution::{find_final_leadership, find_resolution};
 
@@ -94,8 +96,18 @@ impl AlertFollower {
         topic: Topic,
     ) -> Option<Cluster> {
         let stream = self.find_followed_stream(state, topic.analysis())?;
+        Some(self.describe_cluster(ledger, state, topic, stream))
+    }
+
+    fn describe_cluster(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        topic: Topic,
+        stream: MetricStream,
+    ) -> Cluster {
         let matchers = topic.choose_filter(state);
-        Some(Cluster {
+        Cluster {
             undecided_labels: list_undecided_labels(
                 state,
                 &self.sources.roles(&stream.source),
@@ -108,7 +120,7 @@ impl AlertFollower {
             onset: find_onset(state),
             at: None,
             redaction_count: state.redactions.len(),
-        })
+        }
     }
 }
 

@@ -17,12 +17,14 @@ mod plain;
 mod together;
 mod wording;
 
+use crate::id::ActionId;
 use crate::model::event::StatedOutcome;
 use crate::model::state::{Action, State};
 use crate::rules::assessment::{Assessment, Judgement};
+use crate::rules::episodes::Lanes;
 use crate::rules::{
-    MeasurementStage, Verdict, list_done_actions, measured_verdict, measurement_stage,
-    stated_afterwards,
+    MeasurementStage, Verdict, find_next_action, list_done_actions, measured_verdict,
+    measurement_stage, stated_afterwards,
 };
 use serde::{Deserialize, Serialize};
 
@@ -183,6 +185,22 @@ impl Assessment {
 }
 
 impl ActionVerdict<'_> {
+    /// The verdict by a reading that is newer than the record. `live` is that reading's assessment of any
+    /// action, and counts only for its own.
+    #[must_use]
+    pub fn follow_reading(self, live: Option<(ActionId, &Assessment)>, lanes: &Lanes) -> Self {
+        let Some(done) = self.action.done.as_ref().map(|done| done.at) else { return self };
+        let own =
+            live.filter(|(id, found)| *id == self.action.id && found.window_before.end == done);
+        let newest = own.map(|(_, found)| found).or(self.assessment.as_ref());
+        let Some(mut assessment) = newest.cloned() else { return self };
+        lanes.judge(&mut assessment, find_next_action(self.state, done));
+        let status = assessment.judgement.to_status();
+        let is_picked = status.names_effect() && is_picked_afterwards(self.state, self.action);
+        let caveat = is_picked.then_some(OutcomeCaveat::MetricChosenAfterwards);
+        Self { status, caveat, assessment: Some(assessment), ..self }
+    }
+
     /// Whether its figures are those of the action, and not of another step of the same fix.
     pub(crate) fn is_measured_on(&self, action: &Action) -> bool {
         self.action.id == action.id

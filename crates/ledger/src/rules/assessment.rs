@@ -7,7 +7,7 @@ use crate::id::{ActionId, EvidenceId};
 use crate::model::event::{Attribute, Event};
 use crate::model::state::{Action, State};
 use crate::rules::action_status::ActionStatus;
-use crate::rules::episodes::{Quiet, RuleFindings};
+use crate::rules::episodes::{Doubt, Quiet, RuleFindings};
 use evidence::display::{format_duration, format_value};
 use evidence::secrets::mask;
 use evidence::time::{Micros, Window};
@@ -44,6 +44,10 @@ pub enum Judgement {
     Inconclusive,
     /// The fault returned after a pause that was no longer than its earlier ones.
     UsualPause,
+    /// The metric crossed its normal level, and the rule goes on firing.
+    PastNormal,
+    /// The next action ended the window before it showed anything.
+    CutShort,
 }
 
 impl Judgement {
@@ -62,6 +66,8 @@ impl Judgement {
             Self::LostTraffic => "Traffic fell, so the effect is unknown",
             Self::Inconclusive => "Alert cleared",
             Self::UsualPause => "Only a usual pause",
+            Self::PastNormal => "Moved past its normal value",
+            Self::CutShort => "Cut short by the next action",
         }
     }
 
@@ -77,7 +83,9 @@ impl Judgement {
             | Self::NoData
             | Self::LostTraffic
             | Self::Inconclusive
-            | Self::UsualPause => ActionStatus::Inconclusive,
+            | Self::UsualPause
+            | Self::PastNormal
+            | Self::CutShort => ActionStatus::Inconclusive,
         }
     }
 }
@@ -159,6 +167,9 @@ pub struct Assessment {
     /// `None` for an action with its own metric, or in an incident without rules.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rules: Option<RuleFindings>,
+    /// For an action with its own metric: why the recovery of that metric does not count for now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) kafka_doubt: Option<Doubt>,
 }
 
 impl Assessment {
@@ -185,6 +196,7 @@ impl Assessment {
             is_news: false,
             is_settled_news: false,
             rules: None,
+            kafka_doubt: None,
         }
     }
 
@@ -208,6 +220,11 @@ impl Assessment {
     /// The recovery, while it may be just another pause of a recurring fault.
     pub fn find_quiet(&self) -> Option<Quiet> {
         self.rules.as_ref()?.quiet
+    }
+
+    /// Why the end of the alert is no recovery.
+    pub fn find_doubt(&self) -> Option<Doubt> {
+        self.rules.as_ref().map_or(self.kafka_doubt, |rules| rules.doubt)
     }
 
     pub fn is_early(&self) -> bool {
@@ -267,6 +284,21 @@ impl Assessment {
         }
     }
 
+    /// The level just before the action. `None` if the stored one is that of a failure which had stopped
+    /// by then, since the change from it did not follow the action.
+    pub fn find_level_before(&self) -> Option<Level> {
+        let stopped = self.find_earlier_recovery();
+        self.before.filter(|level| {
+            stopped.is_none_or(|at| at <= level.window.start.plus_secs(ESTIMATE_ERROR_SECS))
+        })
+    }
+
+    /// When the failure stopped, if that was before the action, which gets no credit for it.
+    pub(crate) fn find_earlier_recovery(&self) -> Option<Micros> {
+        let is_uncredited = self.judgement == Judgement::AlreadyRecovering;
+        self.recovered_at.filter(|at| is_uncredited && *at < self.window_before.end)
+    }
+
     /// Such as `0% since about 18:58:04, from 54%, over about 809 requests`.
     pub fn describe_values(&self) -> String {
         let format = |value: f64| self.format_level(value);
@@ -277,7 +309,8 @@ impl Assessment {
                     .after
                     .is_some_and(|after| *at <= after.window.start.plus_secs(ESTIMATE_ERROR_SECS))
         });
-        let mut text = match (self.before, self.after, recovered) {
+        let recovered = recovered.filter(|_| self.find_earlier_recovery().is_none());
+        let mut text = match (self.find_level_before(), self.after, recovered) {
             (Some(before), Some(after), Some(recovered)) => {
                 // "Since" suits only an early reading, which is shown with an "as of" time.
                 let period = if self.is_early() && self.failed_again_at.is_none() {
@@ -296,6 +329,12 @@ impl Assessment {
                 format!("{} after the action, from {}", format(after.value), format(before.value))
             }
             (Some(before), None, _) => format!("{} before the action", format(before.value)),
+            (None, Some(after), _) if self.find_earlier_recovery().is_some() => {
+                format!("{} after the action", format(after.value))
+            }
+            (None, ..) if self.find_earlier_recovery().is_some() => {
+                return "no value after the action".to_owned();
+            }
             (None, ..) => return "no data before the action".to_owned(),
         };
         let range = self.find_range().filter(|range| self.includes_before(*range));
@@ -333,6 +372,7 @@ impl Assessment {
             .failed_again_at
             .map(|at| format!("failed again at about {}", self.format_time(at)));
         let details = self.rules.iter().flat_map(|rules| rules.details.clone());
+        let details = details.chain(self.kafka_doubt.map(|doubt| doubt.describe().to_owned()));
         details.chain(self.describe_lead()).chain(relapse).chain(self.describe_data_end()).collect()
     }
 

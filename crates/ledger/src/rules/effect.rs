@@ -118,7 +118,7 @@ pub fn current_verdict(state: &State, action: &Action) -> Option<Verdict> {
             (ActionStatus::NoEffect, _) => Verdict::None,
             (ActionStatus::Worse, _) => Verdict::Worse,
             (ActionStatus::Mixed, _) => Verdict::Mixed,
-            _ if assessment.judgement == Judgement::TooEarly => {
+            _ if matches!(assessment.judgement, Judgement::TooEarly | Judgement::CutShort) => {
                 Verdict::Unmeasured(Unmeasured::TooFewPoints)
             }
             _ => Verdict::Incomplete,

@@ -7,6 +7,7 @@
 //! - `storage` writes a history as events, and reads it back.
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
 //! - `clearing` keeps an alert's end apart from its metric's recovery.
+//! - `kafka` keeps an episode open while the cluster has a new fault.
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
 //! - `background` puts those two into words.
 //! - `level` records the level on a chart that stands in for a rule.
@@ -19,6 +20,7 @@
 mod background;
 mod clearing;
 mod history;
+mod kafka;
 mod lanes;
 mod level;
 mod lookback;
@@ -32,6 +34,7 @@ mod verdict;
 pub use background::{Background, Drift};
 pub use clearing::{AlertState, Doubt, Unconfirmed};
 pub use history::{Episode, Histories, History, Progress, RuleStatus};
+pub use kafka::{KafkaFault, KafkaHistory};
 pub use lanes::{Lane, Lanes};
 pub use level::{ChartLevel, Crossings, LevelChoice, Side};
 pub use lookback::{Lookback, Shortfall};

@@ -127,14 +127,24 @@ fn name_metric(state: &State, assessment: &Assessment) -> Option<String> {
 
 fn describe_change(assessment: &Assessment) -> String {
     let format = |value: f64| assessment.format_level(value);
-    let Some(before) = assessment.before else { return "has no data before the action".to_owned() };
+    let had_recovered = assessment.find_earlier_recovery().is_some();
+    let Some(before) = assessment.find_level_before() else {
+        return match assessment.after {
+            _ if !had_recovered => "has no data before the action".to_owned(),
+            Some(after) => format!("was {} after the action", format(after.value)),
+            None => "has no value after the action".to_owned(),
+        };
+    };
     let from = format(before.value);
     let Some(after) = assessment.after else { return format!("was {from} before the action") };
     let to = format(after.value);
     let mut change = match assessment.judgement {
         _ if from == to => format!("stayed at {to}"),
         // Such a difference is within the metric's noise, so it gets no direction.
-        Judgement::NoEffect | Judgement::TooEarly => format!("went from {from} to {to}"),
+        Judgement::NoEffect | Judgement::TooEarly | Judgement::CutShort => {
+            format!("went from {from} to {to}")
+        }
+        _ if had_recovered => format!("went from {from} to {to}"),
         _ if after.value < before.value => format!("fell from {from} to {to}"),
         _ => format!("rose from {from} to {to}"),
     };

@@ -8,6 +8,7 @@
 //! | Recovered | Recovered, or only briefly |
 //! | Ends, or has lost its traffic, before it shows anything | No data, or traffic fell |
 //! | Has too few samples, or looks healthy but not yet for long enough | Too early |
+//! | Fell beyond its normal level, while its rule goes on firing | Past normal |
 //! | Fell by more than its noise and its earlier slope explain | Better but still failing, or improved |
 //! | Rose by more than those explain | Worse |
 //! | Did neither | No effect |
@@ -136,9 +137,27 @@ impl MetricHistory {
             lull_secs: episode.pause_secs.max(self.interval_secs + self.step_secs),
         };
         let spans = lane.episodes.iter().filter(|episode| episode.began < end).map(to_span);
-        let subject = Subject::new(&history, line, reference);
-        let case = Case::new(subject, Some(spans.collect()), blank, may_be_earlier);
+        let spans: Vec<_> = spans.collect();
+        let open_case = |line| {
+            Case::new(
+                Subject::new(&history, line, reference),
+                Some(spans.clone()),
+                blank,
+                may_be_earlier,
+            )
+        };
+        let case = open_case(line);
         let mut assessment = case.judge(blank).assessment;
+        // A rule such as `controllers != 1` fails on both sides of its normal level.
+        let goes_on = lane.find_episode_at(done).is_some_and(|episode| {
+            [episode.stopped, episode.find_alert_end()].into_iter().flatten().all(|at| at > end)
+        });
+        if assessment.judgement == Judgement::Improved && goes_on && !lane.needs_confirmation {
+            let mut cases = history.lines.iter().chain(&self.lines).map(open_case);
+            if let Some(level) = cases.find_map(|case| case.find_overshoot(blank.is_early())) {
+                (assessment.judgement, assessment.after) = (Judgement::PastNormal, Some(level));
+            }
+        }
         // The range of a new pod starts empty, which looks like fewer bursts until it has filled.
         let is_new = |line: &Line| !line.has_value_within(i64::MIN, done.secs());
         let is_better =
@@ -273,9 +292,9 @@ impl<'a> Case<'a> {
         // A line that had recovered before the action, and fails after it, is judged by its levels.
         let is_relevant = |ended: &i64| !self.was_over(*ended) || self.next_outage.is_none();
         let ended = self.outage.and_then(|outage| outage.ended).filter(is_relevant);
-        match self.outage.zip(ended) {
-            Some((outage, ended)) => self.describe_recovery(outage, ended, &mut assessment),
-            _ => {
+        match ended {
+            Some(ended) => self.describe_recovery(ended, &mut assessment),
+            None => {
                 let latest =
                     self.select(self.start.max(last - SETTLED_HOLDS * history.hold_secs), last);
                 let latest = self.drop_stale_failures(latest);
@@ -286,7 +305,24 @@ impl<'a> Case<'a> {
                 assessment.after = self.to_level(latest).filter(|_| has_level);
             }
         }
+        // The mean of a line that was already falling includes a part of the fall before the action.
+        if assessment.judgement == Judgement::AlreadyRecovering
+            && !ended.is_some_and(|ended| self.was_over(ended))
+        {
+            let newest = self.select(self.done - history.step_secs, self.done);
+            assessment.before = self.to_level(newest).or(assessment.before);
+        }
         Judged { assessment, was_failing: self.outage.is_some() }
+    }
+
+    /// The latest level, if it is beyond normal. A threshold tolerates as much there as on its own side.
+    /// Without a normal level, any recovery crosses the threshold, so only a whole window tells.
+    fn find_overshoot(&self, is_open: bool) -> Option<Level> {
+        let scale = self.scale.filter(|scale| scale.normal.is_some() || !is_open)?;
+        let normal = scale.normal.unwrap_or(scale.alarm);
+        let tolerance = self.subject.reference.threshold.map_or(0.0, |_| scale.healthy - normal);
+        let latest = self.select(self.start.max(self.end - self.history().hold_secs), self.end);
+        self.to_level(latest).filter(|_| measure_level(latest) < Some(normal - tolerance))
     }
 
     /// Until the next scrape, a value describes the time before the action. If no later one fails, such
@@ -306,23 +342,24 @@ impl<'a> Case<'a> {
         ended + self.history().step_secs < self.done
     }
 
-    fn describe_recovery(&self, outage: Span, ended: i64, assessment: &mut Assessment) {
+    fn describe_recovery(&self, ended: i64, assessment: &mut Assessment) {
         let history = self.history();
         let until = self.next_outage.map_or(self.end, |next| next.began);
         // A relapse shows only at the next scrape, so the time just before it is not known as healthy.
         let unknown_secs = self.next_outage.map_or(0, |_| history.interval_secs);
-        let healthy = self.select(ended, (until - unknown_secs).max(ended + history.step_secs));
+        let was_over = self.was_over(ended);
+        let since = if was_over { self.start } else { ended };
+        let healthy = self.select(since, (until - unknown_secs).max(since + history.step_secs));
         assessment.after = self.to_level(healthy);
         assessment.failed_again_at = self.next_outage.map(|next| Micros::from_secs(next.began));
         if let Some(last) = healthy.last().filter(|_| history.form.counts_requests) {
-            let traffic = history.measure_traffic(self.subject.line, ended, last.secs);
-            assessment.requests = traffic.map(|rate| (rate * (last.secs - ended) as f64).round());
+            let traffic = history.measure_traffic(self.subject.line, since, last.secs);
+            assessment.requests = traffic.map(|rate| (rate * (last.secs - since) as f64).round());
         }
-        let was_over = self.was_over(ended);
         let recovered = if was_over { ended } else { (ended - history.lag_secs).max(self.done) };
         assessment.recovered_at = Some(Micros::from_secs(recovered));
         if was_over {
-            let last_hold = self.select(outage.began.max(ended - history.hold_secs), ended);
+            let last_hold = self.select(ended.max(self.done - history.hold_secs), self.done);
             assessment.before = self.to_level(last_hold);
         }
         let level = measure_level(healthy).unwrap_or_default();

@@ -14,7 +14,7 @@ use crate::operations::analyses::changes::LatestScans;
 use crate::operations::lessons::{EarlierIncident, Lessons, describe_lessons, list_earlier};
 use crate::paging::measure;
 use crate::problem::Problem;
-use api::alerts::Alerts;
+use api::alerts::{Alerts, Present};
 use api::changes::FIRST_ROWS;
 use ledger::rules::root_cause;
 
@@ -63,15 +63,15 @@ pub(super) async fn build_opening(
     context: &Context,
     max_bytes: usize,
     loaded: Option<Box<LatestScans>>,
+    present: Option<&Present>,
 ) -> Result<Opening, Problem> {
     let Context { slug, state, .. } = context;
     let report = context.engine().report_alert(context.session(), slug, state).await?;
     let report = report.unwrap_or_default();
-    let present = context.engine().read_present(context.session(), slug).await.unwrap_or_default();
-    let read = present.as_ref().map(|present| present.lanes.clone());
+    let read = present.map(|present| present.lanes.clone());
     let lanes = read.filter(|lanes| !lanes.rules.is_empty()).unwrap_or_else(|| state.list_lanes());
     let mut opening = Opening {
-        alert: describe_alert(context, &report, present.as_ref(), &lanes).await,
+        alert: describe_alert(context, &report, present, &lanes).await,
         history: describe_history(state, &lanes),
         ..Opening::default()
     };

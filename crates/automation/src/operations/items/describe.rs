@@ -130,7 +130,7 @@ pub(crate) struct Item {
 
 #[derive(Serialize, ToSchema)]
 pub(crate) struct Preview {
-    id: String,
+    pub id: String,
     status: Status,
     /// `root_cause` or `leading`.
     rank: Option<&'static str>,
@@ -142,7 +142,7 @@ pub(crate) struct Preview {
     provenance: Option<String>,
     assignee: Option<String>,
     /// The verdict on an action that is done.
-    effect_summary: Option<String>,
+    pub effect_summary: Option<String>,
 }
 
 impl From<Item> for Preview {

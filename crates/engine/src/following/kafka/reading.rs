@@ -11,7 +11,7 @@ use api::error::ApiError;
 use api::kafka_readings::PageReading;
 use api::leaders::{CoarseHistory, Leaders};
 use async_trait::async_trait;
-use evidence::kafka::{PresentQueries, add_earlier_brokers};
+use evidence::kafka::{Distribution, PresentQueries, add_earlier_brokers};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -23,7 +23,7 @@ use ledger::model::record::has_redaction_mark;
 use serde::{Deserialize, Serialize};
 use sources::clock::is_recent;
 use sources::{Initiator, LookupScope};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// The history of leadership reads one series for each broker, so it can be long.
@@ -92,6 +92,13 @@ pub(crate) enum Content {
     Groups(PageReading),
 }
 
+impl ClusterReading {
+    /// Whether the source lacked the metrics so recently that it need not be asked again.
+    pub(super) fn awaits_lookup(&self, now: Micros) -> bool {
+        self.lacks_metrics && is_recent(self.read_at, self.fresh_secs, now)
+    }
+}
+
 impl Reading for ClusterReading {
     fn read_at(&self) -> Micros {
         self.read_at
@@ -127,29 +134,7 @@ impl Subject for Cluster {
         who: &ActorId,
         previous: ClusterReading,
     ) -> Result<ClusterReading, ApiError> {
-        let state = follower.host.state(&self.ledger).await?;
-        let safe_names = follower.host.load_safe_names(&self.ledger, &state).await?;
-        let now = follower.clock.now();
-        let mut attempt = Attempt {
-            follower,
-            cluster: self,
-            safe_names,
-            reader: Reader {
-                ledger: &self.ledger,
-                who,
-                stream: &self.stream.key,
-                source: self.source(),
-            },
-            // Whole seconds survive a form, so that the same time can be stored as evidence.
-            at: Micros::from_secs(self.at.unwrap_or(now).secs()),
-            reading: ClusterReading {
-                read_at: now,
-                fresh_secs: INTERVAL_SECS,
-                lacks_metrics: false,
-                problem: None,
-                ..previous
-            },
-        };
+        let mut attempt = Attempt::begin(follower, self, who, previous).await?;
         match attempt.read_content().await {
             Ok(content) => attempt.reading.content = Some(content),
             Err(problem) => attempt.reading.problem = Some(problem),
@@ -159,13 +144,14 @@ impl Subject for Cluster {
 }
 
 /// The errors of its methods are sentences for the viewer.
-struct Attempt<'a> {
-    follower: &'a AlertFollower,
-    cluster: &'a Cluster,
+pub(super) struct Attempt<'a> {
+    pub follower: &'a AlertFollower,
+    pub cluster: &'a Cluster,
     safe_names: SafeNames,
     reader: Reader<'a>,
     at: Micros,
-    reading: ClusterReading,
+    pub reading: ClusterReading,
+    has_several_clusters: bool,
 }
 
 /// The sample times of a history.
@@ -174,26 +160,70 @@ struct Steps {
     secs: u32,
 }
 
-impl Attempt<'_> {
-    async fn read_content(&mut self) -> Result<Content, String> {
+impl<'a> Attempt<'a> {
+    pub async fn begin(
+        follower: &'a AlertFollower,
+        cluster: &'a Cluster,
+        who: &'a ActorId,
+        previous: ClusterReading,
+    ) -> Result<Self, ApiError> {
+        let state = follower.host.state(&cluster.ledger).await?;
+        let safe_names = follower.host.load_safe_names(&cluster.ledger, &state).await?;
+        let now = follower.clock.now();
+        Ok(Self {
+            follower,
+            cluster,
+            safe_names,
+            reader: Reader {
+                ledger: &cluster.ledger,
+                who,
+                stream: &cluster.stream.key,
+                source: cluster.source(),
+            },
+            // Whole seconds survive a form, so that the same time can be stored as evidence.
+            at: Micros::from_secs(cluster.at.unwrap_or(now).secs()),
+            reading: ClusterReading {
+                read_at: now,
+                fresh_secs: INTERVAL_SECS,
+                lacks_metrics: false,
+                problem: None,
+                ..previous
+            },
+            has_several_clusters: false,
+        })
+    }
+
+    /// Whether the source has the metrics, and they have not turned out to be those of several clusters.
+    pub fn follows_one_cluster(&self) -> bool {
+        !self.reading.names.is_empty() && !self.has_several_clusters
+    }
+
+    async fn find_names(&mut self) -> Result<(), String> {
         if self.cluster.redaction_count > 0 && has_redaction_mark(&self.cluster.matchers) {
             return Err(self.describe_failure("a part of the label filter was redacted"));
         }
         if self.reading.names.is_empty() {
             self.reading.names = self.list_metrics().await?;
         }
+        Ok(())
+    }
+
+    async fn read_content(&mut self) -> Result<Content, String> {
+        self.find_names().await?;
         match self.cluster.topic {
             Topic::Leaders => self.read_leaders().await.map(Content::Leaders),
             Topic::Groups => self.read_groups().await.map(Content::Groups),
         }
     }
 
-    async fn read_leaders(&mut self) -> Result<Leaders, String> {
+    fn plan_leaders(&mut self) -> Result<PresentQueries, String> {
         let places = self.follower.sources.roles(self.reader.source).places;
         let queries =
             PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
-        let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
-        let mut text = queries.write_snapshot();
+        queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))
+    }
+
+    fn expect_earlier_brokers(&self, mut text: String) -> String {
         let secs_since_onset = self.at.secs() - self.cluster.onset.secs();
         add_earlier_brokers(
             &mut text,
@@ -201,6 +231,30 @@ impl Attempt<'_> {
             &self.cluster.matchers,
             secs_since_onset,
         );
+        text
+    }
+
+    /// What a snapshot would have shown at each step, without the stall signals.
+    pub async fn read_distributions(
+        &mut self,
+        window: Window,
+        step_secs: i64,
+    ) -> Result<BTreeMap<Micros, Distribution>, String> {
+        self.find_names().await?;
+        let queries = self.plan_leaders()?;
+        let text = self.expect_earlier_brokers(queries.write_distribution());
+        self.reading.names.retain(|name| text.contains(name));
+        let ask = QuerySpec::promql_range(text, u32::try_from(step_secs).unwrap_or(u32::MAX));
+        let series = self.send(Query { ask, window }).await?;
+        self.check_one_cluster(&series, PresentQueries::is_count)
+            .inspect_err(|_| self.has_several_clusters = true)?;
+        let read = move || queries.read_distributions(&series);
+        compute(self.reader.ledger, read).await.map_err(|error| error.to_string())
+    }
+
+    async fn read_leaders(&mut self) -> Result<Leaders, String> {
+        let queries = self.plan_leaders()?;
+        let text = self.expect_earlier_brokers(queries.write_snapshot());
         let snapshot = self.send_snapshot(text).await?;
         self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
         let counts =

@@ -103,6 +103,28 @@ impl PresentQueries {
         Some(PresentCounts { distribution, label: broker_label(&series)?, conditions })
     }
 
+    /// The snapshot without the stall signals, which can also be sent as a range query.
+    pub fn write_distribution(&self) -> String {
+        self.counts.clone()
+    }
+
+    /// Reads each step of that range as a snapshot of its own, so that a broker is not missed before it
+    /// has joined. A step at which no broker reports is left out.
+    pub fn read_distributions(&self, series: &[Series]) -> BTreeMap<Micros, Distribution> {
+        let mut steps: BTreeMap<Micros, Vec<Series>> = BTreeMap::new();
+        for one in series {
+            for point in &one.points {
+                let sample = Series::new(one.labels.clone(), vec![point.clone()], 0);
+                steps.entry(point.at).or_default().push(sample);
+            }
+        }
+        let read = |(at, samples): (Micros, Vec<Series>)| {
+            let counts = LeadershipSeries::read(&self.counts, &samples)?;
+            Some((at, counts.distribution(at, &KnownBrokers::default())))
+        };
+        steps.into_iter().filter_map(read).collect()
+    }
+
     /// A range query that has each count at `start` and wherever it changes, and -1 where it ends.
     /// With a long step, it also has the peaks and troughs between those points. Further series have a
     /// point at each step at which a broker is blocked.

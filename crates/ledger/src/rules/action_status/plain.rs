@@ -55,8 +55,7 @@ impl Assessment {
 
     /// What the plain verdict leaves out, as a clause.
     pub fn find_reason(&self) -> Option<String> {
-        let doubt = self.rules.as_ref().and_then(|rules| rules.doubt);
-        let reason = match (self.judgement, doubt) {
+        let reason = match (self.judgement, self.find_doubt()) {
             (Judgement::Recovered, _) if self.find_quiet().is_some() => {
                 "the fault has paused as long before"
             }
@@ -68,6 +67,8 @@ impl Assessment {
             (Judgement::Mixed, _) => MIXED,
             (Judgement::AlreadyRecovering, _) => "the recovery began before the action",
             (Judgement::TooEarly, _) => "too little has been measured",
+            (Judgement::CutShort, _) => "the next action cut the measurement short",
+            (Judgement::PastNormal, _) => "the metric moved past its normal value",
             (Judgement::NoData, _) => "there is no data to compare",
             (Judgement::LostTraffic, _) => "most of the traffic has gone",
             (Judgement::UsualPause, _) => "the fault returned after a usual pause",

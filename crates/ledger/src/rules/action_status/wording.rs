@@ -15,7 +15,7 @@ use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
     MeasurementStage, Verdict, describe_change, describe_change_plainly, describe_effect,
-    early_verdict, find_competing_change, measurement_stage,
+    early_verdict, effect_windows, find_competing_change, measurement_stage,
 };
 
 impl ActionVerdict<'_> {
@@ -30,7 +30,7 @@ impl ActionVerdict<'_> {
         // "Alert cleared" alone would read as good news.
         let doubt = assessment
             .filter(|assessment| assessment.judgement == Judgement::Inconclusive)
-            .and_then(|assessment| assessment.rules.as_ref()?.doubt);
+            .and_then(Assessment::find_doubt);
         match doubt {
             Some(doubt) => format!("{}, but {}", self.choose_label(), doubt.describe()),
             None if self.is_confirmed() => format!("{}, by a person's word", self.choose_label()),
@@ -151,7 +151,12 @@ impl ActionVerdict<'_> {
             (Some(assessment), _) => assessment.name_verdict(),
             (None, ActionStatus::Inconclusive) => self.label_inconclusive_medians(),
             (None, ActionStatus::NotMeasured) if self.action.expects.is_some() => {
-                "Effect not measured yet".to_owned()
+                match effect_windows(self.state, self.action) {
+                    Some((_, after)) if after.start == after.end => {
+                        Judgement::CutShort.label().to_owned()
+                    }
+                    _ => "Effect not measured yet".to_owned(),
+                }
             }
             (None, status) => status.label().to_owned(),
         }

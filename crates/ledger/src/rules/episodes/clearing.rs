@@ -41,6 +41,16 @@ pub enum Doubt {
     Unproven,
     /// The series of the failing state has ended, and the state from before the fault is not back.
     OtherState,
+    /// These five are faults of Kafka that began during the incident, and go on.
+    PartitionsOffline,
+    NoController,
+    BrokerMissing,
+    DirectoryOffline,
+    BrokerFenced,
+    /// The cluster could not be checked for those faults.
+    KafkaNotRead,
+    /// One of them outlasted the alert, and has ended since. Only a verdict has it.
+    KafkaFailedLonger,
 }
 
 impl Doubt {
@@ -53,7 +63,27 @@ impl Doubt {
             Self::TrafficFell => "most of the traffic has gone",
             Self::Unproven => "its rule can clear while the fault goes on",
             Self::OtherState => "the state from before the fault is not back",
+            Self::PartitionsOffline => "Kafka has offline partitions",
+            Self::NoController => "Kafka has no active controller",
+            Self::BrokerMissing => "a Kafka broker is missing",
+            Self::DirectoryOffline => "a Kafka log directory is offline",
+            Self::BrokerFenced => "a Kafka broker is fenced",
+            Self::KafkaNotRead => "Kafka's state could not be read",
+            Self::KafkaFailedLonger => "Kafka still had a fault",
         }
+    }
+
+    /// Whether it comes from the cluster, and not from the alert's own metric.
+    pub fn is_about_kafka(self) -> bool {
+        !matches!(
+            self,
+            Self::StillFailing
+                | Self::Unchanged
+                | Self::DataMissing
+                | Self::TrafficFell
+                | Self::Unproven
+                | Self::OtherState
+        )
     }
 }
 
@@ -139,9 +169,7 @@ impl State {
             let confirmed = find_confirmation(&entries, &episode, next);
             is_confirmed = confirmed.is_some();
             if let Some(at) = confirmed {
-                episode.stopped = Some(at);
-                episode.cleared = episode.alert_ended.max(Some(at));
-                episode.is_confirmed = true;
+                episode.confirm(at);
             }
             if episode.cleared.is_none() && next.is_some() {
                 unbroken_since = Some(episode.began);
@@ -153,7 +181,7 @@ impl State {
     }
 
     /// The entry that marks the resolution has the same type, but says nothing about the metric.
-    fn list_confirmations(&self) -> impl Iterator<Item = &TimelineEntry> {
+    pub(super) fn list_confirmations(&self) -> impl Iterator<Item = &TimelineEntry> {
         self.timeline_entries().filter(|entry| {
             self.entry_type(entry.id) == Some(EntryType::Recovery)
                 && self.milestones.get(&Milestone::Resolved) != Some(&entry.id)
@@ -191,7 +219,7 @@ fn align_ends(episodes: &mut [Episode], ends: &[Micros]) {
 }
 
 /// An entry that was written while the alert still fired says nothing about why it cleared.
-fn find_confirmation(
+pub(super) fn find_confirmation(
     entries: &[&TimelineEntry],
     episode: &Episode,
     next: Option<Micros>,

@@ -1,6 +1,6 @@
 //! What has been read of one rule. It holds times and numbers, but no text.
 
-use super::{AlertState, Doubt};
+use super::{AlertState, Doubt, KafkaHistory};
 use crate::id::TimelineEntryId;
 use crate::rules::assessment::ESTIMATE_ERROR_SECS;
 use evidence::time::{Micros, Window};
@@ -28,6 +28,9 @@ pub struct Episode {
     /// Whether a person has ended it, because its metric did not show the recovery.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_confirmed: bool,
+    /// Whether it lasted beyond its metric's recovery, until a fault of Kafka ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_prolonged: bool,
     /// The longest pause of a fault that comes in bursts, or else 0.
     pub pause_secs: i64,
     /// The step at which its end was read, and so how exact that is.
@@ -62,6 +65,13 @@ impl Episode {
         self.alert_ended.is_some() && self.cleared.is_none()
     }
 
+    /// Ends it at the time that a person has given for the recovery.
+    pub(super) fn confirm(&mut self, at: Micros) {
+        self.stopped = Some(at);
+        self.cleared = self.alert_ended.max(Some(at));
+        self.is_confirmed = true;
+    }
+
     /// The part of `range` in which the metric failed, if there is one.
     pub fn clip_to(&self, range: Window) -> Option<Window> {
         let end = self.stopped.or(self.cleared).unwrap_or(range.end);
@@ -93,6 +103,7 @@ impl Episode {
             if overlaps {
                 joined.alert_ended = find_later(joined.find_alert_end(), next.find_alert_end());
                 joined.is_confirmed |= next.is_confirmed;
+                joined.is_prolonged |= next.is_prolonged;
                 joined.stopped = find_later(joined.stopped, next.stopped);
                 joined.cleared = find_later(joined.cleared, next.cleared);
                 joined.pause_secs = joined.pause_secs.max(next.pause_secs);
@@ -170,6 +181,9 @@ pub struct History {
     /// The level of the rule's metric before the incident.
     pub normal: Option<f64>,
     pub progress: Progress,
+    /// It concerns all the rules of the incident, and is kept with the first.
+    #[serde(skip_serializing_if = "KafkaHistory::is_empty")]
+    pub kafka: KafkaHistory,
 }
 
 /// What the next reading needs in order to carry on from [`History::through`]. Times are in seconds.

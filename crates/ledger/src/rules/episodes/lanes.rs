@@ -4,8 +4,8 @@
 //! as resolved. Any other firing follows its notifications.
 
 use super::{
-    AlertRule, AlertState, ChartLevel, Doubt, Episode, Histories, History, Lookback, RuleQuery,
-    RuleStatus, SetAside, Symptom,
+    AlertRule, AlertState, ChartLevel, Doubt, Episode, Histories, History, KafkaHistory, Lookback,
+    RuleQuery, RuleStatus, SetAside, Symptom,
 };
 use crate::id::TimelineEntryId;
 use crate::model::state::State;
@@ -179,14 +179,16 @@ impl State {
         let opening = self.find_opening_entry();
         let mut lanes = Vec::new();
         let rules = self.list_alert_rules();
+        let find_history = |id| readings.get(&id).cloned().or_else(|| self.find_history(id));
+        let first = rules.keys().next().copied().and_then(find_history);
+        let kafka = first.map(|history| history.kafka).unwrap_or_default();
         for (&id, rule) in &rules {
             let own = rule.alerts.iter().filter_map(|alert| unassigned.remove(alert));
             let spans: Vec<_> = own.flatten().collect();
             // A pasted alert has no span. Notified ones lose theirs when they move out.
             let is_pasted = rule.notifications.is_empty() && !self.is_retracted(id);
             if is_pasted || !spans.is_empty() {
-                let history = readings.get(&id).cloned().or_else(|| self.find_history(id));
-                let mut lane = self.build_lane(id, rule, history, &spans);
+                let mut lane = self.build_lane(id, rule, find_history(id), &spans, &kafka);
                 lane.is_opening = opening.is_some_and(|entry| rule.alerts.contains(&entry));
                 lane.name.extend(tell_apart(rule, &rules));
                 lanes.push(lane);
@@ -201,7 +203,7 @@ impl State {
             // Where Inquest reads rules, a notified alert has one that is still to be read.
             let is_surveyed = !reads_rules || self.find_notification(entry).is_none();
             let rule = AlertRule { name, alerts: vec![id], is_surveyed, ..AlertRule::default() };
-            lanes.push(Lane { is_opening, ..self.build_lane(id, &rule, None, &spans) });
+            lanes.push(Lane { is_opening, ..self.build_lane(id, &rule, None, &spans, &kafka) });
         }
         lanes.retain(|lane| !lane.episodes.is_empty() || !lane.unrelated.is_empty());
         let level = self.find_level();
@@ -265,7 +267,7 @@ impl State {
             };
             let query = Some(RuleQuery::default());
             let rule = AlertRule { is_surveyed: true, query, ..AlertRule::default() };
-            self.build_lane(level.entry, &rule, Some(history), &[])
+            self.build_lane(level.entry, &rule, Some(history), &[], &KafkaHistory::default())
         });
         let name = mask(&level.describe()).into_owned();
         Lane { name, alert_count: 0, is_opening: is_followed, is_level: true, ..lane }
@@ -277,6 +279,7 @@ impl State {
         rule: &AlertRule,
         history: Option<History>,
         spans: &[Span<'_>],
+        kafka: &KafkaHistory,
     ) -> Lane {
         let mut history = history.filter(|_| rule.query.is_some()).unwrap_or_default();
         let is_redacted = self.is_rule_redacted(rule);
@@ -321,7 +324,7 @@ impl State {
             .partition(|episode| set_aside.as_ref().is_some_and(|aside| aside.covers(episode)));
         let query = rule.query.clone().unwrap_or_default();
         let subject = describe_subject(rule).unwrap_or_default();
-        Lane {
+        let mut lane = Lane {
             rule: id,
             name: one_line(&mask(&rule.name), MAX_NAME_CHARS),
             subject: mask(&subject).into_owned(),
@@ -343,7 +346,11 @@ impl State {
             range_secs: query.range_secs,
             lag_secs: query.lag_secs,
             symptom: query.symptom,
-        }
+        };
+        let last_alerting = history.progress.alerting_until.map(Micros::from_secs);
+        let clearing_since = last_alerting.filter(|_| status == RuleStatus::Clearing);
+        self.apply_kafka_faults(&mut lane, kafka, clearing_since);
+        lane
     }
 }
 

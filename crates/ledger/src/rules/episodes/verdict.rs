@@ -11,6 +11,7 @@
 //! | Stopped after it, and a rule has not cleared yet | Improved |
 //! | Stopped after it, and returned after no more than its earlier pauses | Only a usual pause |
 //! | Goes on although its alert has cleared | No effect while the charted comparison holds, or else inconclusive |
+//! | Went on after its alert, because Kafka had a new fault | Inconclusive |
 //! | Has lost its data or its traffic | No data, or traffic fell |
 //! | Went on | The movement |
 
@@ -132,9 +133,35 @@ impl Lanes {
         lanes
     }
 
-    /// Brings the verdict into line with the episodes. It does nothing to an assessment that was made
-    /// without rules.
+    /// Brings the verdict into line with the episodes, and with the next action.
     pub fn judge(&self, assessment: &mut Assessment, next_action: Option<Micros>) {
+        self.follow_episodes(assessment, next_action);
+        self.follow_cluster(assessment);
+        if assessment.judgement == Judgement::TooEarly
+            && !assessment.is_early()
+            && next_action == Some(assessment.window_after.end)
+        {
+            assessment.judgement = Judgement::CutShort;
+        }
+    }
+
+    /// An action with its own metric has not recovered either while Kafka has a new fault.
+    fn follow_cluster(&self, assessment: &mut Assessment) {
+        let has_recovered =
+            assessment.judgement == Judgement::Recovered && assessment.failed_again_at.is_none();
+        if assessment.rules.is_none() && (has_recovered || assessment.kafka_doubt.is_some()) {
+            let doubt = self
+                .rules
+                .iter()
+                .filter_map(|lane| lane.doubt)
+                .find(|doubt| doubt.is_about_kafka());
+            assessment.judgement = doubt.map_or(Judgement::Recovered, |_| Judgement::Inconclusive);
+            assessment.kafka_doubt = doubt;
+        }
+    }
+
+    /// It does nothing to an assessment that was made without rules.
+    fn follow_episodes(&self, assessment: &mut Assessment, next_action: Option<Micros>) {
         let Some(mut findings) = assessment.rules.clone() else { return };
         let Some(measured) = self.find(findings.rule) else { return };
         let case = Case::new(self, measured, assessment, &findings, next_action);
@@ -292,8 +319,12 @@ impl<'a> Case<'a> {
 
     /// The doubt of an alert that cleared so soon after the action that the action may have cleared it.
     fn find_doubt(&self) -> Option<Doubt> {
-        let ended = self.measured.find_episode_at(self.done)?.alert_ended?;
-        let doubt = self.measured.doubt.filter(|_| self.lanes.find_unconfirmed().is_some());
+        let episode = self.measured.find_episode_at(self.done)?;
+        let ended = episode.alert_ended?;
+        let is_decisive =
+            |doubt: &Doubt| doubt.is_about_kafka() || self.lanes.find_unconfirmed().is_some();
+        let doubt = self.measured.doubt.filter(is_decisive);
+        let doubt = doubt.or(episode.is_prolonged.then_some(Doubt::KafkaFailedLonger));
         doubt.filter(|_| (self.earliest..=self.reach).contains(&ended))
     }
 
@@ -306,6 +337,7 @@ impl<'a> Case<'a> {
             _ if doubt == Some(Doubt::StillFailing) => Judgement::NoEffect,
             (Judgement::NoEffect, _) if doubt == Some(Doubt::Unproven) => Judgement::NoEffect,
             (_, RuleStatus::Unconfirmed) if doubt.is_some() => Judgement::Inconclusive,
+            _ if doubt.is_some_and(Doubt::is_about_kafka) => Judgement::Inconclusive,
             // Such a rule's metric also improves while the fault goes on.
             (movement, _)
                 if self.measured.needs_confirmation
