@@ -23,6 +23,9 @@ const WATCH_SECS = 48;
 /** Inquest's own poll may divide this pause, and one part must still outlast the delay of vmalert's records. */
 const UNWATCHED_MS = 80_000;
 const WAIT_MS = 180_000;
+/** With vmalert's defaults, the records of an alert are a minute apart, and up to 150 seconds late. */
+const DEFAULT_WATCH_MS = 300_000;
+const DEFAULT_WAIT_MS = 600_000;
 
 const toTargets = (address) => ({ static_configs: [{ targets: [new URL(address).host] }] });
 const describeScrapes = (shop) => ({ scrape_configs: [{ job_name: "shop", scrape_interval: INTERVAL, ...toTargets(shop.address) }] });
@@ -38,10 +41,10 @@ function startCluster(lab, cluster, shop, more) {
 }
 
 /** vmalert keeps its delay of 30 seconds, which leaves the newest steps without `ALERTS`. That of the store shrinks with the scrapes. */
-async function startVmalert({ context, save, rules, shop, alertmanager }) {
+async function startVmalert({ context, save, rules, shop, alertmanager }, latencyFlags = [`-search.latencyOffset=${INTERVAL}`]) {
   const [database, vmalert] = ["victoria-metrics", "vmalert"].map(buildVictoriaProgram);
   const host = `127.0.0.1:${await findFreePort()}`;
-  const storeFlags = [`-promscrape.config=${await save("scrapes", describeScrapes(shop))}`, `-vmalert.proxyURL=http://${host}`, `-search.latencyOffset=${INTERVAL}`];
+  const storeFlags = [`-promscrape.config=${await save("scrapes", describeScrapes(shop))}`, `-vmalert.proxyURL=http://${host}`, ...latencyFlags];
   const store = await startProcess(context, database, (port) => [...storeFlags, `-httpListenAddr=127.0.0.1:${port}`], "/health");
   const flags = [`-rule=${rules}`, `-datasource.url=${store}`, `-remoteWrite.url=${store}`, `-notifier.url=${alertmanager}`, "-external.url=http://vmalert.example"];
   await startProcess(context, vmalert, () => [...flags, `-httpListenAddr=${host}`], () => fetch(`http://${host}/health`));
@@ -69,7 +72,7 @@ async function silence(alertmanager) {
 }
 
 /** Starts the shop, its monitoring and Inquest. `deliveries` has the `status` and the `incident` of each notification. */
-async function startLab(context, startMonitoring) {
+async function startLab(context, startMonitoring, rules = RULES) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-matrix-"));
   async function save(name, content) {
     const path = join(folder, `${name}.yml`);
@@ -84,7 +87,7 @@ async function startLab(context, startMonitoring) {
   context.after(relay.close);
   const [shop, alertmanager] = [await startShop(context), await startAlertmanager(context, folder, { url: relay.address })];
   context.after(() => rmSync(folder, { recursive: true }));
-  const monitoring = await startMonitoring({ context, save, shop, alertmanager, rules: await save("rules", RULES), alerting: { alertmanagers: [toTargets(alertmanager)] } });
+  const monitoring = await startMonitoring({ context, save, shop, alertmanager, rules: await save("rules", rules), alerting: { alertmanagers: [toTargets(alertmanager)] } });
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: monitoring.store }));
   return { ...monitoring, site, shop, alertmanager, deliveries };
 }
@@ -153,8 +156,44 @@ async function prepare(context, { startMonitoring, isSilenced, recordsLate }) {
   return { Alerts: checks };
 }
 
+/** vmalert runs each group at another second of the minute, and that decides how late its records are. */
+async function prepareDefaultTiming(context) {
+  const describeGroup = (name, expr, ...records) => ({ name, rules: [...records, { alert: name, expr, labels: { severity: "critical" } }] });
+  const groups = ["Alpha", "Beta", "Gamma", "Delta"].map((name) => describeGroup(name, `${SHARE} > 0.05`));
+  groups.push(describeGroup("Recorded", "job:served:share < 0.95", { record: "job:served:share", expr: SHARE.replace("5..", "2..") }));
+  const { site, shop, store, deliveries } = await startLab(context, (lab) => startVmalert(lab, []), { groups });
+  await until("healthy samples", () => holds(store, "count_over_time(http_requests_total[5m]) > 30"), DEFAULT_WAIT_MS);
+  shop.deploy("1.1.0", true);
+  const listSlugs = () => [...new Set(deliveries.map(({ incident }) => incident))];
+  await until("the alerts", () => listSlugs().length === groups.length, DEFAULT_WAIT_MS);
+  const slugs = listSlugs();
+  for (const slug of slugs) await site.waitForEnd(slug, WAIT_MS);
+  async function readAll() {
+    await setTimeout(5000);
+    return Promise.all(slugs.map(async (slug) => (await site.api.call(`/incidents/${slug}/briefing`)).alert));
+  }
+  const checks = {
+    async "each alert fires in every reading while half of the orders fail"() {
+      await until("a reading of each rule", async () => (await readAll()).every(({ rules }) => rules?.length === 1), WAIT_MS);
+      for (const end = Date.now() + DEFAULT_WATCH_MS; Date.now() < end; ) {
+        for (const alert of await readAll()) assert.deepEqual([listStatuses(alert), alert.rules[0].episodes.length], [["firing"], 1], describeAlert(alert));
+      }
+      assert.doesNotMatch(site.chat.messages.join("\n"), /cleared|resolved/);
+    },
+    async "each alert recovers after the fix"() {
+      const fixed = shop.deploy("1.1.1", false);
+      let alerts = await readAll();
+      for (const end = Date.now() + DEFAULT_WATCH_MS; Date.now() < end && !alerts.every(({ recovered_at }) => recovered_at); ) alerts = await readAll();
+      for (const alert of alerts) context.diagnostic(describeAlert(alert));
+      for (const alert of alerts) assertNear(alert.recovered_at, fixed, 120, "the recovery");
+    },
+  };
+  return { Alerts: checks };
+}
+
 export const liveAlerts = {
   vmalert: { title: "vmalert 1.151", prepare, startMonitoring: startVmalert, recordsLate: true },
+  "vmalert-defaults": { title: "vmalert 1.151 with its default timing", prepare: prepareDefaultTiming },
   silence: { title: "A silence in Alertmanager", prepare, startMonitoring: startSingleCluster, isSilenced: true },
   "two-clusters": { title: "A store of two clusters", prepare, startMonitoring: startTwoClusters },
 };

@@ -12,6 +12,7 @@ const GRID = { start: ONSET - HOUR, end: ONSET + HOUR, step: 15 };
 const FIX = ONSET + 25 * MINUTE;
 const BACKLOG = { name: "Backlog", expr: "queue_size > 100", holdSecs: 0, labels: {} };
 const RECORDED_BACKLOG = { ...BACKLOG, expr: "job:queue_size:max > 100", records: { "job:queue_size:max": "max by (job) (queue_size)" } };
+const RECORDED = 'job:queue_size:max{job="mail"}';
 const FIRING = 'ALERTS{alertname="Backlog",alertstate="firing",job="mail"}';
 /** vmalert subtracts 30 seconds, and rounds down to the minute. A group that runs at second 29 is therefore the latest. */
 const VMALERT_DELAY_SECS = 89;
@@ -25,6 +26,7 @@ const whileFailing = (at) => (sizeAt(at) > 100 ? 1 : null);
 async function followQueue(context, rule, spells, delaySecs = 0) {
   const store = await startRuleStore(context, [rule]);
   await store.scrape('queue_size{job="mail"}', GRID, sizeAt);
+  await store.scrape('up{job="mail"}', GRID, () => 1);
   const replay = await startReplay(context, await startScanlessSource(context, () => store.url), ONSET);
   const notifications = listNotifications(rule.name, spells.map((spell) => ({ rule, labels: { alertname: rule.name, job: "mail" }, ...spell })));
   const incident = replay.follow(notifications.map(({ at, body }) => ({ at: at + (body.alerts[0].endsAt ? delaySecs : 0), body })));
@@ -56,7 +58,13 @@ function imitateVmalert(store, series) {
   };
 }
 
-for (const [title, rule, recorded] of [["an alert", BACKLOG, {}], ["an alert on a recorded series", RECORDED_BACKLOG, { 'job:queue_size:max{job="mail"}': sizeAt }]]) {
+const VMALERT_CASES = [
+  { title: "an alert", rule: BACKLOG },
+  { title: "an alert on a recorded series", rule: RECORDED_BACKLOG, recorded: { [RECORDED]: sizeAt } },
+  { title: "an alert on a series that is recorded only in a fault", rule: RECORDED_BACKLOG, recorded: { [RECORDED]: (at) => whileFailing(at) && sizeAt(at) } },
+];
+
+for (const { title, rule, recorded } of VMALERT_CASES) {
   test(`${title} fires with vmalert's default timing, and then recovers`, async (context) => {
     const { store, incident, readAt } = await followQueue(context, rule, [{ fired: ONSET, end: FIX }], VMALERT_DELAY_SECS);
     const evaluateUntil = imitateVmalert(store, { [FIRING]: whileFailing, ...recorded });

@@ -62,12 +62,17 @@ pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading)
     };
     // The last step is repeated, which gives a status even if no time has passed.
     let start = follower.history.through.map_or(i64::MIN, Micros::secs);
+    // A recorded series that exists only during a fault may be late too, until its alert is resolved.
+    let is_unresolved = member.notified.last().is_some_and(|last| last.cleared.is_none());
     for secs in reading.list_steps().filter(|secs| *secs >= start) {
         let progress = &follower.history.progress;
         let seen = reading.observe(secs, progress);
-        let is_incomplete = reading.awaits_samples(secs, progress.delay_secs)
-            || reading.awaits_recording(secs, &progress.transient_inputs);
-        if secs > start && is_incomplete {
+        let may_end = if is_unresolved { &[] } else { progress.transient_inputs.as_slice() };
+        let awaits_recording = reading.awaits_recording(secs, may_end);
+        if secs > start && (awaits_recording || reading.awaits_samples(secs, progress.delay_secs)) {
+            // Otherwise a reading that waits this long would count as outdated.
+            let waited_secs = if awaits_recording { reading.window.end.secs() - secs } else { 0 };
+            follower.history.progress.delay_secs = progress.delay_secs.max(waited_secs);
             break;
         }
         follower.take_step(seen);
