@@ -88,45 +88,45 @@ impl<'a> Rewriter<'a> {
     fn erase_copies(&self, event: &Event, record: &Record) -> Option<Record> {
         let is_erased = |id: &EvidenceId| self.reach.erased.contains(id);
         match event {
-            Event::QueryAsked { evidence, .. } if self.reach.quoting.contains(evidence) => {
-                edit(record, |body| {
+            Event::QueryAsked { evidence, .. } if self.reach.quoting.contains(evidence) => record
+                .edit_body(|body| {
                     erase(body, &["/query/ask/text"]);
                     replace(body, "/query/ask/explore", Value::Null);
+                }),
+            Event::QueryAnswered { evidence, .. } if is_erased(evidence) => {
+                record.edit_body(|body| {
+                    erase(body, SUMMARY_FIELDS);
+                    replace(body, "/summary/headline/unit", "".into());
+                    replace(body, "/summary/remarks", Value::Array(Vec::new()));
                 })
             }
-            Event::QueryAnswered { evidence, .. } if is_erased(evidence) => edit(record, |body| {
-                erase(body, SUMMARY_FIELDS);
-                replace(body, "/summary/headline/unit", "".into());
-                replace(body, "/summary/remarks", Value::Array(Vec::new()));
-            }),
-            Event::WatchRead { evidence, .. } if is_erased(evidence) => edit(record, |body| {
+            Event::WatchRead { evidence, .. } if is_erased(evidence) => record.edit_body(|body| {
                 erase(body, READING_FIELDS);
                 replace(body, "/headline/unit", "".into());
             }),
-            Event::ResultDiagnosed(diagnosis) if diagnosis.probes.iter().any(is_erased) => {
-                edit(record, |body| {
+            Event::ResultDiagnosed(diagnosis) if diagnosis.probes.iter().any(is_erased) => record
+                .edit_body(|body| {
                     erase(body, &["/explanation"]);
                     replace(body, "/correction", Value::Null);
-                })
-            }
+                }),
             Event::EffectMeasured { before, after, .. }
                 if is_erased(&before.evidence) || is_erased(&after.evidence) =>
             {
-                edit(record, |body| number_series(body, [before, after]))
+                record.edit_body(|body| number_series(body, [before, after]))
             }
             Event::AttributeSet {
                 attribute: Attribute::Assessment,
                 item: Some(AnyId::ActionId(action)),
                 ..
             } if self.reach.actions.contains(action) => {
-                edit(record, |body| erase(body, &["/value/series"]))
+                record.edit_body(|body| erase(body, &["/value/series"]))
             }
             Event::MomentAdded { text, cites, .. } | Event::MomentCorrected { text, cites, .. } => {
                 let mut cites =
                     cites.iter().filter(|cite| is_among(cite, &self.reach.erased)).peekable();
                 cites.peek()?;
                 let is_copy = cites.any(|cite| is_imported(cite, text));
-                edit(record, |body| {
+                record.edit_body(|body| {
                     erase(body, if is_copy { ENTRY_FIELDS } else { &["/told/series"] });
                     if is_copy {
                         replace(body, "/told/link", "".into());
@@ -136,21 +136,21 @@ impl<'a> Rewriter<'a> {
             Event::AttributeSet {
                 attribute: Attribute::DismissedLead | Attribute::RestoredLead,
                 ..
-            } if self.reach.has_leads => edit(record, |body| erase(body, &["/value"])),
+            } if self.reach.has_leads => record.edit_body(|body| erase(body, &["/value"])),
             Event::AttributeSet { attribute: Attribute::AlertRule, value, .. }
                 if AlertRule::parse(value)?.notifications.iter().any(is_erased) =>
             {
-                edit(record, |body| replace(body, "/value", "".into()))
+                record.edit_body(|body| replace(body, "/value", "".into()))
             }
             Event::AttributeSet { attribute: Attribute::Level, value, .. }
                 if is_erased(&ChartLevel::parse(value)?.choice.evidence) =>
             {
-                edit(record, |body| replace(body, "/value", "".into()))
+                record.edit_body(|body| replace(body, "/value", "".into()))
             }
             Event::AttributeSet { attribute: Attribute::FirstPassLeads, value, .. } => {
                 let is_affected = |scan: &EvidenceId| self.reach.affected.contains(scan);
                 if self.reach.has_leads || Leads::parse(value)?.scans.iter().any(is_affected) {
-                    edit(record, |body| replace(body, "/value", "".into()))
+                    record.edit_body(|body| replace(body, "/value", "".into()))
                 } else {
                     None
                 }
@@ -161,7 +161,7 @@ impl<'a> Rewriter<'a> {
             Event::AttributeSet {
                 attribute: Attribute::ReportSection | Attribute::ReportSuggestion,
                 ..
-            } => edit(record, |body| self.erase_series_names(body)),
+            } => record.edit_body(|body| self.erase_series_names(body)),
             _ => None,
         }
     }
@@ -194,7 +194,7 @@ impl<'a> Rewriter<'a> {
     fn erase_view(&self, owner: AnyId, view: &ProofView, record: &Record) -> Option<Record> {
         let Reach { deleted, affected, findings, .. } = self.reach;
         let evidence = view.evidence?;
-        edit(record, |body| {
+        record.edit_body(|body| {
             if affected.contains(&evidence) || findings.contains(&owner) {
                 replace(body, "/value/draft", "".into());
             }
@@ -222,16 +222,6 @@ fn is_among(cite: &Cite, evidence: &BTreeSet<EvidenceId>) -> bool {
 fn is_imported(cite: &Cite, text: &str) -> bool {
     cite.how == CitationKind::RestsOn
         && cite.line.is_some_and(|line| !text.contains(&format!("{}:{line}", cite.id)))
-}
-
-/// Returns `None` if nothing changes.
-fn edit(record: &Record, change: impl FnOnce(&mut Value)) -> Option<Record> {
-    let original: Value = serde_json::from_slice(record.body.as_ref()?).ok()?;
-    let mut body = original.clone();
-    change(&mut body);
-    let to_record =
-        || Record { nonce: None, body: Some(body.to_string().into_bytes()), ..record.clone() };
-    (body != original).then(to_record)
 }
 
 fn replace(body: &mut Value, pointer: &str, value: Value) {

@@ -76,7 +76,7 @@ fn steps_are_stored_as_fields_however_they_were_given() {
     ]);
     assert_eq!((record.version, &body["value"]), (2, &expected));
 
-    assert!(redact(&record, "impact").is_err(), "a role is structure");
+    assert!(matches!(redact(&record, "impact"), Ok(None)), "a role is structure");
     let redacted = redact(&record, "hunter2").expect("text").expect("a match");
     let Content::Event(event) = decode::<Event>(&redacted).event else { panic!("unreadable") };
     apply(&mut fixture, event);

@@ -4,15 +4,16 @@
 //! stores the digest of the new body, so further changes are detectable.
 
 mod copies;
+mod structure;
 
 use super::{Record, decode};
 use crate::model::entry::Content;
 use crate::model::event::{Attribute, Event};
-use copies::CopyFinder;
-use serde::Deserialize;
+use copies::{CopyFinder, ends_with_escape};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::ops::Range;
+use structure::{count_read_marks, find_attribute, may_be_structure};
 
 /// The replacement for redacted text.
 pub const REDACTED: &str = "[redacted]";
@@ -26,7 +27,7 @@ pub fn has_redaction_mark(text: &str) -> bool {
     text.replace('\\', "").contains(REDACTED)
 }
 
-/// The text is part of a structural value, such as an ID or enum tag, and cannot be redacted.
+/// The text is part of an ID, or of another value without which an event cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("event {seq} would become unreadable without this text")]
 pub struct RedactionError {
@@ -41,6 +42,39 @@ pub struct Secret {
     identifiers: Vec<String>,
     /// Ordinary words count as copies only when whole, so that "Mark" leaves "watermark" alone.
     needs_whole_words: bool,
+}
+
+/// A string or a member's name in an event's body, without the text.
+struct Replacement {
+    /// The JSON pointer to the string, or to the object that has the member.
+    pointer: String,
+    is_name: bool,
+    old: String,
+    new: String,
+}
+
+impl Replacement {
+    fn apply(&self, body: &mut Value) {
+        match body.pointer_mut(&self.pointer) {
+            Some(Value::Object(fields)) => {
+                let member = fields.remove(&self.old);
+                fields.extend(member.map(|member| (self.new.clone(), member)));
+            }
+            Some(string) => *string = self.new.as_str().into(),
+            None => {}
+        }
+    }
+
+    /// A changed tag cannot be read. A field with a changed name is ignored, unlike the key of a map.
+    fn changes_structure(&self, record: &Record, body: &Value) -> bool {
+        if !may_be_structure(&self.old) {
+            return false;
+        }
+        let mut tried = body.clone();
+        self.apply(&mut tried);
+        let [before, after] = [body, &tried].map(|body| count_read_marks(&record.with_body(body)));
+        if self.is_name { after <= before } else { before.is_some() && after.is_none() }
+    }
 }
 
 impl Secret {
@@ -78,27 +112,24 @@ impl Secret {
     fn is_copy(&self, string: &str, range: &Range<usize>) -> bool {
         let before = string.get(..range.start).unwrap_or_default();
         let after = string.get(range.end..).unwrap_or_default();
-        // The letter before it can be the end of an escape, as in `\n` or `%3D`.
-        let is_after_escape = before.chars().rev().take(3).any(|letter| "\\%".contains(letter));
-        let is_in_word = before.ends_with(char::is_alphabetic) && !is_after_escape
+        let is_in_word = before.ends_with(char::is_alphabetic) && !ends_with_escape(before)
             || after.starts_with(char::is_alphabetic);
         !(self.needs_whole_words && is_in_word)
     }
 
     /// Replaces every occurrence. Returns `None` if the record has none.
     pub fn redact(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
-        // What looks like a copy can be structure, such as the tag `alert` for the text "Alert".
+        // What looks like a copy can be structure, such as the ID `F-12` for the text "f-12".
         self.rewrite(record).or_else(|_| Self::exact(&self.text).rewrite(record))
     }
 
     fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
-        let Some(body) = &record.body else { return Ok(None) };
-        let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
-        if self.text.is_empty() || !self.redact_body(&mut value) {
+        if self.text.is_empty() {
             return Ok(None);
         }
-        let rewritten =
-            Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
+        let Some(rewritten) = record.edit_body(|body| self.redact_body(record, body)) else {
+            return Ok(None);
+        };
         match decode::<Event>(&rewritten).event {
             Content::Event(_) => Ok(Some(rewritten)),
             Content::Redacted | Content::Unreadable { .. } => {
@@ -107,47 +138,44 @@ impl Secret {
         }
     }
 
-    /// Returns whether anything was replaced.
-    fn redact_body(&self, body: &mut Value) -> bool {
-        match body.get("attribute").and_then(|name| Attribute::deserialize(name).ok()) {
+    fn redact_body(&self, record: &Record, body: &mut Value) {
+        // Without one of its keys, a report could be read, but would print what its author has left out.
+        let kept: &[&str] = match find_attribute(body) {
             Some(
                 Attribute::ReportOutline | Attribute::ReportSection | Attribute::ReportSuggestion,
-            ) => body.get_mut("value").is_some_and(|value| self.redact_report(value)),
-            _ => self.redact_value(body),
+            ) => &REPORT_STRUCTURE,
+            _ => &[],
+        };
+        let mut replacements = self.list_replacements(body, "", kept);
+        replacements.retain(|replacement| !replacement.changes_structure(record, body));
+        for replacement in replacements {
+            replacement.apply(body);
         }
     }
 
-    /// Keeps the names of fields and sections. Without one of them the event would still be readable,
-    /// but the report would print what its author has left out.
-    fn redact_report(&self, value: &mut Value) -> bool {
-        let redact_next = |found: bool, item: &mut Value| self.redact_report(item) | found;
+    /// Skips the members whose names are `kept`. A member's content comes before its name, so that each
+    /// pointer is still valid in its turn.
+    fn list_replacements(&self, value: &Value, pointer: &str, kept: &[&str]) -> Vec<Replacement> {
+        let plan = |old: &str, is_name| {
+            let new = self.replace(old)?;
+            Some(Replacement { pointer: pointer.to_owned(), is_name, old: old.to_owned(), new })
+        };
+        let list_within = |step: &str, item: &Value| {
+            let step = step.replace('~', "~0").replace('/', "~1");
+            self.list_replacements(item, &format!("{pointer}/{step}"), kept)
+        };
         match value {
-            Value::Array(items) => items.iter_mut().fold(false, redact_next),
-            Value::Object(fields) => (fields.iter_mut())
-                .filter(|(name, _)| !REPORT_STRUCTURE.contains(&name.as_str()))
-                .map(|(_, item)| item)
-                .fold(false, redact_next),
-            _ => self.redact_value(value),
-        }
-    }
-
-    /// Returns whether anything was replaced.
-    fn redact_value(&self, value: &mut Value) -> bool {
-        let redact_next = |found: bool, item: &mut Value| self.redact_value(item) | found;
-        match value {
-            Value::String(string) => self.replace(string).map(|new| *string = new).is_some(),
-            Value::Array(items) => items.iter_mut().fold(false, redact_next),
-            Value::Object(fields) => {
-                let is_in_name = fields.keys().any(|name| name.contains(&self.text));
-                if is_in_name {
-                    *fields = std::mem::take(fields)
-                        .into_iter()
-                        .map(|(name, item)| (name.replace(&self.text, REDACTED), item))
-                        .collect();
-                }
-                fields.values_mut().fold(is_in_name, redact_next)
-            }
-            _ => false,
+            Value::String(string) => plan(string, false).into_iter().collect(),
+            Value::Array(items) => (items.iter().enumerate())
+                .flat_map(|(index, item)| list_within(&index.to_string(), item))
+                .collect(),
+            Value::Object(fields) => (fields.iter())
+                .filter(|(name, _)| !kept.contains(&name.as_str()))
+                .flat_map(|(name, item)| {
+                    list_within(name, item).into_iter().chain(plan(name, true))
+                })
+                .collect(),
+            _ => Vec::new(),
         }
     }
 
@@ -198,6 +226,10 @@ mod tests {
             ("Straße 12", "in STRASSE 12.", "in [redacted]."),
             ("key-\"7\"/a", r#"{"q":"key\\-\"7\"\\/a"}"#, r#"{"q":"[redacted]"}"#),
             ("jürgen@x.org", "?to=j%C3%BCrgen%40x.org&n=1", "?to=[redacted]&n=1"),
+            ("Jane Doe", "?q=Jane+Doe&r=q%253DJane%2BDoe", "?q=[redacted]&r=q%253D[redacted]"),
+            ("+49 170 1", "?tel=%2b49+170%201", "?tel=[redacted]"),
+            ("jürgen@x.org", r"j%25c3%25BCrgen\u0040x.org", "[redacted]"),
+            ("50%de", "p=50%25de", "p=[redacted]"),
             ("BEGIN KEY\n  abcd", r"BEGIN KEY abcd, BEGIN KEY\n abcd", "[redacted], [redacted]"),
             ("code E-77 here", "code `E-77` here", "[redacted]"),
             ("a1a1cdefgh", "token a1a1a1cd… more", "token a1[redacted]… more"),
