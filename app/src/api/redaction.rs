@@ -7,7 +7,7 @@ mod losses;
 pub use crate::compat::endpoints::{LookForText, Redact, look_for_text, redact};
 
 use api::error::ApiError;
-use api::records::RedactionScope;
+use api::records::{LinkedRedactions, RedactionScope};
 use ledger::id::{CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,7 @@ use super::request::{parse_id, request_context};
 #[cfg(feature = "ssr")]
 use {
     api::records::RedactForm,
+    evidence::display::format_count,
     ledger::model::refusal::{Refusal, RefusalKind},
     ledger::view::item_title::item_title,
 };
@@ -32,6 +33,8 @@ pub struct RedactionReply {
     /// The files that are kept although they could not be searched.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unsearched: Vec<EvidenceId>,
+    #[serde(default, skip_serializing_if = "LinkedRedactions::is_empty")]
+    pub linked: LinkedRedactions,
     /// In a preview, everything that is erased. Each clause continues "This redaction".
     #[serde(default)]
     pub losses: Vec<String>,
@@ -69,13 +72,20 @@ pub async fn preview_redaction(
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() };
     let unsearched = list_unsearched(&slug, &form).await?;
     let named = form.evidence;
+    let linked = backend.list_linked_redactions(&session, &slug, &form).await?;
     let scope = backend.preview_redaction(&session, &slug, form).await?;
     let state = super::load_snapshot(&slug, None).await?.state;
     let title = |id: &EvidenceId| format!("{id} {}", item_title(&state, *id).unwrap_or_default());
+    let mut losses = losses::list_losses(&state, &scope, named);
+    let count = linked.incidents.len() + linked.hidden;
+    losses.extend(
+        (count > 0)
+            .then(|| format!("erases the copies in {}", format_count(count, "linked incident"))),
+    );
     Ok(RedactionReply {
-        losses: losses::list_losses(&state, &scope, named),
+        losses,
         titles: scope.evidence.iter().map(title).collect(),
-        ..build_reply(scope, unsearched)
+        ..build_reply(scope, unsearched, linked)
     })
 }
 
@@ -110,10 +120,11 @@ pub async fn apply_redaction(
 ) -> Result<RedactionReply, ApiError> {
     let (backend, session) = request_context().await?;
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why };
-    // This comes first, because the redaction can change the slug.
+    // These come first, because the redaction can change the slug.
     let unsearched = list_unsearched(&slug, &form).await?;
+    let linked = backend.list_linked_redactions(&session, &slug, &form).await?;
     let scope = backend.apply_redaction(&session, &slug, command_id, form).await?;
-    Ok(build_reply(scope, unsearched))
+    Ok(build_reply(scope, unsearched, linked))
 }
 
 #[cfg(feature = "ssr")]
@@ -126,7 +137,11 @@ async fn list_unsearched(slug: &Slug, form: &RedactForm) -> Result<Vec<EvidenceI
 }
 
 #[cfg(feature = "ssr")]
-fn build_reply(scope: RedactionScope, mut unsearched: Vec<EvidenceId>) -> RedactionReply {
+fn build_reply(
+    scope: RedactionScope,
+    mut unsearched: Vec<EvidenceId>,
+    linked: LinkedRedactions,
+) -> RedactionReply {
     unsearched.retain(|id| !scope.evidence.contains(id));
-    RedactionReply { scope, unsearched, losses: Vec::new(), titles: Vec::new() }
+    RedactionReply { scope, unsearched, linked, losses: Vec::new(), titles: Vec::new() }
 }

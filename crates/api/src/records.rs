@@ -25,7 +25,9 @@ pub use people::{
     SourceStatus,
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
-pub use search::{Hit, Hits, RedactForm, RedactionScope, describe_unsearched};
+pub use search::{
+    Hit, Hits, LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope, describe_unsearched,
+};
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
 pub use source::SourceDescription;
 pub use text::{TextFilter, TextLine, TextPage};

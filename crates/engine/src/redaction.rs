@@ -6,9 +6,12 @@
 
 mod caches;
 mod derived;
+mod linked;
 mod purge;
+mod repeats;
 mod reruns;
 mod rewrite;
+mod search;
 mod slug;
 mod unsearchable;
 mod versions;
@@ -18,17 +21,16 @@ pub(crate) use purge::PurgeStatus;
 
 use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
 use crate::exports::versions::find_content;
-use crate::parsing::{is_redacted, raw_of, read_failed, scan_for_redaction, track_reads};
+use crate::parsing::{is_redacted, raw_of, read_failed, track_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{RedactForm, RedactionScope, describe_unsearched};
+use api::records::{LinkedRedactions, RedactForm, RedactionScope, describe_unsearched};
 use api::services::Redactions;
 use async_trait::async_trait;
 use derived::Reach;
-use file_readers::input::Decoder;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
@@ -36,29 +38,44 @@ use ledger::model::event::{Event, RewrittenEvent};
 use ledger::model::record::{Record, Secret, body_sha256};
 use ledger::model::state::State;
 use ledger::post_mortem::published::StoredVersion;
-use regex::{Captures, Regex};
 use reruns::Reruns;
 use rewrite::Rewriter;
-use std::borrow::Cow;
-use std::collections::{BTreeSet, HashSet};
-use std::io::{self, Read};
-use std::sync::LazyLock;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use store::Appended;
 use store::blobs::BlobError;
-use store::chunks::read_chunk;
 
 const REDACTION_FAILED: &str = "could not redact";
 /// Shorter text would match too many unrelated words.
 const MIN_TEXT_CHARS: usize = 4;
 const MAX_TEXT_CHARS: usize = 4_000;
 const MAX_REASON_CHARS: usize = 2_000;
-/// A JSON response can contain a JSON message, which can contain JSON again. A tool's reply holds
-/// that response as a string, and sometimes in a second one.
-const MAX_ESCAPE_DEPTH: usize = 5;
+/// The given reason stays in its own incident, which other people may read than this one.
+const LINKED_REASON: &str = "Copies of alerts that were redacted in a linked incident.";
 const PAGE_SIZE: u32 = 1_000;
+
+/// What to remove from one incident.
+#[derive(Clone, Default, PartialEq, Eq)]
+struct Target {
+    /// May be empty.
+    text: String,
+    /// Redacted as a whole.
+    evidence: BTreeSet<EvidenceId>,
+    /// Whether the incident only has copies, so that the right to redact comes from another one.
+    is_linked: bool,
+}
+
+/// The plan for each incident that a redaction reaches.
+type Plans = BTreeMap<LedgerId, RedactionPlan>;
+
+struct Recorded {
+    scope: RedactionScope,
+    /// A failure to read the redaction back must not prevent the purge.
+    caught_up: Result<(), ApiError>,
+}
 
 #[derive(Default)]
 struct RedactionPlan {
+    target: Target,
     /// The rewritten events.
     records: Vec<Record>,
     /// Evidence whose entire body is deleted.
@@ -76,6 +93,12 @@ struct RedactionPlan {
     redactions: usize,
 }
 
+impl RedactionPlan {
+    fn is_empty(&self) -> bool {
+        self.records.is_empty() && self.evidence.is_empty()
+    }
+}
+
 #[async_trait]
 impl Redactions for Engine {
     async fn preview_redaction(
@@ -87,10 +110,27 @@ impl Redactions for Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::Redact)?;
         check_form(&form)?;
-        let mut plan = RedactionPlan::default();
-        self.extend_plan(&mut plan, &ledger, &state, &form).await?;
+        let target = self.find_targets(&ledger, &form).await?.remove(&ledger).unwrap_or_default();
+        let mut plan = RedactionPlan { target, ..RedactionPlan::default() };
+        self.extend_plan(&mut plan, &ledger, &state).await?;
         self.check_not_empty(&plan, &ledger, &state).await?;
         Ok(summarize(&plan))
+    }
+
+    async fn list_linked_redactions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: &RedactForm,
+    ) -> Result<LinkedRedactions, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::Redact)?;
+        check_form(form)?;
+        let mut targets = self.find_targets(&ledger, form).await?;
+        targets.remove(&ledger);
+        let mut plans = Plans::new();
+        self.extend_plans(&mut plans, targets).await?;
+        self.describe_linked(session, &plans, &form.text).await
     }
 
     async fn apply_redaction(
@@ -126,6 +166,7 @@ impl Redactions for Engine {
 
 impl Engine {
     /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
+    /// It does the same in the incidents that have copies of its alerts.
     pub(crate) async fn redact(
         &self,
         actor: &Actor,
@@ -136,32 +177,61 @@ impl Engine {
         check_command_id(command_id)?;
         check_reason(form)?;
         check_form(form)?;
-        let state = self.state(ledger).await?;
-        may(&state, actor, Act::Redact)?;
-        // Scanning is slow and the lock blocks writers, so scan first and check only what is new
-        // under the lock.
-        let mut plan = RedactionPlan::default();
-        self.extend_plan(&mut plan, ledger, &state, form).await?;
+        may(&*self.state(ledger).await?, actor, Act::Redact)?;
+        if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
+            return self.purge_after_redaction().await.map(|()| RedactionScope::default());
+        }
+        // Scanning is slow and the locks block writers, so scan first and check only what is new
+        // under them.
+        let mut plans = Plans::new();
+        self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
+        let leases = self.stop_linked_notifications(ledger).await?;
+        self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
+        let own = plans.remove(ledger).unwrap_or_default();
+        // The others come first, so that an interrupted redaction can be repeated from this incident.
+        for (other, plan) in plans {
+            Box::pin(self.record_redaction(actor, &other, command_id, plan, LINKED_REASON)).await?;
+        }
+        let recorded =
+            Box::pin(self.record_redaction(actor, ledger, command_id, own, form.why.trim()))
+                .await?;
+        drop(leases);
+        self.purge_after_redaction().await.and(recorded.caught_up)?;
+        Ok(recorded.scope)
+    }
+
+    /// Carries out the plan for one incident, except for the purge.
+    async fn record_redaction(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        mut plan: RedactionPlan,
+        why: &str,
+    ) -> Result<Recorded, ApiError> {
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
         for _ in 0..MAX_ATTEMPTS {
-            may(&folded.state, actor, Act::Redact)?;
-            if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
-                drop(folded);
-                return self.purge_after_redaction().await.map(|()| RedactionScope::default());
+            if !plan.target.is_linked {
+                may(&folded.state, actor, Act::Redact)?;
             }
-            self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
+            self.extend_plan(&mut plan, ledger, &folded.state).await?;
+            if plan.target.is_linked && plan.is_empty()
+                || self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some()
+            {
+                return Ok(Recorded { scope: RedactionScope::default(), caught_up: Ok(()) });
+            }
             self.check_not_empty(&plan, ledger, &folded.state).await?;
-            plan.strays = self.find_strays(ledger, &folded.state, form).await?;
+            plan.strays = self.find_strays(ledger, &folded.state, &plan.target).await?;
             // First, so that a redaction interrupted between the two steps can be repeated.
-            self.redact_slug(ledger, &form.text).await?;
+            self.redact_slug(ledger, &plan.target.text).await?;
             self.delete_live_chart(ledger).await?;
             // A failed upload cannot be searched, nor told from one that is still running.
             self.bodies.abort_unfinished(ledger).await.map_err(failed)?;
-            let secret = describe_secret(&folded.state, &form.text);
+            let secret = describe_secret(&folded.state, &plan.target.text);
             let versions = self.rewrite_versions(ledger, &folded.state, &plan, &secret).await?;
             let mut events: Vec<_> = versions.copies.iter().map(StoredVersion::to_event).collect();
-            events.push(to_event(&plan, &versions.deleted, form));
+            events.push(to_event(&plan, &versions.deleted, why));
             let at = folded.state.at.max(self.clock.now());
             let records = self.seal_events(ledger, &folded, &actor.id, command_id, at, &events)?;
             let expected = folded.state.seq;
@@ -171,11 +241,10 @@ impl Engine {
                 if let Some(redaction) = records.last() {
                     self.erase_copies(redaction).await;
                 }
-                let caught_up = self.catch_up(&incident, &mut folded).await;
+                let caught_up = self.catch_up(&incident, &mut folded).await.map(drop);
                 drop(folded);
                 self.audit_events(&actor.id, ledger, &events).await;
-                self.purge_after_redaction().await.and(caught_up)?;
-                return Ok(summarize(&plan));
+                return Ok(Recorded { scope: summarize(&plan), caught_up });
             }
             self.catch_up(&incident, &mut folded).await?;
             self.discard_versions(ledger, &folded.state, &versions.copies).await?;
@@ -189,7 +258,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
     ) -> Result<(), ApiError> {
-        if !plan.records.is_empty() || !plan.evidence.is_empty() {
+        if !plan.is_empty() {
             return Ok(());
         }
         let mut hint = "Check the spelling: only upper and lower case may differ.".to_owned();
@@ -200,29 +269,43 @@ impl Engine {
         Err(refuse(REDACTION_FAILED, why, &hint))
     }
 
+    /// Leaves a plan for each target, and keeps what has already been scanned for it.
+    async fn extend_plans(
+        &self,
+        plans: &mut Plans,
+        targets: BTreeMap<LedgerId, Target>,
+    ) -> Result<(), ApiError> {
+        plans.retain(|ledger, plan| targets.get(ledger) == Some(&plan.target));
+        for (ledger, target) in targets {
+            let state = self.state(&ledger).await?;
+            let new = RedactionPlan { target, ..RedactionPlan::default() };
+            self.extend_plan(plans.entry(ledger.clone()).or_insert(new), &ledger, &state).await?;
+        }
+        Ok(())
+    }
+
     /// Scans the bodies and events of `state` that the plan does not cover yet.
     async fn extend_plan(
         &self,
         plan: &mut RedactionPlan,
         ledger: &LedgerId,
         state: &State,
-        form: &RedactForm,
     ) -> Result<(), ApiError> {
-        if !form.text.is_empty() {
+        let Target { text, evidence: named, .. } = &plan.target;
+        if !text.is_empty() {
             for (id, blob) in list_blobs(state).collect::<Vec<_>>() {
                 if plan.scanned_blobs.insert(blob.clone())
-                    && (form.evidence == Some(id)
-                        || self.blob_contains(ledger, blob, &form.text).await?)
+                    && (named.contains(&id) || self.blob_contains(ledger, blob, text).await?)
                 {
                     plan.matching.insert(id);
                 }
             }
         }
-        if form.evidence.is_some() {
+        if !named.is_empty() {
             self.note_reruns(&mut plan.reruns, ledger, state).await?;
         }
-        let secret = describe_secret(state, &form.text);
-        let reach = Reach::find(state, &secret, form.evidence, &plan.matching, &plan.reruns);
+        let secret = describe_secret(state, text);
+        let reach = Reach::find(state, &secret, named, &plan.matching, &plan.reruns);
         // Start over if another redaction came or this one now affects other items. The planned
         // records would restore redacted text, or miss those items.
         if plan.redactions != state.redactions.len() || plan.reach != reach {
@@ -231,7 +314,7 @@ impl Engine {
         }
         let deleted = list_blobs(state).filter(|(id, _)| plan.reach.deleted.contains(id));
         plan.evidence = deleted.map(|(id, blob)| (id, blob.clone())).collect();
-        let rewriter = Rewriter::new(&plan.reach, &secret, &form.text);
+        let rewriter = Rewriter::new(&plan.reach, &secret, text);
         while plan.scanned_seq < state.seq {
             let page = self.store.read_after(ledger, plan.scanned_seq, PAGE_SIZE);
             let records = page.await.map_err(failed)?;
@@ -267,7 +350,7 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         state: &State,
-        form: &RedactForm,
+        target: &Target,
     ) -> Result<Vec<BlobId>, ApiError> {
         let mut used: HashSet<BlobId> = list_blobs(state).map(|(_, blob)| blob.clone()).collect();
         used.extend(
@@ -276,20 +359,23 @@ impl Engine {
                 .iter()
                 .filter_map(|version| Some(find_content(state, version)?.blob.body)),
         );
-        let named = list_blobs(state).find(|(id, _)| form.evidence == Some(*id));
+        let named: Vec<_> =
+            list_blobs(state).filter(|(id, _)| target.evidence.contains(id)).collect();
         let mut strays = Vec::new();
         for blob in self.bodies.list_finished(ledger).await.map_err(failed)? {
             if used.contains(&blob) {
                 continue;
             }
             let is_copy = async {
-                if let Some((_, named)) = named
-                    && self.hash_blob(ledger, named).await? == self.hash_blob(ledger, &blob).await?
-                {
-                    return Ok(true);
+                for (_, named) in &named {
+                    if self.hash_blob(ledger, named).await? == self.hash_blob(ledger, &blob).await?
+                    {
+                        return Ok(true);
+                    }
                 }
+                let text = &target.text;
                 Ok::<_, ApiError>(
-                    !form.text.is_empty() && self.blob_contains(ledger, &blob, &form.text).await?,
+                    !text.is_empty() && self.blob_contains(ledger, &blob, text).await?,
                 )
             };
             match track_reads(is_copy).await {
@@ -313,74 +399,6 @@ impl Engine {
             facts => Ok(Some(facts.map_err(read_failed)?.sha256)),
         }
     }
-
-    /// Searches the stored bytes, and also the decoded text that is shown for a file.
-    async fn blob_contains(
-        &self,
-        ledger: &LedgerId,
-        blob: &BlobId,
-        text: &str,
-    ) -> Result<bool, ApiError> {
-        for search in [search_bytes, search_decoded] {
-            let text = text.to_owned();
-            let scan = move |source: &mut dyn Read| search(source, &text);
-            if scan_for_redaction(self.bodies.as_ref(), ledger, blob, scan).await? {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-}
-
-fn search_bytes(mut body: &mut dyn Read, text: &str) -> io::Result<bool> {
-    search_chunks(text, || Ok(Some(read_chunk(&mut body)?).filter(|chunk| !chunk.is_empty())))
-}
-
-fn search_decoded(body: &mut dyn Read, text: &str) -> io::Result<bool> {
-    let mut decoder = Decoder::open(body)?;
-    search_chunks(text, || Ok(decoder.read_chunk()?.map(String::into_bytes)))
-}
-
-fn search_chunks(
-    text: &str,
-    mut read: impl FnMut() -> io::Result<Option<Vec<u8>>>,
-) -> io::Result<bool> {
-    /// More than the size of one byte after all levels of escaping.
-    const MAX_ESCAPED_BYTES: usize = 64;
-    let mut window = Vec::new();
-    while let Some(chunk) = read()? {
-        // A match may span two chunks.
-        window.drain(..window.len().saturating_sub(MAX_ESCAPED_BYTES * text.len()));
-        window.extend(chunk);
-        if contains_unescaped(&String::from_utf8_lossy(&window), text) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
-}
-
-/// Searches in any letter case, through up to [`MAX_ESCAPE_DEPTH`] levels of JSON escapes (`\u0026`
-/// for `&`). The body is not parsed, because truncated responses and multi-document files are
-/// not valid JSON.
-fn contains_unescaped(body: &str, text: &str) -> bool {
-    #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
-    // Match runs of escapes, because a surrogate pair takes two.
-    static ESCAPES: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
-    let secret = Secret::new(text, Vec::new());
-    let mut body = Cow::Borrowed(body);
-    for _ in 0..MAX_ESCAPE_DEPTH {
-        if secret.occurs_in_blob(&body) {
-            return true;
-        }
-        let plain = ESCAPES.replace_all(&body, |found: &Captures<'_>| {
-            let escaped = &found[0];
-            serde_json::from_str(&format!("\"{escaped}\"")).unwrap_or_else(|_| escaped.to_owned())
-        });
-        let Cow::Owned(plain) = plain else { return false };
-        body = Cow::Owned(plain);
-    }
-    secret.occurs_in_blob(&body)
 }
 
 /// Other events refer to streams and sources by name.
@@ -401,14 +419,14 @@ fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Rec
     rewriter.rewrite(record).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
 }
 
-fn to_event(plan: &RedactionPlan, versions: &[BlobId], form: &RedactForm) -> Event {
+fn to_event(plan: &RedactionPlan, versions: &[BlobId], why: &str) -> Event {
     let evidence = plan.evidence.iter().map(|(_, blob)| blob);
     Event::TextRedacted {
         rewritten: (plan.records.iter())
             .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
             .collect(),
         bodies: evidence.chain(&plan.strays).chain(versions).cloned().collect(),
-        why: form.why.trim().to_owned(),
+        why: why.to_owned(),
     }
 }
 
@@ -453,37 +471,5 @@ fn summarize(plan: &RedactionPlan) -> RedactionScope {
     RedactionScope {
         events: plan.records.iter().map(|record| record.seq).collect(),
         evidence: plan.evidence.iter().map(|(id, _)| *id).collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn text_is_found_behind_json_escapes() {
-        for (body, text) in [
-            (r#"{"url":"/login?user=ada\u0026key=hunter2"}"#, "ada&key=hunter2"),
-            (r#"{"who":"ada\/lovelace"}"#, "ada/lovelace"),
-            (r#"{"name":"J\u00fcrgen M\u00FCller"}"#, "Jürgen Müller"),
-            (r#"{"said":"it is \"hunter2\"\n"}"#, "is \"hunter2\""),
-            (r#"{"mood":"\ud83d\ude00 ada"}"#, "😀 ada"),
-            (r#"{"message":"{\"name\":\"J\\u00fcrgen\"}"}"#, "Jürgen"),
-            (r#"{"log":"{\"message\":\"{\\\"name\\\":\\\"J\\\\u00fcrgen\\\"}\"}"}"#, "Jürgen"),
-            (r#"{"cut off":"J\u00fcrgen"#, "Jürgen"),
-        ] {
-            assert!(contains_unescaped(body, text), "{text} in {body}");
-        }
-    }
-
-    #[test]
-    fn a_text_that_is_not_there_is_not_found() {
-        assert!(!contains_unescaped(r#"{"broken":"\ud83d\u0026 \x \"}"#, "hunter2"));
-    }
-
-    /// Decoding each escape produces another one.
-    #[test]
-    fn unescaping_stops_at_the_depth_limit() {
-        assert!(!contains_unescaped(&format!("\\{}", "u005c".repeat(20_000)), "hunter2"));
     }
 }

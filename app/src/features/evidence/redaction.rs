@@ -30,9 +30,11 @@ impl FormResponse for RedactionScope {
 
 impl FormResponse for RedactionReply {
     fn told(&self) -> FormOutcome {
-        match describe_unsearched(&self.unsearched) {
-            Some(warning) => FormOutcome::Hint(format!("Redacted. {warning}")),
-            None => self.scope.told(),
+        let remarks =
+            self.linked.describe().into_iter().chain(describe_unsearched(&self.unsearched));
+        match remarks.collect::<Vec<_>>().as_slice() {
+            [] => self.scope.told(),
+            remarks => FormOutcome::Hint(format!("Redacted. {}", remarks.join(" "))),
         }
     }
 }
@@ -149,5 +151,7 @@ fn render_losses(reply: RedactionReply) -> AnyView {
         }
     });
     let unsearched = describe_unsearched(&reply.unsearched).map(|text| notice(Tone::Warning, text));
-    view! { <div class="markdown">{render_list(losses)} {titles}</div> {unsearched} }.into_any()
+    let linked = reply.linked.describe().map(|text| view! { <p>{text}</p> });
+    view! { <div class="markdown">{render_list(losses)} {linked} {titles}</div> {unsearched} }
+        .into_any()
 }

@@ -2,7 +2,7 @@
 
 use crate::backend::Session;
 use crate::error::ApiError;
-use crate::records::{RedactForm, RedactionScope};
+use crate::records::{LinkedRedactions, RedactForm, RedactionScope};
 use async_trait::async_trait;
 use ledger::id::{CommandId, EvidenceId, Slug};
 
@@ -22,6 +22,15 @@ pub trait Redactions {
         command_id: CommandId,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError>;
+    /// Previews what the redaction removes from other incidents.
+    async fn list_linked_redactions(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _form: &RedactForm,
+    ) -> Result<LinkedRedactions, ApiError> {
+        Ok(LinkedRedactions::default())
+    }
     /// Lists the files in which a redaction could miss a text, such as archives, images and PDFs.
     async fn list_unsearchable_files(
         &self,

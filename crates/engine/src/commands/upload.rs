@@ -283,6 +283,10 @@ impl Engine {
     ) -> Result<UploadReceipt, UploadError> {
         let (ledger, actor) = self.authenticate_upload(session, slug, upload_token).await?;
         let taken_at = self.event_times(session).parse_optional("taken_at", &upload.taken_at)?;
+        let chunks = match upload.import_as {
+            Some(TimelineEntryKind::Alert) => self.withhold_from_upload(&ledger, chunks).await?,
+            _ => chunks,
+        };
         self.store_upload(&actor, &ledger, upload, taken_at, chunks, &BTreeSet::new()).await
     }
 

@@ -292,6 +292,18 @@ impl Engine {
         Ok((visible, hidden))
     }
 
+    /// Lists every incident, whoever may see it.
+    pub(crate) async fn list_all_summaries(&self) -> Result<Vec<Arc<Summary>>, ApiError> {
+        self.load_saved_summaries().await.map_err(failed)?;
+        let mut summaries = Vec::new();
+        for stored in self.store.list_ledgers().await.map_err(failed)? {
+            if stored.kind == LedgerKind::Incident {
+                summaries.extend(self.summarize(&stored).await?);
+            }
+        }
+        Ok(summaries)
+    }
+
     /// Finds the newest incident within the session's scope that has a label.
     pub async fn find_by_label(
         &self,
@@ -318,17 +330,9 @@ impl Engine {
     /// Whether a credential's agent has joined this incident and never another, including those
     /// that it can no longer see.
     pub async fn has_joined_only(&self, agent: &ActorId, slug: &Slug) -> Result<bool, ApiError> {
-        self.load_saved_summaries().await.map_err(failed)?;
-        let mut joined = Vec::new();
-        for stored in self.store.list_ledgers().await.map_err(failed)? {
-            if stored.kind == LedgerKind::Incident
-                && let Some(summary) = self.summarize(&stored).await?
-                && summary.joined_agents.contains(agent)
-            {
-                joined.push(stored.slug);
-            }
-        }
-        Ok(matches!(joined.as_slice(), [only] if only == slug))
+        let mut joined = self.list_all_summaries().await?;
+        joined.retain(|summary| summary.joined_agents.contains(agent));
+        Ok(matches!(joined.as_slice(), [only] if only.row.slug == *slug))
     }
 
     async fn summarize(&self, stored: &LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {

@@ -1,10 +1,15 @@
 //! Reads the alerts of a notification. It can take some of them out, and leaves the rest of it as it came.
 
 use evidence::time::{Micros, parse_timestamp};
+use ledger::model::record::REDACTED;
 use ledger::rules::alert::UNKNOWN_START;
 use serde::{Deserialize, Deserializer};
+use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The members of a notification that quote none of its alerts.
+const NEUTRAL_MEMBERS: [&str; 3] = ["status", "truncatedAlerts", "version"];
 
 /// Its members stay unparsed, because parsed JSON can take a hundred times its size.
 pub(crate) struct Payload<'a> {
@@ -25,6 +30,16 @@ pub(crate) struct Identity {
     starts_at: String,
     #[serde(deserialize_with = "read_text")]
     ends_at: String,
+    /// The text of its timeline entry, if Inquest has [withheld](Payload::withhold) the rest.
+    #[serde(deserialize_with = "read_text")]
+    pub redacted_entry: String,
+}
+
+/// What the timeline has of an alert whose notification was redacted.
+#[derive(Clone)]
+pub(crate) struct RecordedAlert {
+    pub fingerprint: String,
+    pub text: String,
 }
 
 /// Reads any other value as an empty text, so that an odd optional field does not cost the alert.
@@ -70,6 +85,19 @@ impl Identity {
 
     pub fn find_end(&self) -> Option<Micros> {
         parse_time(&self.ends_at)
+    }
+
+    /// The alert with only what says whether and when it fired.
+    fn reduce(&self, recorded: &RecordedAlert) -> serde_json::Value {
+        json!({
+            "status": self.status,
+            "labels": {},
+            "annotations": self.find_end_reason().map(|reason| json!({ "grafana_state_reason": reason })),
+            "startsAt": self.starts_at,
+            "endsAt": self.ends_at,
+            "fingerprint": recorded.fingerprint,
+            "redactedEntry": recorded.text,
+        })
     }
 }
 
@@ -120,6 +148,48 @@ impl<'a> Payload<'a> {
         members.insert("alerts".to_owned(), &alerts);
         serde_json::to_string(&members).ok()
     }
+
+    /// Whether [`Self::keep`] can make this of `whole`.
+    pub fn is_part_of(&self, whole: &Payload<'_>) -> bool {
+        let alerts: BTreeSet<&str> = whole.alerts.iter().map(|alert| alert.get()).collect();
+        self.alerts.iter().all(|alert| alerts.contains(alert.get()))
+            && self.members.iter().all(|(name, own)| {
+                name == "alerts"
+                    || whole.members.get(name).is_some_and(|other| other.get() == own.get())
+            })
+    }
+
+    /// The notification without the labels and annotations of some alerts, which the members of the group
+    /// repeat. `withheld` has those alerts by their positions.
+    pub fn withhold(&self, withheld: &BTreeMap<u32, RecordedAlert>) -> serde_json::Result<String> {
+        let write = |((position, alert), whole): ((u32, Identity), &&RawValue)| match withheld
+            .get(&position)
+        {
+            Some(recorded) => to_raw_value(&alert.reduce(recorded)),
+            None => to_raw_value(whole),
+        };
+        let alerts: serde_json::Result<Vec<_>> =
+            self.list_alerts().zip(&self.alerts).map(write).collect();
+        let alerts = to_raw_value(&alerts?)?;
+        let mut members = self.members.clone();
+        members.retain(|name, _| name == "groupKey" || NEUTRAL_MEMBERS.contains(&name.as_str()));
+        members.insert("alerts".to_owned(), &alerts);
+        serde_json::to_string(&members)
+    }
+}
+
+/// The key of a group quotes the labels of its alerts. Routing needs it, but it must not be stored with an
+/// alert that is [withheld](Payload::withhold).
+pub(crate) fn hide_group_key(notification: String) -> String {
+    let hide = |payload: Payload<'_>| {
+        payload.list_alerts().find(|(_, alert)| !alert.redacted_entry.is_empty())?;
+        let mark = to_raw_value(REDACTED).ok()?;
+        let mut members: BTreeMap<String, &RawValue> = payload.members;
+        members.insert("groupKey".to_owned(), &mark);
+        serde_json::to_string(&members).ok()
+    };
+    let hidden = Payload::parse(&notification).and_then(hide);
+    hidden.unwrap_or(notification)
 }
 
 #[cfg(test)]

@@ -37,21 +37,21 @@ pub(super) struct Reach {
 }
 
 impl Reach {
-    /// `named` is redacted as a whole, and the blobs of `matching` contain the secret.
+    /// Each of `named` is redacted as a whole, and the blobs of `matching` contain the secret.
     pub fn find(
         state: &State,
         secret: &Secret,
-        named: Option<EvidenceId>,
+        named: &BTreeSet<EvidenceId>,
         matching: &BTreeSet<EvidenceId>,
         reruns: &Reruns,
     ) -> Self {
-        let erased = add_replies(state, named.into_iter().collect());
+        let erased = add_replies(state, named.clone());
         let deleted = add_replies(state, matching | &erased);
         let mut reach = Self { deleted, erased, ..Self::default() };
         // A probe is written from the answers to those before it.
         let diagnoses = state.diagnoses.iter().map(|diagnosis| &diagnosis.probes);
         let later_probes: BTreeSet<_> = diagnoses
-            .flat_map(|probes| probes.iter().skip_while(|id| Some(**id) != named).skip(1))
+            .flat_map(|probes| probes.iter().skip_while(|id| !named.contains(*id)).skip(1))
             .collect();
         // The results that have lost their own blob or that of a probe.
         let mut affected = BTreeSet::new();

@@ -8,6 +8,7 @@ use evidence::secrets::mask;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::text::printable;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
@@ -83,7 +84,13 @@ impl AlertGroup {
     /// The alerts with only their known fields. Others could take a hundred times their size when
     /// they are parsed.
     pub fn write_alerts(&self) -> Result<String, Problem> {
-        serde_json::to_string(&self.alerts).map_err(Problem::internal)
+        serde_json::to_string(&self.list_describing()).map_err(Problem::internal)
+    }
+
+    /// The alerts that describe the incident. A redacted one has no labels, and counts only as a last resort.
+    fn list_describing(&self) -> Vec<&Alert> {
+        let has_labelled = self.firing().any(|alert| !alert.labels.is_empty());
+        self.alerts.iter().filter(|alert| !has_labelled || !alert.labels.is_empty()).collect()
     }
 
     fn firing(&self) -> impl Iterator<Item = &Alert> {
@@ -117,7 +124,12 @@ impl AlertGroup {
     }
 
     pub fn title(&self) -> String {
-        let title = serde_json::to_string(self).ok().and_then(|json| title_alerts(&json));
+        let group = json!({
+            "alerts": self.list_describing(),
+            "truncatedAlerts": self.truncated_alerts,
+            "commonAnnotations": self.common_annotations,
+        });
+        let title = title_alerts(&group.to_string());
         let title = title.map(|title| clip(&title, MAX_TITLE_CHARS));
         title.filter(|title| !title.trim().is_empty()).unwrap_or_else(|| "Alert".to_owned())
     }
@@ -132,10 +144,11 @@ impl AlertGroup {
 
     /// The labels that all alerts share.
     pub fn common_labels(&self) -> BTreeMap<String, String> {
-        let candidates = self.alerts.first().into_iter().flat_map(|alert| &alert.labels);
+        let alerts = self.list_describing();
+        let candidates = alerts.first().into_iter().flat_map(|alert| &alert.labels);
         candidates
             .filter(|(name, value)| {
-                self.alerts.iter().all(|alert| alert.labels.get(*name) == Some(*value))
+                alerts.iter().all(|alert| alert.labels.get(*name) == Some(*value))
             })
             .take(MAX_LABELS)
             .map(|(name, value)| (clip_label(name), clip_label(value)))

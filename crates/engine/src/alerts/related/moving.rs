@@ -42,7 +42,7 @@ impl Engine {
             let why = "an incident cannot be merged into itself";
             return Err(refuse("could not merge the incidents", why, "Choose another one."));
         }
-        let _leases = self.stop_notifications(source).await?;
+        let _leases = self.stop_notifications(self.list_groups_of(source)).await?;
         let (receiving, command_id) = (self.state(target).await?, ids::command());
         let plan = |state: &State| {
             if state.transfers().find_merge() == Some(target) {
@@ -63,7 +63,7 @@ impl Engine {
         source: &LedgerId,
         entry: TimelineEntryId,
     ) -> Result<LedgerId, ApiError> {
-        let _leases = self.stop_notifications(source).await?;
+        let _leases = self.stop_notifications(self.list_groups_of(source)).await?;
         let opening = ids::command();
         let (new, now) = (ids::ledger_of(&actor.id, &opening), self.clock.now());
         let plan = |state: &State| plan_move(state, actor, entry, &new, &opening, now);
@@ -75,15 +75,22 @@ impl Engine {
         departure.map(|departure| departure.to.clone()).ok_or(ApiError::Missing)
     }
 
-    /// While these are held, no notification is on its way to the incident, and no other move begins.
-    /// The latter keeps two incidents from being merged into each other.
-    async fn stop_notifications(&self, ledger: &LedgerId) -> Result<Vec<Lease>, ApiError> {
+    /// While these are held, no notification of the groups is on its way, and no other move begins. The
+    /// latter keeps two incidents from being merged into each other.
+    pub(crate) async fn stop_notifications(
+        &self,
+        groups: impl Future<Output = Result<Vec<String>, ApiError>>,
+    ) -> Result<Vec<Lease>, ApiError> {
         let mut leases = vec![self.coordination().lock("moving-alerts").await.map_err(failed)?];
-        let groups = self.state(ledger).await?.list_alert_groups();
-        for group in groups {
+        // A move adds groups, so they are listed only now.
+        for group in groups.await? {
             leases.push(self.lock_alert_group(&group).await?);
         }
         Ok(leases)
+    }
+
+    async fn list_groups_of(&self, ledger: &LedgerId) -> Result<Vec<String>, ApiError> {
+        Ok(self.state(ledger).await?.list_alert_groups())
     }
 
     /// Appends the events that `plan` returns for the current state, unless it refuses.

@@ -10,7 +10,7 @@
 
 use crate::commands::upload::{NewUpload, UploadError, UploadReceipt};
 use crate::incidents::listing::Summary;
-use crate::parsing::alert_payload::{Identity, Payload};
+use crate::parsing::alert_payload::{Identity, Payload, hide_group_key};
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::{Engine, failed};
@@ -38,7 +38,8 @@ const MAX_HOPS: usize = 64;
 pub struct AlertRoute {
     /// `None` if they have no incident or have outlived it, so that any firing alert is news.
     pub episode: Option<RoutedIncident>,
-    /// The notification with only those alerts. `None` if that is all of it.
+    /// The notification with only those alerts, and without what was redacted of them. `None` if that is
+    /// all of it.
     pub part: Option<String>,
     /// The positions among those alerts, from 1, of the resolved ones that belong to earlier incidents.
     pub earlier_alerts: BTreeSet<u32>,
@@ -108,13 +109,20 @@ impl Engine {
             visible = self.list_summaries(session).await?;
         }
         let home = find_home(&visible, group);
-        let Some(payload) = Payload::parse(payload) else {
+        let Some(parsed) = Payload::parse(payload) else {
             return Ok(vec![AlertRoute::new(home, None)]);
         };
-        if payload.omits_alerts() {
+        if parsed.omits_alerts() {
             self.start_gap(home, group).await?;
         }
-        Ok(split(&payload, &visible, group, home))
+        let mut routes = split(&parsed, &visible, group, home);
+        for route in &mut routes {
+            let destination = route.episode.as_ref().map(|episode| &episode.slug);
+            let part = route.part.as_deref().unwrap_or(payload);
+            let reduced = self.withhold_redacted_alerts(destination, group, part).await?;
+            route.part = reduced.or(route.part.take());
+        }
+        Ok(routes)
     }
 
     /// Keeps a notification as evidence, and puts its alerts on the timeline.
@@ -169,7 +177,7 @@ impl Engine {
             import_as: Some(TimelineEntryKind::Alert),
             zone: String::new(),
         };
-        let chunks = stream::iter([Ok(payload.into_bytes())]).boxed();
+        let chunks = stream::iter([Ok(hide_group_key(payload).into_bytes())]).boxed();
         self.store_upload(actor, ledger, upload, None, chunks, earlier_alerts).await
     }
 }

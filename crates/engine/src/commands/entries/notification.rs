@@ -64,8 +64,12 @@ pub(super) fn collect_alerts(source: EntrySource<'_>) -> Option<Result<Found, En
 
 /// An entry with the sender's times. `described` is what the general reader made of the alert.
 fn build_entry(position: u32, alert: Identity, described: Option<Entry>) -> Entry {
-    let described =
+    let mut described =
         described.unwrap_or_else(|| Entry { text: describe(&alert), ..Entry::default() });
+    if !alert.redacted_entry.is_empty() {
+        // The marks of a redaction can make a text longer.
+        described.text = shorten(&alert.redacted_entry, 2 * MAX_TEXT_CHARS);
+    }
     Entry {
         index: position,
         at: alert.reported_start(),
