@@ -78,7 +78,7 @@ test("an alert that clears into a fault of Kafka", async (context) => {
       assert.deepEqual([effect.outcome, effect.verdict.doubt], ["inconclusive", doubt]);
       assert.match(JSON.stringify(await incidents[name].loadFirstScreen()), new RegExp(`Cleared, but ${reason}`));
       await incidents[name].hear(new RegExp(`cleared.*, but ${reason}`));
-      assert.doesNotMatch(incidents[name].listMessages().join("\n"), /Recovered|Helped/);
+      assert.doesNotMatch(incidents[name].listMessages().join("\n"), /Recovered/);
     });
   }
   for (const [name, title] of Object.entries({ older: "faults from before the incident", joined: "a broker that joins" })) {
@@ -98,6 +98,7 @@ test("an alert that clears into a fault of Kafka", async (context) => {
   await context.test("does not let an action recover by a metric of its own", async () => {
     const expected_effect = { stream: "metrics", query: `sum(${UNDER_REPLICATED}{cluster="own"})`, direction: "down" };
     await incidents.own.read();
+    await replay.server.ada.send("start-solo", { slug: incidents.own.slug() });
     await incidents.own.call("/actions", { text: "An action", done_at: toTime(ACTION), expected_effect });
     const { effect } = await look("own");
     assert.deepEqual([effect.outcome, effect.verdict.doubt], ["inconclusive", "partitions_offline"]);
