@@ -79,3 +79,41 @@ test("a refused Alertmanager notification is logged", async () => {
   await api.send("/webhooks/alertmanager?sender=staging", { groupKey: "empty", alerts: [] });
   await until("the warning", () => /refused an Alertmanager notification.*staging.*alerts is empty/.test(log));
 });
+
+/** Makes a write to a new incident, and returns the message about it. */
+async function hear(title, write) {
+  const { slug } = await api.call("/incidents", { title, solo: true });
+  const call = (path, body) => api.call(`/incidents/${slug}${path}`, body);
+  await write(call);
+  return until("the message", () => posts.find(({ text }) => text.includes(`/i/${slug}|`) && !text.includes(">: opened"))?.text);
+}
+
+test("a secret is masked before its text is escaped, shortened or stripped of its markup", async () => {
+  for (const reason of [
+    "Set <password>hunter22</password> again.",
+    "See https://app.example/?a=1&token=hunter22x9 now.",
+    "The **password**: hunter22x9",
+    `${"word ".repeat(96)}<password>hunter22 and many more words</password>`,
+    "```\n- name: DB_PASSWORD\n  value: hunter22x9\n```",
+  ]) {
+    assert.doesNotMatch(await hear("Masked", (call) => call("/status", { status: "mitigated", reason })), /hunter/, reason);
+  }
+});
+
+test("a secret is masked where the quote of a retracted claim ends", async () => {
+  const text = await hear("Retracted", async (call) => {
+    const { id } = await call("/timeline", { at: "now", text: `${"word ".repeat(27)}<password>hunter22 and many more words</password>` });
+    await call("/retractions", { claim: id, reason: "It was another day." });
+  });
+  assert.match(text, /was retracted: "word/);
+  assert.doesNotMatch(text, /hunter/);
+});
+
+test("a message fits 2,000 characters after escaping, keeps its link, and says that it is shortened", async () => {
+  for (const [title, reason] of [["Long", "&".repeat(500)], ["&".repeat(200), "a<b ".repeat(60) + "&".repeat(250)], ["Emoji", "&&&&😀".repeat(100)]]) {
+    const text = await hear(title, (call) => call("/status", { status: "mitigated", reason }));
+    assert.ok(text.length <= 2_000 && text.length > 900, `${text.length} characters`);
+    assert.match(text, /^<http[^|]+\|[^<>]+>: status changed to mitigated\n[^<>]+… \(shortened\)$/);
+    assert.doesNotMatch(text, /&(?!amp;|lt;|gt;)/);
+  }
+});

@@ -20,6 +20,7 @@ const RULES = {
   silenced: buildRule("SilencedErrors", "silenced"),
   central: buildRule("CentralErrors", "central"),
   outage: buildRule("OutageErrors", "outage"),
+  returning: buildRule("ReturningErrors", "returning"),
 };
 
 test("following alerts", async (context) => {
@@ -119,5 +120,21 @@ test("following alerts", async (context) => {
     assert.ok(!saysRecovered(alert), alert.now);
     assert.deepEqual(listStatuses(alert), ["not_read"]);
     assert.doesNotMatch(incident.listMessages().join("\n"), RESOLVED);
+  });
+
+  await context.test("the chat hears when a rule that was unknown has cleared", async (context) => {
+    const onset = START + 7 * HOUR;
+    const relay = ({ path, form }) => fetch(`${store.url}${path}?${form}`).catch(() => 502);
+    source.answer = relay;
+    await serve('service="returning"', onset, { 0: 0.4, 700: 0 });
+    const spells = await store.run(RULES.returning, GRID);
+    const incident = replay.follow(listNotifications("returning", spells));
+    await readAt(context, incident, onset + 600);
+    source.answer = () => 502;
+    await replay.playUntil(spells[0].end);
+    await incident.hear(/last reported.*unknown/);
+    source.answer = relay;
+    await readAt(context, incident, onset + 1500);
+    context.diagnostic(await incident.hear(/now known to be clear/));
   });
 });

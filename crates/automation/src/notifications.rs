@@ -9,12 +9,14 @@ mod flapping;
 mod message;
 mod poster;
 mod recovery;
+mod text;
 mod webhook;
 
 use api::error::ApiError;
+use api::services::Services;
 use engine::Engine;
 use ledger::id::LedgerId;
-use poster::{Memory, Outbox, Poster};
+use poster::{Memory, Outbox, Poster, Received};
 use reqwest::Proxy;
 use sources::config::Secret;
 use std::collections::HashMap;
@@ -58,7 +60,8 @@ impl Notifier {
         })
     }
 
-    /// Returns once `stopped` has changed and the remaining changes are posted.
+    /// Returns once `stopped` has changed and the remaining changes are posted. That can take as long as
+    /// their retries, and the next server posts whatever this one has not.
     pub async fn run(mut self, mut stopped: watch::Receiver<bool>) {
         let mut is_running = true;
         while is_running {
@@ -66,7 +69,8 @@ impl Notifier {
             // The engine logs a failure, and the next poll reads the same events.
             let changes = self.poster.feed.write().await.poll().await.unwrap_or_default();
             for change in changes.into_iter().filter(|change| message::may_be_news(&change.event)) {
-                self.outboxes.entry(change.ledger.clone()).or_default().changes.push(change);
+                let outbox = self.outboxes.entry(change.ledger.clone()).or_default();
+                outbox.changes.push(Received { change, at: self.poster.engine.now() });
             }
             while let Some(ended) = self.tasks.try_join_next_with_id() {
                 self.finish_task(ended);

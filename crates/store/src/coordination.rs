@@ -3,6 +3,7 @@
 //! A backend provides values with compare-and-swap, the list of live servers, and signals. Leases,
 //! queues and rate limits are built on those, so one server and many run the same code.
 
+mod kept;
 mod lease;
 mod local;
 mod membership;
@@ -13,6 +14,7 @@ pub use lease::Lease;
 use crate::sql::Database;
 use crate::{Storage, StoreError};
 use async_trait::async_trait;
+use kept::KeptValues;
 use ledger::id::LedgerId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -76,6 +78,9 @@ trait Backend: Send + Sync {
         retention: Retention,
     ) -> Result<bool, StoreError>;
 
+    /// A database has nothing to do for [`Coordination::keep`].
+    async fn keep(&self, _key: &str) {}
+
     async fn leave(&self) -> Result<(), StoreError>;
 }
 
@@ -95,13 +100,26 @@ struct Inner {
 impl Coordination {
     /// Keeps the state in memory, for a server that has the database to itself.
     pub fn local() -> Self {
+        Self::restore_local(None)
+    }
+
+    fn restore_local(kept: Option<KeptValues>) -> Self {
         let (server, signals) = (ServerId(0), broadcast::Sender::new(BUFFERED_SIGNALS));
-        Self::new(server, local::Local::new(server, signals.clone()), signals)
+        Self::new(server, local::Local::new(server, signals.clone(), kept), signals)
     }
 
     /// Registers this process as one of the servers that use `storage`.
     pub async fn join(storage: &Storage) -> Result<Self, StoreError> {
-        let Database::Postgres(pool) = storage.database() else { return Ok(Self::local()) };
+        let pool = match storage.database() {
+            Database::Postgres(pool) => pool,
+            Database::Sqlite(connections) => {
+                let options = connections.bulk.connect_options();
+                let Some(folder) = options.get_filename().parent() else {
+                    return Ok(Self::local());
+                };
+                return Ok(Self::restore_local(Some(KeptValues::load(folder).await)));
+            }
+        };
         let server = ServerId(Uuid::new_v4().as_u64_pair().0.cast_signed());
         let signals = broadcast::Sender::new(BUFFERED_SIGNALS);
         let backend = postgres::Postgres::join(pool.clone(), server, signals.clone()).await?;
@@ -167,6 +185,12 @@ impl Coordination {
             }
         })
         .await
+    }
+
+    /// Makes the present value of a durable key outlast a restart of a single server too, which
+    /// otherwise forgets its values.
+    pub async fn keep(&self, key: &str) {
+        self.0.backend.keep(key).await;
     }
 
     /// The others would discard whatever a server claims while they consider it dead.

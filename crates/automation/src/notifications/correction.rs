@@ -62,6 +62,18 @@ pub(super) fn describe_unconfirmed(Unconfirmed { cleared, doubt, .. }: Unconfirm
     format!("Alert cleared at {} UTC, but {}", cleared.clock(), doubt.describe())
 }
 
+/// Whether the alerts have resolved, and a rule shows neither a failure nor a recovery.
+pub(super) fn has_unknown_rule(state: &State) -> bool {
+    let is_unknown = |lane: &Lane| lane.is_open() && lane.status.is_unknown();
+    find_told_end(state).is_some() && state.list_lanes().rules.iter().any(is_unknown)
+}
+
+/// The news that ends a doubt. `None` while an alert fires, or until the rules show a recovery.
+pub(super) fn describe_clearing(state: &State) -> Option<String> {
+    let recovered = find_told_end(state).and(state.list_lanes().find_recovery())?;
+    Some(format!("its rules are now known to be clear, since {} UTC", recovered.clock()))
+}
+
 /// When the alerts resolved, unless one has been reported since. Without such changes, it is the last
 /// recovery that a verdict has dated.
 fn find_told_end(state: &State) -> Option<Micros> {

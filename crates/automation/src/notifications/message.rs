@@ -3,17 +3,18 @@
 use super::correction::{self, Correction};
 use super::poster::{Poster, Timing, wait_for_store};
 use super::recovery::{self, LastChange};
+use super::text::{quote, write_message};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
-use evidence::secrets::mask;
 use ledger::id::{AnyId, LedgerId, Slug};
 use ledger::model::event::{Attribute, Event, IncidentState};
 use ledger::model::state::State;
 use ledger::rules::alert::{FiringChange, FirstLookStatus};
-use ledger::text::one_line;
-use ledger::view::chip::chip;
+use ledger::view::chip::quote_item;
 
 const MAX_REASON_CHARS: usize = 500;
+/// Enough to recognize a claim.
+const MAX_CLAIM_CHARS: usize = 160;
 
 impl Poster {
     /// `None` if there is nothing to say any more, or the incident is private.
@@ -25,9 +26,9 @@ impl Poster {
             return None;
         }
         if let Event::ClaimRetracted { claim, .. } = &change.event
-            && let Some(preview) = chip(&state, *claim)
+            && let Some(text) = quote_item(&state, *claim, |text| quote(text, MAX_CLAIM_CHARS))
         {
-            news = format!("{news}: \"{}\"", preview.text);
+            news = format!("{news}: \"{text}\"");
         }
         if let Event::AttributeSet {
             item: Some(AnyId::HypothesisId(id)),
@@ -35,7 +36,7 @@ impl Poster {
             ..
         } = &change.event
         {
-            news = format!("{news}: {}", one_line(&state.hypotheses.get(id)?.text, usize::MAX));
+            news = format!("{news}: {}", quote(&state.hypotheses.get(id)?.text, usize::MAX));
         }
         if let Event::IncidentClosed { .. } = change.event
             && let Some(url) = self.find_merge_url(&state).await
@@ -85,7 +86,7 @@ impl Poster {
         let may_be_redacted =
             state.redactions.iter().any(|redaction| redaction.stamp.seq > change.seq);
         let reason = if may_be_redacted { "" } else { reason };
-        self.frame(&slug, &state, &format!("{news}\n{}", one_line(reason, MAX_REASON_CHARS)))
+        self.frame(&slug, &state, &format!("{news}\n{}", quote(reason, MAX_REASON_CHARS)))
     }
 
     /// `None` if the correction no longer holds, or the incident is private.
@@ -100,6 +101,14 @@ impl Poster {
             return None;
         }
         self.frame(&slug, &state, &correction.describe(&state.list_lanes())?)
+    }
+
+    /// `None` if a rule is open again, or the incident is private.
+    pub(super) async fn format_clearing(&self, ledger: &LedgerId) -> Option<String> {
+        let slug = wait_for_store(|| self.find_slug(ledger)).await?;
+        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        let news = correction::describe_clearing(&state).filter(|_| !state.is_private())?;
+        self.frame(&slug, &state, &news)
     }
 
     /// Reads the rules first, because alerts also resolve when their metric has not recovered.
@@ -117,11 +126,8 @@ impl Poster {
 
     /// Puts a link to the incident before the news.
     fn frame(&self, slug: &Slug, state: &State, news: &str) -> Option<String> {
-        // Mattermost shows no link whose text has a vertical bar.
-        let title = escape(&mask(&state.incident.as_ref()?.title)).replace('|', "¦");
-        let body = escape(news);
-        let text = format!("<{}/i/{slug}|{title}>: {}", self.engine.public_url, body.trim_end());
-        Some(mask(&text).into_owned())
+        let url = format!("{}/i/{slug}", self.engine.public_url);
+        Some(write_message(&url, &state.incident.as_ref()?.title, news))
     }
 
     /// The address of the incident that this one was merged into, unless that is private.
@@ -165,22 +171,4 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         }
         _ => return None,
     })
-}
-
-/// Keeps user text from becoming a link or a mention: `<!channel>` in Slack, or `@channel` in
-/// Mattermost, which a zero-width space breaks. Email addresses stay intact.
-fn escape(text: &str) -> String {
-    let mut escaped = String::new();
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '@' if !escaped.ends_with(|last: char| last.is_ascii_alphanumeric()) => {
-                escaped.push_str("@\u{200b}");
-            }
-            _ => escaped.push(letter),
-        }
-    }
-    escaped
 }

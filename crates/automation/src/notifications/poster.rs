@@ -6,6 +6,7 @@ use super::flapping::SUMMARY_SECS;
 use super::recovery::{self, LastChange};
 use super::webhook::Webhook;
 use api::error::ApiError;
+use api::services::Services;
 use engine::{Change, ChangeFeed, Engine};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
@@ -15,6 +16,9 @@ use tokio::time::Instant;
 
 /// Outlasts a database failover, but not a damaged incident.
 const STORE_ATTEMPTS: u32 = 300;
+/// How long a message is retried. After a restart, the feed repeats the unacknowledged changes of as
+/// long a time.
+const RETRY_SECS: i64 = 3_600;
 
 /// What the tasks of all incidents share.
 pub(super) struct Poster {
@@ -26,8 +30,14 @@ pub(super) struct Poster {
 /// What is left to post about one incident.
 #[derive(Default)]
 pub(super) struct Outbox {
-    pub changes: Vec<Change>,
+    pub changes: Vec<Received>,
     pub memory: Memory,
+}
+
+pub(super) struct Received {
+    pub change: Change,
+    /// Its retries count from here, and so include the wait for earlier messages.
+    pub at: Micros,
 }
 
 /// What the chat has last heard of an incident's alerts, and what it is still to hear. Without this, as
@@ -38,8 +48,15 @@ pub(super) struct Memory {
     /// The time of the flap in the last message, if that was about flapping.
     told_flap: Option<Micros>,
     told_correction: Option<Correction>,
-    /// When to check whether a reading calls for a correction.
-    review_due: Option<Instant>,
+    /// Whether the last message about the rules left their recovery in doubt.
+    has_told_doubt: bool,
+    review: Option<Review>,
+}
+
+/// A check whether the readings up to `change` call for a message.
+struct Review {
+    change: Change,
+    due: Instant,
 }
 
 /// The last change of alerts that are flapping.
@@ -57,10 +74,10 @@ pub(super) enum Timing {
 
 impl Outbox {
     pub fn is_due(&self) -> bool {
-        let Memory { withheld, review_due, .. } = &self.memory;
+        let Memory { withheld, review, .. } = &self.memory;
         !self.changes.is_empty()
             || withheld.as_ref().is_some_and(Withheld::is_due)
-            || review_due.is_some_and(|due| due <= Instant::now())
+            || review.as_ref().is_some_and(|review| review.due <= Instant::now())
     }
 }
 
@@ -69,7 +86,8 @@ impl Memory {
         self.withheld.is_none()
             && self.told_flap.is_none()
             && self.told_correction.is_none()
-            && self.review_due.is_none()
+            && !self.has_told_doubt
+            && self.review.is_none()
     }
 }
 
@@ -83,71 +101,85 @@ impl Poster {
     pub async fn post_all(&self, ledger: &LedgerId, outbox: Outbox) -> Memory {
         let Outbox { changes, mut memory } = outbox;
         let last = self.find_firing_change(&changes).await;
-        for change in changes {
+        for received in changes {
+            let change = &received.change;
             if correction::concerns_reading(&change.event) {
-                memory.review_due.get_or_insert_with(|| Instant::now() + correction::DELAY);
+                let planned = memory.review.take().map(|review| review.due);
+                let due = planned.unwrap_or_else(|| Instant::now() + correction::DELAY);
+                memory.review = Some(Review { change: received.change, due });
             } else if !recovery::concerns_alert(&change.event) {
-                if self.deliver(&change).await && recovery::find_verdict(&change.event).is_some() {
+                if self.deliver(&received).await && recovery::find_verdict(&change.event).is_some()
+                {
                     self.note_state_told(ledger, &mut memory).await;
                 }
             } else if let Some(last) = &last
                 && last.change.known.seq == change.seq
             {
-                self.post_alert_change(change, last, &mut memory).await;
+                self.post_alert_change(received, last, &mut memory).await;
             }
         }
         if let Some(steady) = memory.withheld.take_if(|withheld| withheld.is_due()) {
             // Even if this message is lost, the next flap is news again.
             memory.told_flap = None;
-            if self.post(|| self.format_message(&steady.change, Timing::OnceSteady)).await {
+            let compose = || self.format_message(&steady.change, Timing::OnceSteady);
+            if self.post(compose, self.engine.now()).await {
                 self.note_state_told(ledger, &mut memory).await;
             }
+            wait_for_store(|| self.acknowledge(&steady.change)).await;
         }
-        if memory.review_due.take_if(|due| *due <= Instant::now()).is_some() {
+        if let Some(review) = memory.review.take_if(|review| review.due <= Instant::now()) {
             self.post_correction(ledger, &mut memory).await;
+            // An acknowledgement would also cover the change that is withheld.
+            if memory.withheld.is_none() {
+                wait_for_store(|| self.acknowledge(&review.change)).await;
+            }
         }
         memory
     }
 
     /// A flap is withheld only while the last message says that the alerts flap. After any other
     /// message, silence would leave the chat with a state that no longer holds.
-    async fn post_alert_change(&self, change: Change, last: &LastChange, memory: &mut Memory) {
+    async fn post_alert_change(&self, received: Received, last: &LastChange, memory: &mut Memory) {
         let Some(flapping) = last.flapping else {
             (memory.withheld, memory.told_flap) = (None, None);
-            if self.deliver(&change).await {
-                self.note_state_told(&change.ledger, memory).await;
+            if self.deliver(&received).await {
+                self.note_state_told(&received.change.ledger, memory).await;
             }
             return;
         };
         let at = last.change.at;
         let is_news = memory.told_flap.is_none_or(|told| told.plus_secs(SUMMARY_SECS) <= at);
-        if is_news && self.deliver(&change).await {
+        if is_news && self.deliver(&received).await {
             memory.told_flap = Some(at);
         }
         let due = Instant::now() + Duration::from_secs(flapping.steady_secs.unsigned_abs());
-        memory.withheld = Some(Withheld { change, due });
+        memory.withheld = Some(Withheld { change: received.change, due });
     }
 
     async fn post_correction(&self, ledger: &LedgerId, memory: &mut Memory) {
         // A message about flapping names no state, so it needs no correction.
-        if memory.told_flap.is_none()
-            && let Some(correction) = self.find_correction(ledger).await
-            && Some(correction) > memory.told_correction
-            && self.post(|| self.format_correction(ledger, correction)).await
-        {
-            memory.told_correction = Some(correction);
+        if memory.told_flap.is_some() {
+            return;
+        }
+        let (state, now) = (wait_for_store(|| self.engine.state(ledger)).await, self.engine.now());
+        if let Some(correction) = state.and_then(|state| Correction::find(&state)) {
+            if Some(correction) > memory.told_correction
+                && self.post(|| self.format_correction(ledger, correction), now).await
+            {
+                (memory.told_correction, memory.has_told_doubt) = (Some(correction), true);
+            }
+        } else if memory.has_told_doubt && self.post(|| self.format_clearing(ledger), now).await {
+            (memory.told_correction, memory.has_told_doubt) = (None, false);
         }
     }
 
     /// A message about the alerts or a verdict has told the chat what the rules show now.
     async fn note_state_told(&self, ledger: &LedgerId, memory: &mut Memory) {
+        let state = wait_for_store(|| self.engine.state(ledger)).await;
         memory.told_flap = None;
-        memory.told_correction = self.find_correction(ledger).await;
-    }
-
-    async fn find_correction(&self, ledger: &LedgerId) -> Option<Correction> {
-        let state = wait_for_store(|| self.engine.state(ledger)).await?;
-        Correction::find(&state)
+        memory.told_correction = state.as_deref().and_then(Correction::find);
+        memory.has_told_doubt = memory.told_correction.is_some()
+            || state.as_deref().is_some_and(correction::has_unknown_rule);
     }
 
     pub async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
@@ -155,15 +187,16 @@ impl Poster {
     }
 
     /// This reads all alerts of the incident, so it must not be repeated for each alert's event.
-    async fn find_firing_change(&self, changes: &[Change]) -> Option<LastChange> {
-        let change = changes.iter().find(|change| recovery::concerns_alert(&change.event))?;
+    async fn find_firing_change(&self, received: &[Received]) -> Option<LastChange> {
+        let mut changes = received.iter().map(|received| &received.change);
+        let change = changes.find(|change| recovery::concerns_alert(&change.event))?;
         let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
         recovery::find_last_change(&state)
     }
 
-    /// A crash between the two steps makes another server post the change again.
-    async fn deliver(&self, change: &Change) -> bool {
-        let is_posted = self.post(|| self.format_message(change, Timing::AtOnce)).await;
+    /// If the server stops before the second step, the next one posts the change.
+    async fn deliver(&self, Received { change, at }: &Received) -> bool {
+        let is_posted = self.post(|| self.format_message(change, Timing::AtOnce), *at).await;
         wait_for_store(|| self.acknowledge(change)).await;
         is_posted
     }
@@ -174,12 +207,13 @@ impl Poster {
         self.feed.read().await.acknowledge(change).await
     }
 
-    /// Returns whether the chat has accepted a message.
-    async fn post<F>(&self, compose: impl Fn() -> F + Sync) -> bool
+    /// Returns whether the chat has accepted a message that has been due `since`.
+    async fn post<F>(&self, compose: impl Fn() -> F + Sync, since: Micros) -> bool
     where
         F: Future<Output = Option<String>>,
     {
-        let Some(result) = self.webhook.post(compose).await else { return false };
+        let is_overdue = || since.plus_secs(RETRY_SECS) <= self.engine.now();
+        let Some(result) = self.webhook.post(compose, is_overdue).await else { return false };
         self.engine.count_delivery(result.is_ok());
         if let Err(failure) = &result {
             tracing::warn!(error = %failure.cause, "could not post to the webhook");

@@ -2,13 +2,13 @@
 
 use super::correction::is_firing;
 use super::flapping::Flapping;
+use super::text::quote;
 use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::alert::FiringChange;
 use ledger::rules::assessment::{Assessment, Judgement};
-use ledger::text::one_line;
 
 const MAX_TEXT_CHARS: usize = 200;
 
@@ -44,7 +44,7 @@ pub(super) fn describe_change(state: &State, change: &FiringChange) -> String {
     }
     let alerts = state.list_reported_alerts();
     let own = alerts.iter().find(|alert| alert.is_firing && alert.since == change.at);
-    let text = own.map(|alert| one_line(&alert.text, MAX_TEXT_CHARS)).unwrap_or_default();
+    let text = own.map(|alert| quote(&alert.text, MAX_TEXT_CHARS)).unwrap_or_default();
     format!("an alert is firing again, since {at} UTC\n{text}")
 }
 
@@ -69,6 +69,6 @@ pub(super) fn describe_verdict(state: &State, id: ActionId) -> Option<String> {
     {
         return None;
     }
-    let text = one_line(&action.text, MAX_TEXT_CHARS);
+    let text = quote(&action.text, MAX_TEXT_CHARS);
     Some(format!("the effect of {id}, \"{text}\"\n{}. Times are UTC.", verdict.describe()))
 }

@@ -18,7 +18,8 @@ use tokio::time::{Instant, sleep_until, timeout};
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Slack accepts one message a second, so there is no reason to hold back the next for longer.
 const MAX_LOCK_TIME: Duration = Duration::from_secs(1);
-const RETRY_DELAYS_SECS: [u64; 3] = [1, 5, 30];
+/// The wait for a retry doubles from one second up to this, so that a chat hears soon after it is back.
+const MAX_PLANNED_DELAY_SECS: u64 = 15;
 /// The limit on `Retry-After`, because later messages wait too.
 const MAX_RETRY_DELAY_SECS: u64 = 600;
 
@@ -46,12 +47,16 @@ impl Webhook {
     }
 
     /// Calls `compose` for each attempt, because text can be redacted between them. Returns `None` if
-    /// that has nothing to post.
-    pub async fn post<F>(&self, compose: impl Fn() -> F + Sync) -> Option<Result<(), Failure>>
+    /// that has nothing to post. A failure that may pass is retried until `is_overdue`.
+    pub async fn post<F>(
+        &self,
+        compose: impl Fn() -> F + Sync,
+        is_overdue: impl Fn() -> bool + Sync,
+    ) -> Option<Result<(), Failure>>
     where
         F: Future<Output = Option<String>>,
     {
-        let mut delays = RETRY_DELAYS_SECS.into_iter();
+        let mut planned_secs: u64 = 0;
         let mut guard = Some(self.sending.lock().await);
         loop {
             let mut attempt = pin!(async { Some(self.send(&compose().await?).await) });
@@ -63,10 +68,14 @@ impl Webhook {
                 }
             };
             let Err(failure) = result else { return Some(Ok(())) };
-            let Some((requested, planned)) = failure.retry_after_secs.zip(delays.next()) else {
+            let Some(requested_secs) = failure.retry_after_secs.filter(|_| !is_overdue()) else {
                 return Some(Err(failure));
             };
-            let secs = planned.max(requested).min(MAX_RETRY_DELAY_SECS);
+            if planned_secs == 0 {
+                tracing::warn!(error = %failure.cause, "the webhook failed; trying again");
+            }
+            planned_secs = (2 * planned_secs).clamp(1, MAX_PLANNED_DELAY_SECS);
+            let secs = planned_secs.max(requested_secs).min(MAX_RETRY_DELAY_SECS);
             let due = Instant::now() + Duration::from_secs(secs);
             if !failure.is_rate_limit {
                 guard = None;
@@ -95,7 +104,8 @@ impl Webhook {
         // Slack redirects an unknown webhook URL.
         let advice = if status.is_redirection() { "; check the webhook's URL" } else { "" };
         let is_rate_limit = status == StatusCode::TOO_MANY_REQUESTS;
-        let is_transient = status.is_server_error() || is_rate_limit;
+        let is_transient =
+            status.is_server_error() || is_rate_limit || status == StatusCode::REQUEST_TIMEOUT;
         let requested = sources::parse_retry_after(response.headers()).map_or(0, u64::from);
         Err(Failure {
             cause: format!("the receiver answered {status}{advice}"),

@@ -56,7 +56,10 @@ impl Engine {
     /// position. `poll` resets the one in memory once it finds the incident missing or shorter.
     pub(crate) async fn reset_feed_position(&self, ledger: &LedgerId) -> Result<(), ApiError> {
         let reset = |seq: &mut u64, _: &[ServerId]| *seq = 0;
-        self.coordination().update(&to_key(ledger), Retention::Durable, reset).await.map_err(failed)
+        let key = to_key(ledger);
+        self.coordination().update(&key, Retention::Durable, reset).await.map_err(failed)?;
+        self.coordination().keep(&key).await;
+        Ok(())
     }
 
     pub async fn follow_changes(&self) -> Result<ChangeFeed, ApiError> {
@@ -69,6 +72,7 @@ impl Engine {
         };
         let Origin { started, positions } =
             self.coordination().update(FEED, Retention::Durable, agree).await.map_err(failed)?;
+        self.coordination().keep(FEED).await;
         let started = started.max(now.plus_secs(-MAX_BACKLOG_SECS));
         Ok(ChangeFeed { engine: self.clone(), started, following_since, lease: None, positions })
     }
@@ -106,11 +110,14 @@ impl ChangeFeed {
         Ok(changes)
     }
 
-    /// Keeps other servers from receiving this change and the incident's earlier ones.
+    /// Keeps other servers, and this one after a restart, from receiving this change and the
+    /// incident's earlier ones.
     pub async fn acknowledge(&self, change: &Change) -> Result<(), ApiError> {
         let advance = |seq: &mut u64, _: &[ServerId]| *seq = change.seq.max(*seq);
-        let key = to_key(&change.ledger);
-        self.engine.coordination().update(&key, Retention::Durable, advance).await.map_err(failed)
+        let (coordination, key) = (self.engine.coordination(), to_key(&change.ledger));
+        coordination.update(&key, Retention::Durable, advance).await.map_err(failed)?;
+        coordination.keep(&key).await;
+        Ok(())
     }
 
     async fn take_lease(&mut self) -> Result<bool, ApiError> {
@@ -148,7 +155,8 @@ impl ChangeFeed {
             return Ok(row.last_seq);
         }
         let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;
-        let mut seq = after.max(acknowledged);
+        // The command line can delete an incident and import it again without resetting its position.
+        let mut seq = if acknowledged <= row.last_seq { after.max(acknowledged) } else { after };
         // Not everyone may see how a person rated evidence, and the feed checks no access.
         for entry in engine.read_without_ratings(ledger, seq, BATCH_SIZE).await? {
             seq = entry.seq;

@@ -62,6 +62,11 @@ pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &RetractionImpact::of(state), id)
 }
 
+/// The whole text of an item's chip, as `quote` returns it.
+pub fn quote_item(state: &State, id: AnyId, quote: fn(&str) -> String) -> Option<String> {
+    Some(build_chip(state, &RetractionImpact::of(state), id, quote)?.text)
+}
+
 impl Chip {
     /// The `kind` for a screen. Only the API keeps the older names of some kinds, and the state
     /// that the `kind` of a hypothesis includes.
@@ -148,13 +153,22 @@ fn list_ids(state: &State) -> Vec<AnyId> {
 }
 
 pub(crate) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
+    build_chip(state, impact, id, |text| one_line(text, MAX_LINE_CHARS))
+}
+
+fn build_chip(
+    state: &State,
+    impact: &RetractionImpact,
+    id: AnyId,
+    quote: fn(&str) -> String,
+) -> Option<Chip> {
     let base_status = item_status(state, impact, id);
     let build = |kind: &str, stream: Option<&StreamKey>, at, text: &str, status| Chip {
         id,
         kind: kind.to_owned(),
         stream: stream.map(|key| stream_link(state, key)),
         at,
-        text: one_line(text, MAX_LINE_CHARS),
+        text: quote(text),
         shown: None,
         standing: status,
         cited_by: state.cited_by.get(&id).map_or(0, |citing| count(citing.len())),

@@ -1,5 +1,6 @@
 //! The backend of a single server.
 
+use super::kept::KeptValues;
 use super::{Backend, Retention, ServerId, Signal, Snapshot};
 use crate::StoreError;
 use async_trait::async_trait;
@@ -12,6 +13,8 @@ pub(super) struct Local {
     server: ServerId,
     values: Mutex<HashMap<String, Stored>>,
     signals: broadcast::Sender<Signal>,
+    /// `None` without a data folder.
+    kept: Option<tokio::sync::Mutex<KeptValues>>,
 }
 
 struct Stored {
@@ -30,8 +33,17 @@ impl Stored {
 }
 
 impl Local {
-    pub fn new(server: ServerId, signals: broadcast::Sender<Signal>) -> Self {
-        Self { server, values: Mutex::default(), signals }
+    pub fn new(
+        server: ServerId,
+        signals: broadcast::Sender<Signal>,
+        kept: Option<KeptValues>,
+    ) -> Self {
+        let restore = |(key, value): (&String, &String)| {
+            let (retention, written) = (Retention::Durable, Instant::now());
+            (key.clone(), Stored { value: value.clone(), retention, written })
+        };
+        let values = Mutex::new(kept.iter().flat_map(|kept| &kept.values).map(restore).collect());
+        Self { server, values, signals, kept: kept.map(tokio::sync::Mutex::new) }
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<String, Stored>> {
@@ -71,6 +83,13 @@ impl Backend for Local {
             let _ = self.signals.send(Signal::Changed(key.to_owned()));
         }
         Ok(true)
+    }
+
+    async fn keep(&self, key: &str) {
+        let Some(kept) = &self.kept else { return };
+        let mut kept = kept.lock().await;
+        let value = self.lock().get(key).and_then(Stored::current).map(str::to_owned);
+        kept.set(key, value).await;
     }
 
     async fn leave(&self) -> Result<(), StoreError> {
