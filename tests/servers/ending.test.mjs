@@ -139,7 +139,8 @@ test("only incidents that Inquest closed and nobody worked on are deleted, and o
     kept.push(await site.openAndClose(name));
     await work(kept.at(-1));
   }
-  kept.push(await site.openAndClose("Scanned", (slug) => server.ben.send("scan-again", { slug }).then(() => waitForIdle(server))));
+  const scanned = await sendBlip(site.ada, "Scanned", Math.floor(Date.now() / 1000), (slug) => server.ben.send("scan-again", { slug }).then(() => waitForIdle(server)));
+  kept.push(scanned);
   kept.push(await site.openAndClose("ClosedByHand", (slug) => root.send("close-incident", { slug, why: "It is noise." })));
   const [old, withoutKey] = await Promise.all([site.openAndClose("Old"), plain.openAndClose("Old")]);
   await site.ben.call(`/incidents/${old}/briefing`);
@@ -156,6 +157,7 @@ test("only incidents that Inquest closed and nobody worked on are deleted, and o
   const api = restClient(address, createToken(server.data, "Listing", { user: "Ada" }));
   assert.deepEqual(Object.keys(await listStatusesBySlug(api)).sort(), [...kept, recent].sort());
   assert.deepEqual((await listDeletions(root)).map(({ actor }) => actor), ["Inquest (automatic)"]);
+  assert.equal((await listStatusesBySlug(api))[scanned], "investigating");
   assert.equal((await listStatusesBySlug(plain.ada))[withoutKey], "closed");
 });
 

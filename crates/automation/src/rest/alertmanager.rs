@@ -11,6 +11,7 @@ use api::services::{Commands, Services};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
+use engine::requests::ids;
 use engine::{AlertRoute, Caller, Engine, RoutedIncident, SENDER_LABEL};
 use group::{AlertGroup, clip_label};
 use ledger::id::{AnyId, EvidenceId, Slug};
@@ -193,7 +194,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
         streams,
         solo: false,
     });
-    Ok(engine.create_incident(session, engine::requests::ids::command(), command).await?)
+    Ok(engine.create_incident(session, ids::command(), command).await?)
 }
 
 /// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
@@ -218,8 +219,7 @@ async fn raise_severity(
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
     let command = Command::ChangeSeverity { severity, why };
-    let result =
-        engine.execute_command(session, slug, engine::requests::ids::command(), command).await;
+    let result = engine.execute_command(session, slug, ids::webhook_command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.
         Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {

@@ -20,9 +20,22 @@ pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
 /// The actor id of Inquest itself: start-up, the runner of queries, the command line.
 pub const SYSTEM: &str = ledger::model::actor::SYSTEM_ACTOR;
 
+const WEBHOOK_PREFIX: &str = "webhook-";
+
 /// Generates a unique command ID.
 pub fn command() -> CommandId {
     CommandId(Uuid::now_v7().to_string())
+}
+
+/// Generates the ID of a write that a notification causes. The webhook writes under a person's account,
+/// so only this ID tells its writes from that person's work.
+pub fn webhook_command() -> CommandId {
+    CommandId(format!("{WEBHOOK_PREFIX}{}", Uuid::now_v7()))
+}
+
+/// Whether the ID is a [`webhook_command`], or was derived from one.
+pub fn is_webhook_command(command: &CommandId) -> bool {
+    command.0.starts_with(WEBHOOK_PREFIX)
 }
 
 /// Generates a reference that links an error message to the log. Short enough to read aloud.

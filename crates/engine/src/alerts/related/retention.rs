@@ -3,7 +3,7 @@
 //! Every server may do this at once. The store deletes an incident only if it has no event after those
 //! that were checked, so a person's write always wins, and only one server writes the audit entry.
 
-use super::untouched::{has_requested_work, is_touched};
+use super::untouched::is_touched;
 use crate::audit::RETENTION_ACTOR;
 use crate::incidents::listing::Summary;
 use crate::requests::ids;
@@ -79,7 +79,6 @@ impl Engine {
         if !was_closed_here
             || !incident.labels.contains_key(WEBHOOK_LABEL)
             || is_touched(&state, &records)
-            || has_requested_work(&state, &records)
         {
             return Ok(Outcome::Kept);
         }

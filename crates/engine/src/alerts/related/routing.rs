@@ -167,7 +167,7 @@ impl Engine {
         earlier_alerts: &BTreeSet<u32>,
     ) -> Result<UploadReceipt, UploadError> {
         let upload = NewUpload {
-            command_id: ids::command(),
+            command_id: ids::webhook_command(),
             stream: StreamKey::from(WEBHOOK_STREAM),
             name: "alerts.json".to_owned(),
             title: title.to_owned(),

@@ -1,65 +1,74 @@
-//! Tells whether a person or an agent has worked on an incident that an alert opened.
+//! Tells whether a person or an agent may have worked on an incident that an alert opened.
+//!
+//! A write counts as work unless it is known to be Inquest's own or the webhook's. What an event says
+//! proves neither, because a person can write the same.
 
-use crate::commands::entries::spans::is_manually_corrected;
 use crate::requests::ids;
-use ledger::id::AnyId;
-use ledger::model::event::{Attribute, Event, TimelineEntryKind};
+use ledger::model::event::{Attribute, Event, Material};
 use ledger::model::record::{Record, decode};
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
 use ledger::model::webhook::is_notification;
 use ledger::replay::apply::Content;
-use ledger::rules::alert::FirstLookStatus;
-use ledger::text::citations;
+use ledger::rules::alert::{Alert, FirstLookStatus};
+use uuid::fmt::Hyphenated;
 
-/// The state does not keep the author of every change, so this reads the events. The webhook writes
-/// under a person's account, so only the kinds of event that it writes count as automatic.
+/// The state does not keep the author of every change, so this reads the events.
 pub(super) fn is_touched(state: &State, records: &[Record]) -> bool {
-    let opening = records.first().map(|first| &first.command);
-    let is_notified = |id: AnyId| matches!(id, AnyId::EvidenceId(id) if is_notification(state, id));
-    let is_automatic = |record: &Record| {
-        let Content::Event(event) = decode::<Event>(record).event else { return false };
-        match event {
-            Event::EvidenceAdded { evidence, .. } => is_notification(state, evidence),
-            _ if record.actor.0 == ids::SYSTEM || Some(&record.command) == opening => true,
-            Event::AttributeSet { attribute, .. } => {
-                matches!(
-                    attribute,
-                    Attribute::Supply | Attribute::ReportedStart | Attribute::EndReason
-                )
-            }
-            Event::MomentAdded { kind, cites, .. } => {
-                kind == TimelineEntryKind::Alert && cites.iter().any(|cite| is_notified(cite.id))
-            }
-            Event::MomentCorrected { moment: timeline_entry, .. } => state
-                .moments
-                .get(&timeline_entry)
-                .is_some_and(|entry| !is_manually_corrected(entry)),
-            Event::SeverityChanged { why, .. } => {
-                citations(&why).into_iter().any(|(id, _)| is_notified(id))
-            }
-            _ => false,
-        }
+    let Some(opening) = records.first().map(|first| &first.command) else { return true };
+    // The first notification shows whether a release that marks the webhook's writes opened the incident.
+    let first_notification = records.iter().find(|record| {
+        matches!(decode::<Event>(record).event, Content::Event(Event::EvidenceAdded { .. }))
+    });
+    let is_marked = first_notification.is_some_and(|first| ids::is_webhook_command(&first.command));
+    let is_automatic = |write: &[Record]| {
+        write.first().is_some_and(|first| {
+            first.actor.0 == ids::SYSTEM
+                || first.command == *opening
+                || ids::is_webhook_command(&first.command)
+                || !is_marked && is_unmarked_delivery(state, first)
+        })
     };
-    !records.iter().all(is_automatic)
+    !records.chunk_by(|one, next| one.command == next.command).all(is_automatic)
+        || has_requested_work(state, records)
+}
+
+/// Whether `first` begins a write of the webhook in release 0.8.0 or earlier, which did not mark them. The
+/// webhook also raised the severity, but such a write looks like a person's, and so counts as work.
+fn is_unmarked_delivery(state: &State, first: &Record) -> bool {
+    // Only an upload or a query gives its import such an ID, and either is judged by its own write.
+    let step = first.command.0.get(Hyphenated::LENGTH..).unwrap_or_default();
+    let is_import = step == "-timeline" || step.starts_with("-timeline-batch-");
+    match decode::<Event>(first).event {
+        Content::Event(Event::EvidenceAdded { evidence, material, .. }) => {
+            is_notification(state, evidence)
+                && matches!(material, Material::File { name } if name == "alerts.json")
+        }
+        Content::Event(Event::MomentAdded { .. } | Event::MomentCorrected { .. }) => is_import,
+        _ => false,
+    }
 }
 
 /// Whether the incident has work that is recorded under Inquest's own name, although somebody asked for it.
-pub(super) fn has_requested_work(state: &State, records: &[Record]) -> bool {
+fn has_requested_work(state: &State, records: &[Record]) -> bool {
     !state.redactions.is_empty()
         || state.transfers() != Transfers::default()
         || has_requested_first_look(records)
 }
 
-/// An automatic first look starts in the write that records the alert.
+/// An automatic first look starts in the write that first records the alert, or that resumes it.
 fn has_requested_first_look(records: &[Record]) -> bool {
     let start = FirstLookStatus::Running.to_event();
-    let mut alert_command = None;
+    let mut automatic_command = None;
     for record in records {
         let Content::Event(event) = decode::<Event>(record).event else { continue };
-        if matches!(event, Event::AttributeSet { attribute: Attribute::Alert, .. }) {
-            alert_command.get_or_insert(&record.command);
-        } else if event == start && alert_command != Some(&record.command) {
+        if let Event::AttributeSet { attribute: Attribute::Alert, value, .. } = &event {
+            let is_resumed =
+                || serde_json::from_str::<Alert>(value).is_ok_and(|alert| alert.is_resumed);
+            if automatic_command.is_none() || is_resumed() {
+                automatic_command = Some(&record.command);
+            }
+        } else if event == start && automatic_command != Some(&record.command) {
             return true;
         }
     }
