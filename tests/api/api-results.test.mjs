@@ -7,7 +7,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
-const BUNDLE = fileURLToPath(new URL("../compat/74d5f83/shop.bundle", import.meta.url));
+const BUNDLE = fileURLToPath(new URL("../samples/shop/repo.bundle", import.meta.url));
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 let server, source, script;
 

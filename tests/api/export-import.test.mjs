@@ -14,7 +14,7 @@ test("an imported bundle is indexed, verifies and is exported unchanged", async 
   const [slug, data] = ["small-incident", await scratchFolder(t)];
   const run = (...args) => succeed([...args, "--data", data]).stdout;
   const files = ["in.json", "out.json"].map((name) => join(data, name));
-  await writeFile(files[0], readFixture(`${slug}.bundle.json`));
+  await writeFile(files[0], readFixture(`0.1.0/${slug}.bundle.json`));
 
   run("import", files[0]);
   assert.match(run("import", files[0]), /already up to date/);

@@ -9,7 +9,7 @@ import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "tools";
-const REPLIES = JSON.parse(readFileSync(new URL("../compat/c5ed646d/replies.json", import.meta.url), "utf8"));
+const REPLIES = JSON.parse(readFileSync(new URL("legacy-columns.json", import.meta.url), "utf8"));
 const NANOS = "1709287200000000000";
 
 let nextText;

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
-const BUNDLE = fileURLToPath(new URL("../compat/74d5f83/shop.bundle", import.meta.url));
+const BUNDLE = fileURLToPath(new URL("../samples/shop/repo.bundle", import.meta.url));
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const START_SECS = Date.parse(window.from) / 1000;
 /** What the source answers to a query that contains the key: a sample each minute. */

@@ -189,7 +189,7 @@ test("the preview of an earlier time has the texts of that time", async () => {
 });
 
 test("an internal version of release 0.1.0 still has all its appendices", async () => {
-  const { read } = await importBundle("small-incident", readFixture("small-incident.bundle.json"));
+  const { read } = await importBundle("small-incident", readFixture("0.1.0/small-incident.bundle.json"));
   const text = await read("version=1");
   // A text from each section that the release exported.
   const expected = [
@@ -226,7 +226,7 @@ test("an internal version of an earlier release still has every cited line, and 
 });
 
 test("a customer version of an earlier release still has its text and times", async (t) => {
-  const data = await unpackFixture(t, "ba209210/data");
+  const data = await unpackFixture(t, "0.3.0/data");
   const file = join(data, "bundle.json");
   succeed(["export", "seat-maps-fail", "--data", data, "--format", "json", "--out", file]);
   const bundle = await readFile(file);

@@ -11,7 +11,7 @@ import { launchBrowser, openPage, startServer } from "./support.mjs";
 const INCIDENT = "/i/checkout-errors";
 
 test("an old line keeps its place, and old pattern and field rows are reported as lost", async (t) => {
-  const server = await startServer(["serve"], { data: await unpackFixture(t, "74d5f83/data") });
+  const server = await startServer(["serve"], { data: await unpackFixture(t, "0.2.0/data") });
   const browser = await launchBrowser();
   try {
     const client = await signIn(server.address, "Commander", PASSWORD);

@@ -18,7 +18,6 @@ const TEXT_FIELDS = new Set([
 ]);
 /** Fields with one of those names that hold a choice, an ID or a text to look for. */
 const NOT_TEXT = new Set(["amend-finding why", "close-question how", "own-stream owner", "look-for-text text", "redact text"]);
-const SKIPPED_FORMS = new Set(["sign-in", "sign-out", "choose-zone", "take-leadership"]);
 const PROMQL = `up{pod=${JSON.stringify(MARKUP)}}`;
 
 let source, server, browser, parser, steps, cookies;
@@ -45,7 +44,7 @@ function addMarkup(rpc, name, value) {
   return value.startsWith("https:") ? value + MARKUP : `${value} ${MARKUP}`;
 }
 
-/** Submits a form of tests/compat/forms.jsonl. `$name` is a value that an earlier step saved. */
+/** Submits a form of markup-forms.jsonl. `$name` is a value that an earlier step saved. */
 async function submit({ rpc, method = "POST", as = "ada", fields, save = {} }) {
   const body = new URLSearchParams({ command_id: randomUUID() });
   for (const [name, value] of Object.entries(fields)) body.set(name, addMarkup(rpc, name, value.replace(/\$(\w+)/g, (_, key) => saved[key])));
@@ -67,8 +66,8 @@ before(async () => {
   const sources = [configure("metrics"), configure("stressed"), configure("recorded"), configure("logs", 'kind = "search"\nindex = "logs-*"')];
   server = await startRoom(sources.join(""), "metrics");
   cookies = { ada: server.ada.cookie, bob: server.ben.cookie };
-  const lines = (await readFile(new URL("../compat/forms.jsonl", import.meta.url), "utf8")).trim().split("\n");
-  steps = lines.map((line) => JSON.parse(line)).filter((step) => step.status === 200 && !SKIPPED_FORMS.has(step.rpc) && (step.method === "POST" || step.save));
+  const lines = (await readFile(new URL("markup-forms.jsonl", import.meta.url), "utf8")).trim().split("\n");
+  steps = lines.map((line) => JSON.parse(line));
   for (const step of steps.splice(0, steps.findIndex(({ rpc }) => rpc === "close-incident"))) await submit(step);
   await submit({ rpc: "save-report-section", fields: { slug: "$slug", section: "background", heading: MARKUP, text: "Typed" } });
   await submit({ rpc: "suggest-for-report", fields: { slug: "$slug", heading: MARKUP, text: "Suggested", remark: MARKUP } });

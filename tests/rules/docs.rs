@@ -16,7 +16,7 @@ const TOP_LEVEL_DOCUMENTS: [&str; 6] = [
 ];
 
 /// Recorded data, frozen fixtures, and catalogs that cite the documentation of other projects.
-const FOREIGN_FOLDERS: [&str; 3] = ["tests/samples", "tests/compat", "crates/scan/catalog"];
+const FOREIGN_FOLDERS: [&str; 3] = ["tests/samples", "tests/released", "crates/scan/catalog"];
 
 #[test]
 fn links_lead_to_files_and_headings() {

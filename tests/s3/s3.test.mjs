@@ -89,7 +89,7 @@ test("another location or wrong credentials are refused", async () => {
 });
 
 test("released data migrates into the bucket, and a backup takes it out again", async (t) => {
-  const [env, data] = [configure("migrated"), await unpackFixture(t, "data")];
+  const [env, data] = [configure("migrated"), await unpackFixture(t, "0.1.0/data")];
   for (const args of [["migrate", "--data", data], ["backup", `${data}/backup.tar`]]) {
     const { ok, output } = await runCommand(args, env);
     assert.ok(ok, output);

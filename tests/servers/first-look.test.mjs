@@ -209,7 +209,7 @@ test("a scan that a full disk has cost is named", async (context) => {
 test("a pass of version 0.3.0 still shows its leads", async (context) => {
   const { server } = await start(context);
   const bundle = join(await scratchFolder(context), "bundle.json");
-  await writeFile(bundle, execFileSync("xz", ["-dc", fileURLToPath(new URL("../compat/ba209210/bundle.json.xz", import.meta.url))], { maxBuffer: Infinity }));
+  await writeFile(bundle, execFileSync("xz", ["-dc", fileURLToPath(new URL("../released/0.3.0/bundle.json.xz", import.meta.url))], { maxBuffer: Infinity }));
   assert.equal(inquest(["import", bundle, "--data", server.data]).status, 0);
   const { hypotheses } = await server.loadState("seat-maps-fail");
   const at = Object.values(hypotheses)[0].noted.at - 1;

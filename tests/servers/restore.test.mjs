@@ -16,7 +16,7 @@ test("released data keeps every row, hash and credential through migration, back
   const postgres = await startPostgres();
   const servers = [];
   t.after(() => Promise.all(servers.map((server) => server.stop())).finally(postgres.stop));
-  const [data, database] = [await unpackFixture(t, "data"), postgres.createDatabase()];
+  const [data, database] = [await unpackFixture(t, "0.1.0/data"), postgres.createDatabase()];
   const migrate = ["migrate", "--data", data, "--database", database];
   const old = await startServer(["serve"], { data });
   servers.push(old);

@@ -47,7 +47,7 @@ async function pauseAt(t, database, table, args) {
 }
 
 test("a migration refuses damaged data, and can be repeated after being killed before or after its commit", async (t) => {
-  const [damaged, data, database] = [await unpackFixture(t, "data"), await unpackFixture(t, "data"), postgres.createDatabase()];
+  const [damaged, data, database] = [await unpackFixture(t, "0.1.0/data"), await unpackFixture(t, "0.1.0/data"), postgres.createDatabase()];
   await rm(join(damaged, "bodies"), { recursive: true });
   assertFails(["migrate", "--data", damaged, "--database", database], /is damaged: event \d+: blob .* is missing/);
 
@@ -84,7 +84,7 @@ test("existing data is never overwritten", async (t) => {
   const [data, database] = [await scratchFolder(t), postgres.createDatabase()];
   for (const flags of [["--data", data], ["--database", database]]) {
     succeed(["user", "add", "Zoe", ...flags], PASSWORD);
-    assertFails(["restore", fixturePath("backup.tar.gz"), ...flags], /already contains other data/);
+    assertFails(["restore", fixturePath("0.1.0/backup.tar.gz"), ...flags], /already contains other data/);
     assert.match(succeed(["user", "list", ...flags]).stdout, /^STATUS.*\n.*Zoe\n$/);
   }
   const rows = dumpRows(database);
@@ -95,7 +95,7 @@ test("existing data is never overwritten", async (t) => {
 
 test("a backup of a running PostgreSQL installation restores to a folder, with playbooks and traps, and without redacted text", async (t) => {
   const [data, database] = [await scratchFolder(t), postgres.createDatabase()];
-  succeed(["restore", fixturePath("backup.tar.gz"), "--database", database]);
+  succeed(["restore", fixturePath("0.1.0/backup.tar.gz"), "--database", database]);
   await cp(PLAYBOOK, join(data, "playbooks", "own playbook.toml"));
   await cp(TRAPS, join(data, "traps"), { recursive: true });
   const ada = await signIn((await serve(t, ["--database", database], data)).address, "Ada", PASSWORD);
@@ -125,7 +125,7 @@ test("a backup of a running PostgreSQL installation restores to a folder, with p
 });
 
 test("a lost blob is reported at backup time, and the archive holds the other incidents", async (t) => {
-  const [data, database] = [await unpackFixture(t, "data"), postgres.createDatabase()];
+  const [data, database] = [await unpackFixture(t, "0.1.0/data"), postgres.createDatabase()];
   succeed(["migrate", "--data", data, "--database", database]);
   const ledger = psql(database, "select ledger_id from ledgers where slug = 'lock-convoy'");
   psql(database, `delete from blob_chunks where upload_id = (select min(upload_id) from blobs where ledger_id = '${ledger}' and metadata is not null)`);
@@ -142,7 +142,7 @@ test("a lost blob is reported at backup time, and the archive holds the other in
 
 test("a read-only database can be verified and backed up", async (t) => {
   const [work, database] = [await scratchFolder(t), postgres.createDatabase()];
-  succeed(["restore", fixturePath("backup.tar.gz"), "--database", database]);
+  succeed(["restore", fixturePath("0.1.0/backup.tar.gz"), "--database", database]);
   psql(database, `alter database ${psql(database, "select current_database()")} set default_transaction_read_only = on`);
   assertReleasedHeads(["--database", database]);
   succeed(["export", "small-incident", "--format", "json", "--out", join(work, "bundle.json"), "--database", database]);
@@ -202,7 +202,7 @@ test("backup, restore and incident delete refuse --data if only the environment 
 });
 
 test("an unfinished import neither spoils a backup nor pauses a source, and can be completed after a restore", async (t) => {
-  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
+  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "0.1.0/data"), postgres.createDatabase()];
   const instance = await startPrometheusRoom((_, response) => response.end());
   t.after(() => instance.stop());
   const { slug } = instance;
@@ -236,9 +236,9 @@ test("an unfinished import neither spoils a backup nor pauses a source, and can 
 });
 
 test("a damaged or unsafe archive is refused and leaves nothing behind", async (t) => {
-  const [files, work, database] = [await unpackFixture(t, "backup"), await scratchFolder(t), postgres.createDatabase()];
-  const [archive, released] = [join(work, "backup.tar"), readFixture("backup.tar")];
-  succeed(["restore", fixturePath("backup.tar.gz"), "--data", join(files, "good")]);
+  const [files, work, database] = [await unpackFixture(t, "0.1.0/backup"), await scratchFolder(t), postgres.createDatabase()];
+  const [archive, released] = [join(work, "backup.tar"), readFixture("0.1.0/backup.tar")];
+  succeed(["restore", fixturePath("0.1.0/backup.tar.gz"), "--data", join(files, "good")]);
   succeed(["backup", archive, "--data", join(files, "good")]);
   const current = await readFile(archive);
   await symlink("inquest.db", join(files, "link"));
@@ -253,7 +253,7 @@ test("a damaged or unsafe archive is refused and leaves nothing behind", async (
     ["not a backup\n".repeat(100), /not a tar archive/],
     [released.subarray(0, 100_000), /truncated in "inquest.db"/],
     [current.subarray(0, current.lastIndexOf("SHA256SUMS")), /truncated/],
-    [(await readFile(fixturePath("backup.tar.gz"))).subarray(0, -4), /truncated/],
+    [(await readFile(fixturePath("0.1.0/backup.tar.gz"))).subarray(0, -4), /truncated/],
     [alter(current, "argon2id"), /"inquest.db" is missing or does not match its checksum/],
     [alter(released, "SQLite format"), /inquest.db is damaged/],
     [alter(released, '"severity"'), /is damaged: .*event 1/],
@@ -283,7 +283,7 @@ test("INQUEST_DATABASE applies to every command but the demo, and creates no fol
   assert.equal(inquest(["user", "list", "--database", database]).status, 1);
   assert.equal(psql(database, "select count(*) from pg_tables where schemaname = 'public'"), "0");
 
-  await writeFile(join(cwd, "bundle.json"), readFixture("small-incident.bundle.json"));
+  await writeFile(join(cwd, "bundle.json"), readFixture("0.1.0/small-incident.bundle.json"));
   for (const line of ["user add Ada", "token list", "verify bundle.json", "import bundle.json", "verify small-incident", "incident list"]) {
     execFileSync(process.env.INQUEST_BIN, line.split(" "), options);
   }

@@ -41,7 +41,7 @@ function buildTraces() {
 }
 
 test("a search and a file of traces from 0.3.0 open whole, and the same file is cut if it is new", async (context) => {
-  const bundle = JSON.parse(execFileSync("python3", ["-c", UNPACK_XZ, fixturePath("ba209210/bundle.json.xz")], { maxBuffer: Infinity }));
+  const bundle = JSON.parse(execFileSync("python3", ["-c", UNPACK_XZ, fixturePath("0.3.0/bundle.json.xz")], { maxBuffer: Infinity }));
   const traces = buildTraces();
   replaceContent(bundle, TRACES, () => traces);
   replaceContent(bundle, SEARCH, (content) => JSON.stringify({ ...JSON.parse(content), padding: Array(JSON_VALUES).fill(0) }));

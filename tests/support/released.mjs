@@ -1,4 +1,4 @@
-// The data that release 0.1.0 wrote, and what it must still contain. See tests/compat/README.md.
+// The data that earlier releases wrote, and the digests that 0.1.0 gave its incidents. See tests/released/README.md.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -9,9 +9,9 @@ import { gunzipSync } from "node:zlib";
 import { inquest, scratchFolder } from "./operator.mjs";
 
 export const PASSWORD = "throw-away-password";
-export const fixturePath = (name) => fileURLToPath(new URL(`../compat/${name}`, import.meta.url));
+export const fixturePath = (name) => fileURLToPath(new URL(`../released/${name}`, import.meta.url));
 export const readFixture = (name) => gunzipSync(readFileSync(fixturePath(`${name}.gz`)));
-export const INCIDENTS = JSON.parse(readFixture("expected.json")).incidents;
+export const INCIDENTS = JSON.parse(readFileSync(new URL("released-digests.json", import.meta.url), "utf8"));
 
 /** Unpacks an archive into a folder that is removed when the test `t` ends. */
 export async function unpackFixture(t, name) {
@@ -38,7 +38,7 @@ export function assertReleasedHeads(flags) {
 }
 
 export async function assertReleasedContent(client) {
-  for (const [id, digest] of Object.entries(INCIDENTS["small-incident"].raw).filter(([, known]) => known)) {
+  for (const [id, digest] of Object.entries(INCIDENTS["small-incident"].raw)) {
     const body = await (await client.get(`/i/small-incident/${id}/raw`)).arrayBuffer();
     assert.equal(createHash("sha256").update(Buffer.from(body)).digest("hex"), digest, id);
   }

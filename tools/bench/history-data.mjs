@@ -12,7 +12,7 @@ import { PASSWORD, readFixture, succeed } from "../../tests/support/released.mjs
 
 /** @typedef {{ seq: number, at: number, actor: string, kind: string, version: number, body: string | null }} StoredEvent */
 
-const BUNDLE = readFixture("lock-convoy.bundle.json");
+const BUNDLE = readFixture("0.1.0/lock-convoy.bundle.json");
 /** @type {{ ledger: string, records: StoredEvent[] }} */
 const TEMPLATE = JSON.parse(BUNDLE.toString());
 const EVENTS = TEMPLATE.records.filter(({ body }) => body);

@@ -107,7 +107,7 @@ impl Group {
             Self::Fmt => "formatting",
             Self::Js => "ESLint, the TypeScript checker and Pyflakes",
             Self::Clippy => "Clippy, for the server and the browser",
-            Self::Compat => "the data, flags and routes of each release",
+            Self::Compat => "the stored data of each release, and what the manual documents",
             Self::Servers => "real Prometheus, PostgreSQL and nginx; crashes and full disks",
             Self::Browser => "the main path of each page, in Chromium",
             Self::Postgres => "storage and the main job again, on PostgreSQL",
@@ -205,10 +205,6 @@ pub fn select(names: &[&str]) -> Result<Vec<Group>, Failure> {
 }
 
 fn expand(name: &str) -> Option<Vec<Group>> {
-    // A released name.
-    if name == "integration" {
-        return Some(vec![Group::Rules, Group::Compat]);
-    }
     if let Some(tier) = Tier::ALL.into_iter().find(|tier| tier.name() == name) {
         return Some(tier.list_groups());
     }
@@ -241,16 +237,6 @@ mod tests {
         for group in Tier::Basic.list_groups() {
             assert!(group.list_programs() == [GIT], "{group:?}");
         }
-    }
-
-    #[test]
-    fn the_released_names_still_select_groups() {
-        for name in "fmt js site unit browser postgres lab clippy doc pure".split(' ') {
-            let selected: Vec<String> =
-                select(&[name]).unwrap().into_iter().map(Group::name).collect();
-            assert_eq!(selected, [name]);
-        }
-        assert_eq!(select(&["integration"]).unwrap(), [Group::Rules, Group::Compat]);
     }
 
     #[test]

@@ -48,17 +48,8 @@ const STRESS_ROUNDS: [(&str, &str); 2] =
 const EPISODE_TESTS: [&str; 1] = ["tests/servers/episodes.test.mjs"];
 const EPISODE_CASES: [(&str, &str); 1] = [("INQUEST_EPISODE_CASES", "300")];
 
-/// One for each release.
-const COMPATIBILITY_CHECKS: [&str; 8] = [
-    "tests/compat/check.py",
-    "tests/compat/b425576/check.py",
-    "tests/compat/74d5f83/check.py",
-    "tests/compat/ba209210/check.py",
-    "tests/compat/808096a8/check.py",
-    "tests/compat/c5ed646d/check.py",
-    "tests/compat/9f8db2cb/check.py",
-    "tests/compat/38b40bd7/check.py",
-];
+/// Each of its subfolders with expectations holds what one release stored.
+const RELEASED: &str = "tests/released";
 
 /// These start first, so that no core is idle while one of them ends the run alone.
 const SLOW_JOBS: [&str; 5] = [
@@ -81,10 +72,9 @@ const NODE_REPORTERS: [&str; 4] = [
 ];
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 
-/// This check gives itself only 52 seconds, which other jobs beside it could use up. On a busy
-/// machine, Kafka loses brokers that the test did not kill.
+/// On a busy machine, Kafka loses brokers that the test did not kill.
 pub fn must_run_alone(job: &Job) -> bool {
-    job.name == "tests/compat/b425576/check.py" || job.group == Group::Kafka
+    job.group == Group::Kafka
 }
 
 /// The chosen groups.
@@ -282,13 +272,7 @@ impl Plan<'_> {
                     }
                 }
             }
-            Group::Compat => {
-                for script in COMPATIBILITY_CHECKS {
-                    let mut command = self.workspace.test_command("python3")?;
-                    command.arg(script).arg(self.workspace.server_path());
-                    jobs.push(Job { group, name: script.to_owned(), command });
-                }
-            }
+            Group::Compat => jobs = self.list_releases()?,
             Group::Sweeps => jobs = self.list_sweeps(prepared)?,
             Group::Unit | Group::Rules => {}
             Group::Fmt | Group::Js | Group::Clippy | Group::Doc | Group::Pure => {}
@@ -318,18 +302,40 @@ impl Plan<'_> {
         Ok(jobs)
     }
 
-    /// A job for each Node test in a folder, in the order of their names.
+    /// A job for each release, which checks that the server opens what that release stored.
+    fn list_releases(&self) -> Result<Vec<Job>, Failure> {
+        let mut releases = self.list_names(RELEASED)?;
+        let folder = self.workspace.root.join(RELEASED);
+        releases.retain(|release| folder.join(release).join("expected.jsonl.gz").exists());
+        let build_job = |release: &String| {
+            let mut command = self.workspace.test_command("python3")?;
+            // `-B` keeps Python from writing its caches into the repository.
+            command.arg("-B").arg(folder.join("check.py"));
+            command.arg(self.workspace.server_path()).arg(release);
+            Ok(Job { group: Group::Compat, name: format!("{RELEASED}/{release}"), command })
+        };
+        releases.iter().map(build_job).collect()
+    }
+
+    /// A job for each Node test in a folder.
     fn list_folder(&self, group: Group, folder: &str) -> Result<Vec<Job>, Failure> {
+        let mut names = self.list_names(folder)?;
+        names.retain(|name| name.ends_with(".test.mjs"));
+        let build_job = |name| self.build_node_job(group, &format!("{folder}/{name}"), &[]);
+        names.iter().map(build_job).collect()
+    }
+
+    /// The names in a folder of the repository, sorted.
+    fn list_names(&self, folder: &str) -> Result<Vec<String>, Failure> {
         let unreadable = |reason| {
             Failure::new(format!("list {folder}"), reason, "restore it from version control")
         };
-        let mut files = Vec::new();
+        let mut names = Vec::new();
         for entry in fs::read_dir(self.workspace.root.join(folder)).map_err(unreadable)? {
-            files.push(format!("{folder}/{}", entry.map_err(unreadable)?.file_name().display()));
+            names.push(entry.map_err(unreadable)?.file_name().display().to_string());
         }
-        files.retain(|file| file.ends_with(".test.mjs"));
-        files.sort();
-        files.iter().map(|file| self.build_node_job(group, file, &[])).collect()
+        names.sort();
+        Ok(names)
     }
 
     fn list_files(
