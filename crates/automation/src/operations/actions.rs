@@ -243,7 +243,7 @@ impl DetailedVerdict {
         });
         Self {
             kind: found.judgement,
-            before: found.find_level_before().map(|level| level.value),
+            before: found.before.map(|level| level.value),
             after: found.after.map(|level| level.value),
             normal: found.normal,
             threshold: found.threshold,
