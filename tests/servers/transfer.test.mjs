@@ -154,7 +154,7 @@ test("a read-only database can be verified and backed up", async (t) => {
 test("a backup leaves the schema of an earlier release in the database and in the archive, which restores", async (t) => {
   const [work, database] = [await scratchFolder(t), postgres.createDatabase()];
   // Older versions of psql lack these two commands.
-  psql(database, (await readFile(fixturePath("b425576/postgres.sql"), "utf8")).replace(/^\\(un)?restrict .*/gm, ""));
+  psql(database, (await readFile(fixturePath("0.1.0-b425576/postgres.sql"), "utf8")).replace(/^\\(un)?restrict .*/gm, ""));
   const archive = join(work, "backup.tar");
   succeed(["backup", archive, "--database", database]);
   execFileSync("tar", ["-xf", archive, "inquest.db"], { cwd: work });
@@ -167,7 +167,7 @@ test("a backup leaves the schema of an earlier release in the database and in th
 });
 
 test("a backup removes the scratch folder of a killed backup, but not that of a running one", async (t) => {
-  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
+  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "0.1.0/data"), postgres.createDatabase()];
   succeed(["user", "add", "Ada", "--database", database], PASSWORD);
   const listScratch = async () => (await readdir(work)).filter((name) => name.startsWith(".inquest-scratch-"));
   const { finished, resume } = await pauseAt(t, database, "uploads", ["backup", join(work, "slow.tar"), "--database", database]);
@@ -188,7 +188,7 @@ test("a backup removes the scratch folder of a killed backup, but not that of a 
 test("backup, restore and incident delete refuse --data if only the environment names the database", async (t) => {
   const [cwd, database] = [await scratchFolder(t), postgres.createDatabase()];
   const run = (...args) => spawnSync(process.env.INQUEST_BIN, args, { cwd, env: { INQUEST_DATABASE: database }, encoding: "utf8" });
-  const commands = [["restore", fixturePath("backup.tar.gz")], ["backup", "backup.tar"], ["incident", "delete", "lock-convoy", "--confirm", "lock-convoy"]];
+  const commands = [["restore", fixturePath("0.1.0/backup.tar.gz")], ["backup", "backup.tar"], ["incident", "delete", "lock-convoy", "--confirm", "lock-convoy"]];
   for (const command of commands) {
     const refused = run(...command, "--data", "folder");
     assert.equal(refused.status, 1, command[0]);

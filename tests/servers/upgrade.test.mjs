@@ -15,7 +15,7 @@ const COPY = "inquest.db.schema-3";
 const readSchema = (data) => runSql(data, "select max(version) from _sqlx_migrations");
 const listCopies = async (data) => (await readdir(data)).filter((name) => name.startsWith("inquest.db."));
 
-for (const [fixture, schema] of [["data", "3"], ["b425576/data", "9"], ["74d5f83/data", "11"]]) {
+for (const [fixture, schema] of [["0.1.0/data", "3"], ["0.1.0-b425576/data", "9"], ["0.2.0/data", "11"]]) {
   test(`a backup leaves schema ${schema} in the folder and in the archive, which restores`, async (t) => {
     const [data, work] = [await unpackFixture(t, fixture), await scratchFolder(t)];
     const listEvents = (folder) => runSql(folder, "select hex(hash) from events order by 1");
@@ -39,14 +39,14 @@ test("the database of a later release is not backed up", async (t) => {
 });
 
 test("a migration keeps a copy, which outlasts a restart but not a redaction", async (t) => {
-  const data = await unpackFixture(t, "data");
+  const data = await unpackFixture(t, "0.1.0/data");
   await writeFile(join(data, "inquest.db.schema-unfinished-killed"), "zeppelin");
   await (await startServer(["serve"], { data })).stop();
   const server = await startServer(["serve"], { data });
   t.after(() => server.stop());
   const ada = await signIn(server.address, "Ada", PASSWORD);
 
-  const back = await unpackFixture(t, "data");
+  const back = await unpackFixture(t, "0.1.0/data");
   await copyFile(join(data, COPY), join(back, "inquest.db"));
   assert.equal(readSchema(back), "3");
   assertReleasedHeads(["--data", back]);
@@ -57,7 +57,7 @@ test("a migration keeps a copy, which outlasts a restart but not a redaction", a
 });
 
 test("a deletion removes the copy", async (t) => {
-  const data = await unpackFixture(t, "data");
+  const data = await unpackFixture(t, "0.1.0/data");
   succeed(["incident", "list", "--data", data]);
   assert.deepEqual(await listCopies(data), [COPY]);
   succeed(["incident", "delete", "small-incident", "--confirm", "small-incident", "--data", data]);
