@@ -44,7 +44,8 @@ async function tidy(context, prepare, unneeded) {
     return list();
   }
   await restartUntil("+0", "alert_tidying", (status) => status === "closed");
-  const { [server.slug]: _, ...remaining } = await restartUntil("+25h", "retention", (status) => !status);
+  const remaining = await restartUntil("+25h", "retention", (status) => !status);
+  delete remaining[server.slug];
   return remaining;
 }
 
