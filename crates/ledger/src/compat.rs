@@ -47,9 +47,7 @@ pub(crate) mod history {
 }
 
 pub(crate) mod record {
-    pub use crate::model::record::{
-        ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit,
-    };
+    pub use crate::model::record::{ChainError as Broken, LedgerEvent as Kinded};
 }
 
 pub(crate) mod rules {

@@ -13,6 +13,7 @@
 //! | [`access`] | Who may do what |
 //! | [`proof`] | The part of the evidence that is shown beneath a claim |
 //! | [`rules`] | What follows from the state, such as the status of a hypothesis, an alert or an action |
+//! | [`redaction`] | The removal of a text from stored events |
 //! | [`replay`] | The fold of events into the present state or a past one |
 //! | [`decide`] | The validation that turns a command into events |
 //! | [`timeline`] | The timeline's items, layout and drawing |
@@ -26,6 +27,7 @@ pub mod id;
 pub mod model;
 pub mod post_mortem;
 pub mod proof;
+pub mod redaction;
 pub mod replay;
 pub mod rules;
 pub mod text;

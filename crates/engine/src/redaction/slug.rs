@@ -8,7 +8,8 @@ use api::error::ApiError;
 use evidence::secrets::mask;
 use ledger::id::{LedgerId, Slug, slug_of};
 use ledger::model::event::Event;
-use ledger::model::record::{Secret, decode};
+use ledger::model::record::decode;
+use ledger::redaction::Secret;
 use ledger::replay::apply::Content;
 
 impl Engine {

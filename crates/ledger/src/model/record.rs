@@ -14,10 +14,10 @@ use sha2::{Digest, Sha256};
 
 mod chain;
 mod encoding;
-mod redact;
+mod redacted;
 
 pub use chain::{Chain, ChainError, Head, verify};
-pub use redact::{REDACTED, RedactionError, Secret, body_sha256, has_redaction_mark, redact};
+pub use redacted::{REDACTED, body_sha256, has_redaction_mark};
 
 #[doc(hidden)]
 pub use crate::compat::record::*;

@@ -5,10 +5,10 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::model::event::{Event, RewrittenEvent};
 use ledger::model::record::{
-    Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal,
-    verify,
+    Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, seal, verify,
 };
 use ledger::model::system_event::SystemEvent;
+use ledger::redaction::redact;
 use ledger::replay::apply::Content;
 use proptest::prelude::*;
 

@@ -6,26 +6,17 @@
 mod copies;
 mod structure;
 
-use super::{Record, decode};
 use crate::model::entry::Content;
 use crate::model::event::{Attribute, Event};
+use crate::model::record::{REDACTED, Record, decode};
 use copies::{CopyFinder, ends_with_escape};
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 use std::ops::Range;
 use structure::{count_read_marks, find_attribute, may_be_structure};
-
-/// The replacement for redacted text.
-pub const REDACTED: &str = "[redacted]";
 
 /// The fields of the post-mortem's outline, sections and suggestions that hold nobody's words.
 const REPORT_STRUCTURE: [&str; 7] =
     ["appendices", "basis", "before", "key", "replaces", "retracted", "section"];
-
-/// Whether the text contains [`REDACTED`], also as it is escaped in a regular expression or a search.
-pub fn has_redaction_mark(text: &str) -> bool {
-    text.replace('\\', "").contains(REDACTED)
-}
 
 /// The text is part of an ID, or of another value without which an event cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -205,12 +196,6 @@ pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionEr
     Secret::exact(text).rewrite(record)
 }
 
-/// Hex SHA-256 of the current body. An erased body is hashed as empty.
-pub fn body_sha256(record: &Record) -> String {
-    let digest = Sha256::digest(record.body.as_deref().unwrap_or_default());
-    digest.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -265,12 +250,6 @@ mod tests {
             );
         }
         assert!(Secret::new("Mark7", Vec::new()).occurs_in_blob("watermark77"));
-    }
-
-    #[test]
-    fn the_mark_is_found_behind_escapes() {
-        assert!(has_redaction_mark(r#"up{pod=~"\\[redacted\\]-.*"}"#));
-        assert!(!has_redaction_mark("rate(redacted_total[5m])"));
     }
 
     #[test]
