@@ -59,9 +59,10 @@ test("the chat and the briefing mask a secret in an alert", async (context) => {
   const slug = await alerts.notify({ ...buildGroup("Cache"), commonAnnotations: { summary: "The cache is down", description: error } });
   await alerts.ada.send("change-state", { slug, state: "mitigated", why: error });
   await until("the message", () => alerts.chat.messages.some((text) => text.includes("mitigated")));
-  for (const text of [alerts.chat.messages.join("\n"), JSON.stringify(await alerts.api.call(`/incidents/${slug}/briefing`))]) {
-    assert.ok(text.includes("[masked]@cache") && !text.includes(SECRET), text);
-  }
+  const [chat, briefing] = [alerts.chat.messages.join("\n"), JSON.stringify(await alerts.api.call(`/incidents/${slug}/briefing`))];
+  // After the mask's bracket, `@cache` would be a mention in the chat, so a zero-width space breaks it.
+  assert.ok(chat.includes("[masked]@\u200bcache") && !chat.includes(SECRET), chat);
+  assert.ok(briefing.includes("[masked]@cache") && !briefing.includes(SECRET), briefing);
 });
 
 test("a person's words stay as they are, and the preview offers to redact their secret", async () => {
