@@ -60,9 +60,6 @@ pub mod upload;
 pub(crate) mod wall;
 pub mod write;
 
-#[doc(hidden)]
-pub use crate::compat::api::*;
-
 /// Loads an incident for the user of the current request.
 #[cfg(feature = "ssr")]
 pub(crate) async fn load_snapshot(

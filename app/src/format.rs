@@ -6,9 +6,6 @@ use evidence::time::Micros;
 use ledger::model::event::{IncidentState, QueryEnd, Role};
 use ledger::post_mortem::report::{TagTone, tones};
 
-#[doc(hidden)]
-pub use crate::compat::widgets::format::*;
-
 /// A no-break space, which joins a number and its unit.
 pub const NBSP: char = '\u{a0}';
 

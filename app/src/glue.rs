@@ -7,9 +7,6 @@ use leptos::web_sys::{Element, Notification, NotificationPermission};
 use wasm_bindgen::{JsValue, closure::Closure};
 use wasm_bindgen_futures::JsFuture;
 
-#[doc(hidden)]
-pub use TabLock as Turn;
-
 mod bundle {
     use leptos::web_sys::Element;
     use wasm_bindgen::prelude::*;

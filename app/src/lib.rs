@@ -14,7 +14,6 @@
 //! | `features` | The pages and dialogs, with one module per feature |
 //! | `layout`, `dialogs` | The frame around every page, and the choice of the open dialog |
 //! | `routes`, `shell` | The list of pages, and the HTML document around them |
-//! | `compat` | Released names that have moved or changed |
 
 #![recursion_limit = "512"] // A page is one nested type; so are the futures that render it.
 
@@ -32,9 +31,6 @@ pub mod routes;
 pub mod shell;
 pub mod ui;
 mod views;
-
-#[doc(hidden)]
-pub use compat::root::*;
 
 use layout::shortcuts::GlobalHandlers;
 use leptos::prelude::*;

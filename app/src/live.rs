@@ -24,9 +24,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use subscription::Subscription;
 
-#[doc(hidden)]
-pub use crate::compat::live::*;
-
 /// The longest the server stays silent on a live connection.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 

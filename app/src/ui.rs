@@ -44,8 +44,3 @@ pub(crate) mod tabs;
 pub mod time;
 pub(crate) mod timeout;
 pub(crate) mod toast;
-
-#[doc(hidden)]
-pub use crate::compat::modules::ui::*;
-#[doc(hidden)]
-pub use crate::compat::ui::*;

@@ -15,9 +15,6 @@ pub use replay::{ReplayError, ReplayedBlob, ReplayedIncident, command_id};
 pub use story::{Entry, Place, Script, SyntaxError};
 pub(crate) use tickets::deliver_alert_on_visit;
 
-#[doc(hidden)]
-pub use crate::compat::demo_names::*;
-
 use api::records::DemoPerson;
 use engine::Engine;
 use engine::access::auth::NewPerson;

@@ -7,14 +7,9 @@
 //! | `demo` | The incidents of the demo |
 //! | `serve` | Startup, background tasks and shutdown |
 //! | `cli` | The command line, with one module per subcommand |
-//! | `compat` | Released names that have moved or changed |
 
 pub mod cli;
-mod compat;
 pub mod demo;
 pub mod http;
 mod oidc;
 pub mod serve;
-
-#[doc(hidden)]
-pub use compat::*;

@@ -1,7 +1,7 @@
 // Counts the instructions of the hot paths with Callgrind, and compares them with recorded.json. Unlike a time, a count
 // does not depend on the machine's speed or load. With INQUEST_RECORD=1, the counts are saved instead.
 //
-// INQUEST_HOT_PATHS is the build of crates/analysis/examples/hot_paths.rs. Expected results come from grep and each TRUTH.md.
+// INQUEST_HOT_PATHS is the build of crates/scan/examples/hot_paths.rs. Expected results come from grep and each TRUTH.md.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

@@ -63,7 +63,7 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the arrows that leave it in the diagram of ARCHITECTURE.md.
-const LAYERS: [(&str, &[&str]); 22] = [
+const LAYERS: [(&str, &[&str]); 21] = [
     ("chart-script", &[]),
     ("simulator", &[]),
     ("assets", &["chart-script"]),
@@ -82,8 +82,7 @@ const LAYERS: [(&str, &[&str]); 22] = [
     ("scan", &["analysis-base"]),
     ("kafka-analysis", &["scan"]),
     ("playbooks", &["kafka-analysis"]),
-    ("analysis", &["numbers", "playbooks"]),
-    ("engine", &["analysis", "chart-script", "sources", "traps"]),
+    ("engine", &["chart-script", "numbers", "playbooks", "sources", "traps"]),
     ("automation", &["engine"]),
     ("app", &["api", "charts"]),
 ];

@@ -31,7 +31,6 @@ const MAX_OFFERED: usize = 8;
 
 /// A change as a timeline entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DetectedChange {
     pub key: String,
     /// Plain text.
@@ -61,7 +60,6 @@ impl DetectedChange {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DetectedChanges {
     /// Oldest first.
     pub changes: Vec<DetectedChange>,

@@ -26,7 +26,6 @@ const NOT_LISTED: &str = "nothing was erased yet";
 
 /// What a redaction removes, and where its text may remain.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RedactionReply {
     #[serde(flatten)]
     pub scope: RedactionScope,

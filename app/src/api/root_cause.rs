@@ -28,7 +28,6 @@ pub(super) mod trigger;
 
 /// What the record says about the time of the first undated Cause step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CauseTimes {
     /// The only time in its finding's text.
     pub mentioned: Option<Micros>,
@@ -39,7 +38,6 @@ pub struct CauseTimes {
 /// What becomes of the present root causes when another one is marked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum EarlierCauses {
     Trigger,
     Superseded,

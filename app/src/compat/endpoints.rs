@@ -13,9 +13,9 @@ use ledger::id::{
 use ledger::model::command::CommandResult;
 use ledger::model::event::{Part, Precision, TimelineEntryKind};
 use ledger::view::hypothesis_board::HypothesisBoard;
+use ledger::view::investigation::InvestigationView;
 use ledger::view::item::ItemPage;
 use ledger::view::matrix::Matrix;
-use ledger::view::room::InvestigationView;
 use ledger::view::stream::{PagedStream, StreamPage};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -199,8 +199,11 @@ pub async fn war_room(
 ) -> Result<Page<InvestigationView>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view =
-        ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
+    let view = ledger::view::investigation::war_room(
+        &snapshot.state,
+        &snapshot.names,
+        &snapshot.frame.me.actor.id,
+    );
     Ok(Page { frame: snapshot.frame, view })
 }
 

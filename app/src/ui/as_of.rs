@@ -13,9 +13,6 @@ use leptos_router::hooks::{use_location, use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
 use std::time::Duration;
 
-#[doc(hidden)]
-pub use crate::compat::widgets::asof::*;
-
 /// Browsers limit how often the URL may change.
 const URL_UPDATE_DELAY: Duration = Duration::from_millis(250);
 

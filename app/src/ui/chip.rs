@@ -8,9 +8,6 @@ use ledger::id::{AnyId, Slug};
 use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;
 
-#[doc(hidden)]
-pub use crate::compat::widgets::chip::*;
-
 /// A citation, styled by the current status of the cited item. An ID that lists do not show gives
 /// way to the item's kind.
 #[component]

@@ -4,9 +4,6 @@ use super::page::PageContext;
 use crate::glue::storage;
 use leptos::prelude::*;
 
-#[doc(hidden)]
-pub use crate::compat::draft_area::*;
-
 /// The storage key of the signed-in user's own draft, so that the next person in this browser does not
 /// get it. A draft that an earlier release stored without an account goes to the first who opens it.
 pub(crate) fn scope_to_account(key: &str) -> String {

@@ -9,9 +9,6 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
-#[doc(hidden)]
-pub use crate::compat::widgets::error::*;
-
 /// Replaces a panel that failed to load.
 #[component]
 pub fn ErrorPanel(

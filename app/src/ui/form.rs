@@ -21,9 +21,6 @@ use serde::de::DeserializeOwned;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-#[doc(hidden)]
-pub use crate::compat::widgets::form::*;
-
 /// Greater than the version of every command sent from this page; 0 on the server. New forms start
 /// here, or the server would discard their first command as a repeat.
 pub(super) static NEXT_VERSION: AtomicU64 = AtomicU64::new(0);

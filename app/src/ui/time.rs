@@ -9,9 +9,6 @@ use ledger::view::header::Header;
 use leptos::prelude::*;
 use std::time::Duration;
 
-#[doc(hidden)]
-pub use crate::compat::widgets::time::*;
-
 /// The time that the page shows: now, or the chosen earlier time. Provided as context.
 #[derive(Clone, Copy)]
 pub struct Clock(pub Signal<Micros>);

@@ -9,9 +9,6 @@ use leptos::html;
 use leptos::prelude::*;
 use std::time::Duration;
 
-#[doc(hidden)]
-pub use crate::compat::widgets::toast::*;
-
 const DISPLAY_TIME: Duration = Duration::from_secs(8);
 
 /// The current toast. Provided as context.

@@ -13,11 +13,7 @@
 //! | [`log_explorer`] | Searches and compares the logs of a source or a file |
 //!
 //! The log explorer must stay beside the trait `ResultView`, which it implements for a type of `api`.
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
-#[doc(hidden)]
-pub mod compat;
 pub mod framework;
 pub mod log_explorer;
 pub mod metrics;

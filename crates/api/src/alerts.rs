@@ -150,7 +150,6 @@ pub trait Alerts: Send + Sync {
 
 /// An alert, and the results of its first look. Those are left out once there is a root cause.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct AlertReport {
     pub view: AlertView,
     /// `None` until a first look has scanned a source, and after its leads were redacted.
@@ -171,7 +170,6 @@ pub struct KnownFix {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AlertView {
     /// An HTTP or HTTPS URL.
     pub runbook: Option<String>,
@@ -193,7 +191,6 @@ pub struct AlertView {
 
 /// The series behind an alert, cropped to its data.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AlertChart {
     /// The alert's name.
     pub name: String,
@@ -231,7 +228,6 @@ impl AlertChart {
 
 /// What the first look found, without the leads that were dismissed since.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct FirstLeads {
     pub headline: String,
     /// The line beneath the headline; may be empty.

@@ -44,7 +44,6 @@ pub trait Analyses: Send + Sync {
 
 /// Describes an analysis to pages, REST and MCP.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Descriptor {
     /// In snake case. The tool is `analyze_NAME`.
     pub name: String,
@@ -60,7 +59,6 @@ pub struct Descriptor {
 
 /// An optional text input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Field {
     pub name: String,
     pub label: String,
@@ -117,7 +115,6 @@ pub struct QueryRequest {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AnalysisResult {
     /// The main measurement. Empty until there is evidence.
     pub headline: String,
@@ -141,7 +138,6 @@ pub struct AnalysisResult {
 
 /// A text that Inquest writes about a piece of evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Draft {
     pub text: String,
     pub evidence: EvidenceId,

@@ -10,7 +10,6 @@ type BuildCommands = dyn Fn(&[AnyId], Option<Micros>) -> Vec<Command> + Send + S
 
 /// A piece of evidence, or one of its lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CitedEvidence {
     pub id: EvidenceId,
     pub line: Option<u32>,

@@ -12,7 +12,6 @@ mod signal;
 mod start;
 mod target;
 
-pub use crate::compat::question::Question;
 pub use commits::{keep_own_commits, write_configuration_query};
 pub use drafts::{quote_name, quote_text};
 pub use event::{Event, EventKind};

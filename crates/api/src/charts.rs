@@ -160,7 +160,6 @@ pub struct LeadershipScreen {
 
 /// What the Leadership page shows. As JSON, it has every field of a [`LeadershipScreen`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LeadershipDisplay {
     pub dashboard: LeadershipDashboard,
     /// The main result in one sentence. Empty before the first reading.

@@ -2,15 +2,11 @@
 
 #[cfg(feature = "backend")]
 mod facade;
-pub(crate) mod question;
 mod source_card;
-
-pub const QUERY_MARKER: &str = ledger::model::linked_runs::PlaybookCheck::OLD_MARKER;
 
 #[cfg(feature = "backend")]
 pub mod backend {
     pub use super::facade::Backend;
-    pub use crate::backend::{IncidentSnapshot as Room, find_cookie as cookie_named};
 }
 
 /// Executes a batch through an implementation that knows only single commands.
@@ -41,50 +37,6 @@ pub(crate) async fn execute_separately(
     Ok(all)
 }
 
-pub mod plan {
-    pub use crate::plan::{DEFAULT_POINTS as USUAL_POINTS, choose_step as chosen_step};
-    use crate::plan::{Plan, plan_query};
-    use evidence::time::{Micros, TimeContext, TimeError, TimeFieldError};
-
-    pub fn plan(
-        language: &str,
-        from: &str,
-        to: &str,
-        step: &str,
-        now: Micros,
-        max_points: u32,
-    ) -> Result<Plan, TimeError> {
-        plan_query(language, from, to, step, &TimeContext::new(now), max_points).map_err(|error| {
-            match error {
-                TimeFieldError::Invalid { cause, .. } => cause,
-                _ => TimeError::Moment(format!("{from} to {to}")),
-            }
-        })
-    }
-}
-
 pub mod records {
     pub use super::source_card::{ACTIVITY, NOTES, UNSUPPORTED};
-    pub use crate::records::{
-        LeadershipParams as LeadershipAsk, LeadershipQueryForm as TakeForm,
-        LeadershipSection as Sheet, MissingMinute as Missed, ParsedPaste as PasteRead,
-        QueueMapParams as QueueMapAsk, QueueMapQueryForm as TakeMapForm,
-        QueueMapSubmission as MapTaken, QueuedQuery as Waiting, RedactionScope as Redacted,
-        ResultContent as Holds, SectionChart as SheetChart, TimelineImportForm as TakeOverForm,
-        TimestampedEntries as Timed, TimestampedRow as TimedRow,
-    };
-}
-
-impl crate::error::ApiError {
-    #[doc(hidden)]
-    pub fn todo(&self) -> String {
-        self.hint()
-    }
-}
-
-impl crate::records::LeadershipSection {
-    #[doc(hidden)]
-    pub fn show_the_same(&self, other: &Self) -> bool {
-        self.has_same_content(other)
-    }
 }

@@ -14,7 +14,6 @@ use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NewCredential {
     /// The author of its work. `None` names it after its owner, as in "Ada's agent".
     pub name: Option<String>,

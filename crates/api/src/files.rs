@@ -108,7 +108,6 @@ pub struct FileReport {
 
 /// Where a file leads.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FileLinks {
     /// The title and path of the page that shows it in depth.
     pub page: Option<(String, String)>,

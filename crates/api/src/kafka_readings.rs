@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 /// What a page is asked to show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum ReadingTime {
     #[default]
     Now,
@@ -29,7 +28,6 @@ impl ReadingTime {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FollowedPage {
     pub moment: ReadingTime,
     /// When the server answered.
@@ -43,7 +41,6 @@ pub struct FollowedPage {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PageReading {
     pub at: Micros,
     pub headline: String,

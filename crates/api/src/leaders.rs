@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Leaders {
     /// The time of the counts.
     pub at: Micros,
@@ -72,7 +71,6 @@ impl CoarseHistory {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct BrokerLeaders {
     pub name: String,
     /// A broker that does not report has zero if the others account for all partitions, and else none.
@@ -94,7 +92,6 @@ pub struct Span {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Balance {
     #[default]
     Unknown,
@@ -124,7 +121,6 @@ impl Balance {
 
 /// More serious states sort later.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum BrokerState {
     /// Nothing stands out, which does not prove the broker healthy.
     #[default]
@@ -152,7 +148,6 @@ impl BrokerState {
 
 /// Where the chart of [`Leaders`] is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LeadersLayout {
     /// No chart at all.
     Headline,
@@ -165,7 +160,6 @@ pub enum LeadersLayout {
 
 /// The chart of [`Leaders`], and its headline.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct DrawnLeaders {
     /// The first sentence of the headline, as text.
     pub lead: String,

@@ -15,7 +15,6 @@
 //! | `alerts`, `related`, `scope` | Alerts, related incidents, and where scans look |
 //! | `sign_in`, `credentials` | The access of people and their agents |
 //! | `administration`, `audit`, `storage` | Administration |
-//! | `compat` | Released names that have moved or changed |
 
 #[cfg(feature = "backend")]
 pub mod actions;

@@ -78,7 +78,6 @@ impl Relation {
 /// What release 0.4.0 chose for the blank parts of a step. A part is `None` if the outcome is the
 /// same today.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct LegacyDefaults {
     /// The leading hypothesis, whoever proposed it.
     pub hypothesis: Option<HypothesisId>,

@@ -100,7 +100,6 @@ pub enum NumberStatus {
 
 /// A checked number, and what would confirm it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TracedNumber {
     #[serde(flatten)]
     pub number: CheckedNumber,
@@ -140,7 +139,6 @@ impl From<CheckedNumber> for TracedNumber {
 /// Why a number is not found. See [`TracedNumber::is_contradicted`] for whether it is wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Reason {
     /// The cited evidence does not have it.
     Absent,
@@ -166,7 +164,6 @@ impl Reason {
 
 /// A value that an ambiguous number may stand for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Offer {
     pub origin: Origin,
     /// What to add to the text to choose it, such as `E-28:4`. `None` if that would not confirm the

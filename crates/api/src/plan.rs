@@ -2,9 +2,6 @@
 //!
 //! The browser's preview and the server share this code, so the preview matches the query sent.
 
-#[doc(hidden)]
-pub use crate::compat::plan::*;
-
 use crate::records::SourceDescription;
 use evidence::display::format_count;
 use evidence::time::{

@@ -5,9 +5,6 @@ use ledger::id::{EvidenceId, HypothesisId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::QUERY_MARKER;
-
 /// Selects the results to show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -41,7 +41,6 @@ pub trait Related: Send + Sync {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Relatives {
     /// The open incidents that began at about the same time, the nearest first.
     pub nearby: Vec<Nearby>,
@@ -64,7 +63,6 @@ pub struct Relatives {
 
 /// An earlier incident that began with the same alert. Its texts are plain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PreviousIncident {
     pub slug: Slug,
     pub title: String,
@@ -79,7 +77,6 @@ pub struct PreviousIncident {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Nearby {
     pub slug: Slug,
     pub title: String,
@@ -92,7 +89,6 @@ pub struct Nearby {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Link {
     pub slug: Slug,
     pub title: String,

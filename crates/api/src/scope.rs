@@ -42,7 +42,6 @@ pub trait Scopes: Send + Sync {
 }
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ScopeReport {
     pub scope: Scope,
     pub coverage: ScopeCoverage,
@@ -53,7 +52,6 @@ pub struct ScopeReport {
 
 /// How the latest scans relate to the scope.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ScopeCoverage {
     pub is_scanning: bool,
     /// Whether a scan of this scope has a result.
@@ -67,7 +65,6 @@ pub struct ScopeCoverage {
 }
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Elsewhere {
     /// Nothing lies outside, or it cannot be read for this caller now.
     Omitted,
@@ -80,7 +77,6 @@ pub enum Elsewhere {
 
 /// A namespace or service that a person can add to the scope. Lists have the linked ones first.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Candidate {
     pub member: Member,
     /// The services that were deployed, scaled or restarted. `None` if they could not be read.
@@ -90,7 +86,6 @@ pub struct Candidate {
 }
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ScopeChoices {
     pub scope: Scope,
     pub candidates: Vec<Candidate>,
@@ -103,7 +98,6 @@ pub struct ScopeChoices {
 
 /// Who scans a scope that was changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NextScan {
     /// A first look does, with the caller's access.
     FirstLook,

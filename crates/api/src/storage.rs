@@ -4,7 +4,6 @@ use ledger::view::incident_row::IncidentRow;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StoredIncident {
     pub row: IncidentRow,
     pub private: bool,

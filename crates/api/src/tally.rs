@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 
 /// A comparison to make and record.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NewTally {
     /// A result over time. An earlier comparison stands for the result that it read.
     pub evidence: EvidenceId,
@@ -40,7 +39,6 @@ impl NewTally {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Criteria {
     /// Whether values below the level count, instead of those above it.
     pub is_lowered: bool,
@@ -64,7 +62,6 @@ impl Criteria {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Tally {
     pub criteria: Criteria,
     /// Oldest first, as they were known at the time of the comparison.
@@ -79,7 +76,6 @@ pub struct Tally {
 
 /// One series.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Row {
     pub name: String,
     pub level: f64,
@@ -100,7 +96,6 @@ pub struct Row {
 /// What a series did in one episode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Mark {
     /// It was beyond its level for at least half of the episode.
     Beyond,

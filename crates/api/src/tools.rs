@@ -4,7 +4,6 @@ use ledger::model::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ToolForm {
     /// The tools that the configuration allows.
     pub tools: Vec<String>,
@@ -18,7 +17,6 @@ pub struct ToolForm {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ToolField {
     /// The argument's name.
     pub name: String,
@@ -36,7 +34,6 @@ pub struct ToolField {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Control {
     #[default]
     Line,
@@ -47,7 +44,6 @@ pub enum Control {
 
 /// A field as it was submitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TypedArgument {
     pub name: String,
     #[serde(default)]

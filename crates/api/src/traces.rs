@@ -72,7 +72,6 @@ pub struct Operation {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Change {
     OwnTime,
     Waiting,
@@ -171,7 +170,6 @@ pub struct SpanRow {
 /// The details of one trace have these fields beside those of [`TracesPage`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct TraceNotes {
     /// Until its last span ends, without clock skew. `None` if no span has an end.
     pub duration_ms: Option<f64>,
@@ -186,7 +184,6 @@ pub struct TraceNotes {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SpanNote {
     pub row: u32,
     pub has_end: bool,

@@ -38,7 +38,6 @@ use std::ops::Range;
 
 /// How many partitions each broker leads at a chosen time, and how many it led before and after.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LeadershipChart {
     /// In the order of their names.
     pub brokers: Vec<LeadershipBroker>,
@@ -56,7 +55,6 @@ pub struct LeadershipChart {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LeadershipBroker {
     pub name: String,
     /// Whether an author left it out of a figure. It still counts towards the even share.
@@ -87,7 +85,6 @@ pub struct LedSpan {
 
 /// Where a chart is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LeadershipLayout {
     /// Lanes and bars, with markers and the chosen time.
     Page,
@@ -102,7 +99,6 @@ pub enum LeadershipLayout {
 
 /// A chart as markup, in which all user text is escaped. It does not include the headline.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct DrawnLeadership {
     /// The drawing in a few widths, its key and its table of values.
     pub html: Html,

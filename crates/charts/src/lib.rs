@@ -12,7 +12,6 @@
 //! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
 //! | `echarts` | Rendering as an ECharts option |
 //! | `inline` | Rendering as static HTML |
-//! | `compat` | Released names that have moved or changed |
 
 mod bars;
 mod binary;

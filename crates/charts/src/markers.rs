@@ -23,7 +23,6 @@ pub struct Annotation {
 
 /// An annotation with its words.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Marker {
     pub place: Annotation,
     pub label: String,

@@ -8,15 +8,17 @@ pub(crate) mod explore;
 mod kafka;
 pub(crate) mod numbers;
 pub(crate) mod playbooks;
+pub(crate) mod registry;
 mod source;
 
 pub(crate) use cache::ResultCache;
 pub(crate) use context::{IncidentContext, ParsedBlobs, create_parsed_blobs};
 
 use crate::Engine;
+use crate::Registry;
 use crate::parsing::{hold_memory, require_reads};
 use crate::requests::actors::signed_in;
-use analysis::framework::registry::{Analysis, RegistrationError, Registry};
+use analysis_base::framework::registry::{Analysis, RegistrationError};
 use api::analyses::{Analyses, AnalysisResult, Descriptor, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;

@@ -16,6 +16,7 @@
 //! | `requests` | A request's actor, IDs, time zone and errors |
 //! | `audit` | The audit log and the system ledger |
 //! | `access` | Signing in, tokens, members, and who may see an incident |
+//! | `result_views` | The list of result views |
 //! | `parsing` | Reading stored evidence within limits on memory |
 //! | `incidents` | Cached states, lists, search and subscriptions |
 //! | `files` | The analysis and previews of uploaded files |
@@ -34,7 +35,6 @@ mod alerts;
 mod analyses;
 pub mod audit;
 mod commands;
-mod compat;
 pub mod exports;
 mod files;
 mod following;
@@ -44,6 +44,7 @@ mod parsing;
 mod queries;
 mod redaction;
 pub mod requests;
+pub mod result_views;
 mod tasks;
 mod traps;
 
@@ -54,6 +55,7 @@ pub use access::stream_moves::StreamMove;
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
 pub use access::tokens::{Caller, is_budget_exhausted};
 pub use alerts::related::{AlertRoute, RoutedIncident};
+pub use analyses::registry::Registry;
 pub use commands::execute::Executed;
 pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
 pub use exports::charts::draw_all;
@@ -85,11 +87,6 @@ use std::sync::{Arc, OnceLock, RwLock};
 use store::Ledgers;
 use store::blobs::BlobStore;
 use store::coordination::{Coordination, Lease};
-
-#[doc(hidden)]
-pub use crate::compat::modules::root::*;
-#[doc(hidden)]
-pub use crate::compat::root::*;
 
 /// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
@@ -161,7 +158,7 @@ struct Inner {
     indexes: analyses::numbers::IndexCache,
     version_support: exports::retractions::SupportCache,
     summaries: incidents::listing::Summaries,
-    analyses: RwLock<analysis::framework::registry::Registry>,
+    analyses: RwLock<Registry>,
     analysis_results: analyses::ResultCache,
     parsed_blobs: analyses::ParsedBlobs,
 }
@@ -254,7 +251,7 @@ impl Engine {
             indexes: analyses::numbers::IndexCache::new(),
             version_support: exports::retractions::SupportCache::new(),
             summaries: incidents::listing::Summaries::default(),
-            analyses: RwLock::new(analysis::framework::registry::Registry::built_in()),
+            analyses: RwLock::new(Registry::built_in()),
             analysis_results: analyses::ResultCache::default(),
             parsed_blobs: analyses::create_parsed_blobs(),
         });

@@ -17,6 +17,3 @@ pub use share::{format_percent, format_relative_change, format_share};
 pub use text::{capitalize, shorten};
 pub use ticks::{Tick, list_ticks};
 pub use value::{format_size, format_tick, format_value};
-
-#[doc(hidden)]
-pub use crate::compat::display::*;

@@ -56,11 +56,6 @@ mod stalls;
 mod topics;
 
 #[cfg(feature = "readers")]
-#[doc(hidden)]
-pub use crate::compat::kafka::*;
-#[doc(hidden)]
-pub use crate::compat::queue_map::*;
-#[cfg(feature = "readers")]
 pub use crate::query::promql::context::has_context;
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};

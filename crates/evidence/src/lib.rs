@@ -44,9 +44,4 @@ pub mod time;
 pub mod traces;
 pub mod values;
 
-#[doc(hidden)]
-pub use crate::compat::modules::root::*;
-#[doc(hidden)]
-pub use crate::compat::moments;
-
 pub use query::shape::collapse_whitespace;

@@ -34,9 +34,6 @@ pub use statement::{SCAN, SettingError, Statement};
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::query::*;
-
 /// The stored kind of a source. Ask its [`Descriptor`](crate::query::connector::Descriptor) what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

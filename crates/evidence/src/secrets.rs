@@ -36,7 +36,6 @@ const PRIVATE_KEY_MARK: &str = "PRIVATE KEY-----";
 const PEM_END: &str = "-----END";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SecretKind {
     PrivateKey,
     AccessToken,

@@ -58,9 +58,3 @@ pub(crate) use subject::{find_subject, list_places};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::VERSION_WORDS;
-
-#[doc(hidden)]
-pub use crate::compat::telemetry::{
-    CALLEE_LABELS, CALLER_LABELS, OWNER_LABELS, Quantity, STATUS_LABELS, is_failure_status,
-    is_tail_metric,
-};

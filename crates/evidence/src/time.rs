@@ -19,9 +19,6 @@ pub use zone::{LocalError, Zone};
 use chrono::{DateTime, SecondsFormat, Utc};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::time::*;
-
 /// A timestamp in microseconds since the Unix epoch.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,

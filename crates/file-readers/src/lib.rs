@@ -10,8 +10,6 @@
 //! | [`input`] | Decodes the bytes of a file into lines and times |
 //! | [`logs`] | Parses log records, and finds their patterns and the fields that differ |
 //! | [`files`] | Recognizes and reads each format of file |
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
 pub mod files;
 pub mod input;

@@ -11,8 +11,6 @@
 //! | [`consumer_groups`] | Explains the lag of consumer groups |
 //! | [`answers`] | Adds the clear results of those three to the list of leads |
 //! | [`clusters`] | Keeps the clusters of one source apart |
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
 pub mod answers;
 pub mod clusters;

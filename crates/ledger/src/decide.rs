@@ -58,9 +58,6 @@ mod watch;
 pub(crate) use action::is_metric;
 pub use marked_cause::{has_dormant_ruling, object_to_answer};
 
-#[doc(hidden)]
-pub use crate::compat::decide::*;
-
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Decision {
     /// Empty if the command would change nothing.

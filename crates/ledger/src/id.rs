@@ -4,9 +4,6 @@
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
-#[doc(hidden)]
-pub use crate::compat::id::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{0}\" is not a valid ID of this kind")]
 pub struct NotAnId(pub String);

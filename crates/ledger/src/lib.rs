@@ -13,6 +13,7 @@
 //! | [`access`] | Who may do what |
 //! | [`proof`] | The part of the evidence that is shown beneath a claim |
 //! | [`rules`] | What follows from the state, such as the status of a hypothesis, an alert or an action |
+//! | `stored_attributes` | The stored forms of structured attributes |
 //! | [`redaction`] | The removal of a text from stored events |
 //! | [`replay`] | The fold of events into the present state or a past one |
 //! | [`decide`] | The validation that turns a command into events |
@@ -21,7 +22,6 @@
 //! | [`post_mortem`] | The post-mortem, the handover brief and their exports |
 
 pub mod access;
-mod compat;
 pub mod decide;
 pub mod id;
 pub mod model;
@@ -30,11 +30,7 @@ pub mod proof;
 pub mod redaction;
 pub mod replay;
 pub mod rules;
+mod stored_attributes;
 pub mod text;
 pub mod timeline;
 pub mod view;
-
-#[doc(hidden)]
-pub use crate::compat::modules::root::*;
-#[doc(hidden)]
-pub use crate::compat::root::*;

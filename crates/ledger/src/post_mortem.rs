@@ -51,8 +51,6 @@ mod withdrawn_cause;
 mod wording;
 
 pub use crate::model::publication::Appendix;
-#[doc(hidden)]
-pub use crate::rules::evidence_title;
 pub use brief::{brief_as_of, brief_with_names};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
@@ -72,9 +70,6 @@ pub use unmatched::{
     Doubt, DoubtfulNumber, NumberMark, NumberPoints, SectionPoint, UnmatchedNumbers,
 };
 pub use withdrawn_cause::describe_correction;
-
-#[doc(hidden)]
-pub use crate::compat::post_mortem::*;
 
 /// A handover brief, a note, a findings file, or a report without its layout.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -27,15 +27,11 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-pub use crate::compat::proof::*;
-
 /// The answered requests of a report. One that has nothing to show is missing.
 pub type Proofs = BTreeMap<ProofRequest, Proof>;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ProofRequest {
     /// The result that a claim was recorded on, and the lines that it cites.
     Claim(Claim),
@@ -49,7 +45,6 @@ pub enum ProofRequest {
 
 /// A statement, and the evidence that it cites.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Claim {
     /// Its numbers and words choose the lines of a result that is cited whole. Empty for evidence
     /// that is shown for its own sake, such as a pinned chart.
@@ -87,7 +82,6 @@ impl Claim {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CitedEvidence {
     pub id: EvidenceId,
     /// Empty if the whole result is cited.
@@ -102,7 +96,6 @@ impl CitedEvidence {
 
 /// All its text is plain, and is escaped when it is rendered.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Proof {
     pub evidence: EvidenceId,
     /// In words: no query, ID or hash.
@@ -168,7 +161,6 @@ impl Proof {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ProofContent {
     Chart(ChartProof),
     /// Lines of a diff, a source file or another text.
@@ -192,7 +184,6 @@ pub enum ProofContent {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ChartProof {
     /// Markup with all user text escaped. It needs the charts' style sheet, and no script.
     pub html: String,
@@ -217,7 +208,6 @@ impl ChartProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CodeLine {
     /// Its number in the file.
     pub number: Option<u32>,
@@ -234,7 +224,6 @@ impl CodeLine {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum CodeLineKind {
     Unchanged,
     Added,
@@ -246,7 +235,6 @@ pub enum CodeLineKind {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LogEntry {
     pub at: Option<Micros>,
     /// Whether the time is written with its day.
@@ -270,7 +258,6 @@ impl LogEntry {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RootException {
     /// Its type, without the package.
     pub name: String,
@@ -286,7 +273,6 @@ impl RootException {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SpanRow {
     /// Zero for the first row.
     pub depth: usize,
@@ -319,7 +305,6 @@ pub struct Interval {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SpanMark {
     pub interval: Interval,
     /// Such as "Waiting 5.3 s" or "Failed here".
@@ -334,7 +319,6 @@ impl SpanMark {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TableProof {
     pub columns: Vec<String>,
     pub rows: Vec<TableRow>,
@@ -352,7 +336,6 @@ impl TableProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TableRow {
     pub cells: Vec<String>,
     /// Unset for a row that is shown for comparison.

@@ -102,9 +102,6 @@ pub use support::{
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};
 pub(crate) use test_result::{choose_result, predates};
 
-#[doc(hidden)]
-pub use crate::compat::rules::*;
-
 /// Identifies the rules that a derived state was computed with.
 pub const RULES_VERSION: u16 = 1;
 

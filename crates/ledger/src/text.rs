@@ -25,9 +25,6 @@ pub(crate) use markdown::{code_block, code_span, markdown_table, to_source, writ
 pub use markdown::{escape_markdown, to_markdown};
 pub use safe_html::{escape_html, printable};
 
-#[doc(hidden)]
-pub use crate::compat::text::*;
-
 /// Markdown source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]

@@ -28,9 +28,6 @@ pub use lane::is_from_stream;
 use lane::{LaneInput, lane_of, stream_of};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::timeline::*;
-
 /// Horizontal strips of a lane, from top to bottom. Marks in different bands never overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Band {

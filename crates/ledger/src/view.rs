@@ -57,8 +57,3 @@ pub mod work;
 pub mod workspace;
 
 pub use context::describe_result;
-
-#[doc(hidden)]
-pub use crate::compat::modules::view::*;
-#[doc(hidden)]
-pub use crate::compat::view::*;

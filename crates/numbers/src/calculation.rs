@@ -46,7 +46,6 @@ use serde::{Deserialize, Serialize};
 pub const MAX_TABLES: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-#[non_exhaustive]
 pub enum CalculationError {
     /// Load it and run the SQL again.
     #[error("{0} is not loaded")]

@@ -10,9 +10,6 @@
 //! |---|---|
 //! | [`calculation`] | Runs SQL over evidence |
 //! | [`checked_numbers`] | Checks the numbers in a text against its evidence |
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
 pub mod calculation;
 pub mod checked_numbers;
-mod compat;

@@ -18,7 +18,6 @@ const MAX_MATCHES: usize = 300;
 pub type UploadedFile<'a, Id> = (Id, &'a FileAnalysis, Option<Micros>);
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Assessment<Id> {
     pub is_suggested: bool,
     /// The result of each check in the playbook's order, and the evidence that it rests on.

@@ -5,11 +5,8 @@
 //!
 //! Start at [`Playbook`], and then at [`assess()`]. This crate may import `file-readers`,
 //! `analysis-base` and `kafka-analysis`.
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
 mod assess;
-mod compat;
 mod definition;
 mod evaluate;
 mod files;
@@ -33,9 +30,6 @@ pub use logs::{LogIndex, choose_log_scope, plan_log_searches, plan_log_searches_
 pub use plan::{PlannedCheck, plan_check_queries};
 pub use query::{CheckQuery, metric_pattern};
 pub use rules::alerting_rules;
-
-#[doc(hidden)]
-pub use compat::plan_checks;
 
 #[cfg(test)]
 mod tests;

@@ -19,7 +19,6 @@ const MIN_STEP_SECS: u32 = 5;
 const LOOK_BACK_SECS: i64 = 300;
 
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct PlannedCheck {
     pub check: PlaybookCheck,
     /// The title of its evidence.

@@ -6,8 +6,6 @@
 //! Invariant: a string that becomes [`Html`] is escaped, unless it passes [`Html::trust`].
 //! `tests/rules/markup.rs` lists the callers of that function. Escaping does not check the scheme of an
 //! address.
-//!
-//! This crate is internal, and has no stable API.
 
 mod escape;
 mod insert;

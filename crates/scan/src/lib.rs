@@ -11,8 +11,6 @@
 //! | [`traces`] | Compares traces with a baseline, and explains one trace |
 //! | [`changes`] | "What changed": finds an incident's scope, and ranks what differs in it |
 //! | `kafka_cluster` | Notes in a scope which Kafka cluster belongs to the incident |
-//!
-//! This crate is internal, and has no stable API. The crate `analysis` exports its released items.
 
 pub mod changes;
 mod kafka_cluster;

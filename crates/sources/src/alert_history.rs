@@ -33,7 +33,6 @@ const USUAL_INTERVAL_US: i64 = 60_000_000;
 pub type AlertLabels = BTreeMap<String, String>;
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct AlertHistory {
     /// The time that has been read so far.
     pub covered: Window,
@@ -55,7 +54,6 @@ pub struct AlertHistory {
 
 /// The firings of one alert, or of all alerts of a rule.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct AlertTrack {
     /// From the first to the last evaluation of each, oldest first.
     pub firings: Vec<Window>,

@@ -14,9 +14,6 @@ pub use options::SourceOptionsMap;
 pub use secret::Secret;
 pub use sign_in::{OidcConfig, SignInConfig};
 
-#[doc(hidden)]
-pub use crate::compat::config::*;
-
 use crate::connectors::find_by_kind;
 use crate::recording::{Recording, RecordingError};
 use evidence::query::SourceKind;

@@ -299,7 +299,6 @@ pub struct QueryForm<'a> {
 
 /// A form that cannot become a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FormError {
     /// What failed, such as "could not read the KQL".
     pub operation: &'static str,

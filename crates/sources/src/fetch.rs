@@ -41,7 +41,6 @@ pub(super) const MAX_PARTIAL_BYTES: usize = 65_536;
 
 /// An HTTP request. Paths are percent-encoded, and relative to the source's base URL.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Request {
     Get {
         path: String,
@@ -80,7 +79,6 @@ pub struct Response {
 
 /// The parts of a response that are stored.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct ResponseRef<'a> {
     pub status: u16,
     pub media_type: Option<&'a str>,

@@ -11,7 +11,6 @@ tokio::task_local! {
 
 /// Who wants a request to be sent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Initiator {
     /// A person or an agent.
     #[default]

@@ -16,13 +16,11 @@
 //! | `health`, `progress`, `outcomes` | A source's health and activity |
 //! | `request` | A query as a curl command or a link |
 //! | `clock` | The system time |
-//! | `compat` | Released names that have moved or changed |
 
 mod admission;
 pub mod alert_history;
 mod browse;
 pub mod clock;
-mod compat;
 mod completion;
 pub mod config;
 pub mod connectors;
@@ -62,9 +60,6 @@ pub use request::RequestPreview;
 pub use restriction::{Restriction, Restrictions};
 pub use scan::ScanStep;
 pub use tools::ToolList;
-
-#[doc(hidden)]
-pub use crate::compat::root::*;
 
 use crate::clock::Clock;
 use crate::config::options::SourceOptions;

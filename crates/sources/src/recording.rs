@@ -12,9 +12,6 @@ pub use record::{RecordError, RecordingStats, record};
 
 pub(crate) use replay::ReplayClient;
 
-#[doc(hidden)]
-pub use crate::compat::recording::*;
-
 use crate::{CompletionItem, CompletionRequest};
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reading;
@@ -92,7 +89,6 @@ struct Coverage {
 /// The change that ended a recorded incident. It was made after the moment that the recording shows,
 /// and only the alert's metric is recorded beyond that moment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RecordedFix {
     pub text: String,
     pub done_at: Micros,

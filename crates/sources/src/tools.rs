@@ -6,7 +6,6 @@ use evidence::reading::Reason;
 
 /// What a server offers. All of it is untrusted text.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ToolList {
     /// The allowed tools that the server has, in the order of the configuration.
     pub allowed: Vec<ToolDescription>,

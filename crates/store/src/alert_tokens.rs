@@ -7,7 +7,6 @@ use ledger::id::ActorId;
 
 /// An alert token, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AlertTokenRow {
     pub id: String,
     pub name: String,

@@ -18,9 +18,6 @@ pub(crate) use shared::open_shared;
 pub use transient::TransientBlobStore;
 pub use writer::BlobWriter;
 
-#[doc(hidden)]
-pub use crate::compat::blobs::*;
-
 use crate::StoreError;
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};

@@ -10,9 +10,6 @@ pub(crate) use importing::{IMPORT_COMMAND, STAGING_PREFIX};
 pub use importing::{import, is_being_imported, is_imported};
 pub use streaming::stream_bundle;
 
-#[doc(hidden)]
-pub use crate::compat::bundle::*;
-
 use crate::blobs::{BlobError, BlobStore, find_added_blob, redacted_blobs};
 use crate::{Ledgers, StoreError};
 use base64::Engine as _;

@@ -7,7 +7,6 @@ use ledger::id::{ActorId, CommandId, LedgerId};
 
 /// A child token, active or not.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChildToken {
     pub id: String,
     pub agent: ActorId,

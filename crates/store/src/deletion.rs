@@ -29,7 +29,6 @@ const DELETE_ROWS: [&str; 11] = [
 
 /// What is kept of a deleted incident.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Deletion {
     pub id: String,
     pub ledger: LedgerId,

@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 const BATCH_SIZE: u32 = 500;
 
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Report {
     pub chain: Chain,
     /// The number of events whose content was erased.

@@ -16,7 +16,6 @@
 //! | `links`, `revocation`, `audit` | Join links, taking access away, and the audit log |
 //! | `coordination` | State that several servers share |
 //! | `bundle`, `transfer`, `integrity`, `deletion` | Copying, verifying and deleting incidents |
-//! | `compat` | Released names that have moved or changed |
 
 mod active_sessions;
 pub mod alert_tokens;
@@ -25,7 +24,6 @@ pub mod blobs;
 pub mod bundle;
 pub mod child_tokens;
 pub mod chunks;
-mod compat;
 pub mod coordination;
 pub mod credentials;
 pub mod deletion;
@@ -60,9 +58,6 @@ pub use postgres::{EVENTS_CHANNEL, PostgresStore};
 pub use search::SearchScope;
 pub use sqlite::SqliteStore;
 pub use storage::{Location, Storage};
-
-#[doc(hidden)]
-pub use crate::compat::root::*;
 
 use async_trait::async_trait;
 use evidence::time::Micros;

@@ -29,7 +29,6 @@ use std::io;
 const CONCURRENT_BLOBS: usize = 4;
 
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TransferError {
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -55,7 +54,6 @@ pub enum TransferError {
 pub type Progress<'a> = &'a (dyn Fn(&str, usize, usize) + Sync);
 
 /// A ledger whose hash chain and blobs are intact.
-#[non_exhaustive]
 pub struct VerifiedLedger {
     pub row: LedgerRow,
     pub report: Report,

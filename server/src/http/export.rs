@@ -17,9 +17,6 @@ use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::post_mortem::Appendix;
 use serde::{Deserialize, Deserializer, de};
 
-#[doc(hidden)]
-pub use crate::compat::export::*;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
     /// The post-mortem as Markdown.

@@ -18,8 +18,6 @@ mod status;
 mod timeline;
 mod upload;
 
-#[doc(hidden)]
-pub use crate::compat::http::*;
 pub use assets::build_id;
 
 use crate::demo::drill::Drills;
@@ -114,7 +112,6 @@ pub(crate) fn build_router(
         provide_context(sections.clone());
         provide_context(tickets.clone());
         provide_context(engine.to_services());
-        crate::compat::provide_released_backend(&engine);
         provide_context(parts.clone());
     };
     let pages = list_pages(context.clone());

@@ -1,13 +1,14 @@
 //! An analysis that is registered from outside the engine works through a page, REST and MCP.
 
-use analysis::framework::registry::{Analysis, Context, RegistrationError, Registry, Source};
-use analysis::framework::selection::{query_of, series_of};
+use analysis_base::framework::registry::{Analysis, Context, RegistrationError, Source};
+use analysis_base::framework::selection::{query_of, series_of};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTable};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, RunStarted, TokenScope};
 use api::services::Commands;
 use async_trait::async_trait;
+use engine::Registry;
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
 use engine::{Engine, Parts};

@@ -89,7 +89,6 @@ impl Selection {
 
 /// A proof that still lacks its evidence, and usually its title.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Excerpt {
     /// Set if the result says more than its query, as a commit's subject does.
     pub title: Option<String>,

@@ -69,7 +69,6 @@ pub trait Analysis: Send + Sync {
 }
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum RegistrationError {
     #[error("the name \"{0}\" is already in use")]
     NameTaken(String),

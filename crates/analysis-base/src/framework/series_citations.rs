@@ -21,7 +21,6 @@ static PIN: LazyLock<Option<Regex>> = LazyLock::new(|| {
 
 /// A citation that names a series or a row, a time of day, or both.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Pin {
     pub evidence: EvidenceId,
     /// Some parts of a name; may be empty.

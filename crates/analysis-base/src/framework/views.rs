@@ -86,7 +86,6 @@ pub trait ResultView: Send + 'static {
 }
 
 /// Where a view's numbers are. Names of columns, fields and keys imply their units.
-#[non_exhaustive]
 pub enum Numbers {
     Rows(Vec<Line>),
     Table(Table),

@@ -26,7 +26,6 @@ const ROLES: [(FieldRole, &str); 7] = [
 
 /// How some documents were read.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct FieldUse {
     pub roles: Vec<RoleUse>,
     /// The services that the lines were attributed to.
@@ -36,7 +35,6 @@ pub struct FieldUse {
 }
 
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct RoleUse {
     pub name: &'static str,
     /// The number of lines in which each field has this role.

@@ -39,7 +39,6 @@ const ONE_RUN_WARNING: &str = "A series has data for only one stretch of time, a
     before you rule it out.";
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TallyError {
     #[error("this incident has no episodes")]
     NoEpisodes,

@@ -3,7 +3,6 @@
 use evidence::time::{Micros, Window};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PastAlerts {
     pub now: Micros,
     /// The live sources of metrics that the caller may query.
@@ -18,7 +17,6 @@ pub struct PastAlerts {
 
 /// How far the alerts of one source have been read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AlertSource {
     pub name: String,
     pub covered: Window,
@@ -30,7 +28,6 @@ pub struct AlertSource {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum AlertPattern {
     #[default]
     Occasional,
@@ -42,7 +39,6 @@ pub enum AlertPattern {
 
 /// The times at which one rule was the first to fire for one workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AlertRow {
     pub source: String,
     pub pattern: AlertPattern,
@@ -58,7 +54,6 @@ pub struct AlertRow {
 
 /// Alerts that fired together.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AlertEpisode {
     /// The rule of the alert that fired first, and what that alert is about. The latter may be empty.
     pub name: String,

@@ -15,7 +15,6 @@ const MAX_DIFFERENCE_SECS: i64 = 60;
 
 /// A reading of the source. It is not stored as evidence.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Present {
     pub read_at: Micros,
     /// A sentence on why there is no current value.
@@ -77,7 +76,6 @@ pub struct Present {
 
 /// One of several series of a metric.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MetricSeries {
     /// The values of the labels that tell it from the others.
     pub name: String,
@@ -87,7 +85,6 @@ pub struct MetricSeries {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Firing {
     pub is_firing: bool,
     /// When it last fired, or resolved.
@@ -106,7 +103,6 @@ pub struct Firing {
 
 /// A time in which the metric was failing. Both ends are estimates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Outage {
     pub began: Micros,
     pub ended: Option<Micros>,

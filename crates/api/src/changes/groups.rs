@@ -7,7 +7,6 @@ const MAX_NAMED_SERVICES: usize = 4;
 
 /// A part of the list of leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Group {
     Changes,
     Logs,

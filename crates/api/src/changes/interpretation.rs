@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// It is stored, so its JSON must stay readable. A large source's lists are cut, but not its counts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Interpretation {
     pub service_count: usize,
     pub services: Vec<NamedService>,
@@ -22,7 +21,6 @@ pub struct Interpretation {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct NamedService {
     pub name: String,
     /// Such as `Named by job. 2 instances: mail-01, mail-02`.
@@ -32,7 +30,6 @@ pub struct NamedService {
 /// An entry that the configuration adds to the catalog.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct CustomEntry {
     /// Its `names`, separated by commas.
     pub names: String,
@@ -42,7 +39,6 @@ pub struct CustomEntry {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct GuessedMetric {
     pub name: String,
     /// Such as `Requests served. A counter; code tells failures`.
@@ -53,7 +49,6 @@ pub struct GuessedMetric {
 
 /// What the page says about a scan's [`Interpretation`] before that is opened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct InterpretationSummary {
     pub evidence: EvidenceId,
     pub source: String,

@@ -14,7 +14,6 @@ const MAX_HEADLINE_TITLES: usize = 2;
 /// whose stored leads also fill `failing` and `passing_on` from the scans.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct OrderOfEvents {
     /// The latest changes before the onset, and before the first episode or the start of a climb.
     pub changed: Vec<Answer>,
@@ -33,7 +32,6 @@ pub struct OrderOfEvents {
 
 /// The resolved incident that a change belongs to. It depends on the viewer, and so is never stored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ResolvedIncident {
     pub slug: Slug,
     /// Such as `During the resolved incident “Mail is late”`.
@@ -49,7 +47,6 @@ impl ResolvedIncident {
 /// What a change of settings was about, which the released [`Event`] cannot say.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct ChangedSetting {
     /// The name of the topic, broker, group or client. Empty if there is no single one.
     pub object: String,
@@ -59,7 +56,6 @@ pub struct ChangedSetting {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Answer {
     /// The key of the change, signal or log pattern behind it, by which it is dismissed.
     pub key: String,

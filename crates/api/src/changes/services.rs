@@ -17,7 +17,6 @@ const HIGH_ERROR_SHARE: f64 = 0.05;
 /// The details of the analysis have these fields beside those of [`super::ChangesView`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct ServicesView {
     /// In the order in which to check them.
     pub services: Vec<Service>,
@@ -183,7 +182,6 @@ pub struct Comparison {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Service {
     /// Identifies the row across scans.
     pub key: String,
@@ -239,7 +237,6 @@ impl Service {
 /// One fact in the row of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Sentence {
     /// Without a full stop.
     pub text: String,
@@ -263,7 +260,6 @@ pub struct Sentence {
 /// A host or pod that runs a service during the incident window.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Instance {
     pub service: String,
     /// Its short name, such as `mail-02`.
@@ -284,7 +280,6 @@ pub struct Instance {
 /// Calls or messages that go from one service to another.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Edge {
     /// Empty for a topic whose publisher is unknown.
     pub from: String,
@@ -301,7 +296,6 @@ pub struct Edge {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ServiceState {
     StandsOut,
     /// It moved too little to stand out, and is listed because something else does.

@@ -10,7 +10,6 @@ pub const STANDS_OUT: f64 = 1.584;
 
 /// One measurement of a service, over all of its instances.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Signal {
     pub service: String,
     /// Set if it measures the calls to this other service.
@@ -79,7 +78,6 @@ pub struct Signal {
 /// What a service does with messages. The topic is empty if it is unknown, or if there are several.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Messages {
     Consumed { topic: String },
     Published { topic: String },
@@ -154,7 +152,6 @@ impl Signal {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum SignalKind {
     Errors,
     Latency,

@@ -20,7 +20,6 @@ const SAME_TIME_SECS: i64 = 20;
 
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Start {
     pub kind: StartKind,
     pub at: Micros,
@@ -29,7 +28,6 @@ pub struct Start {
 /// What began at a [`Start`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum StartKind {
     FirstEpisode,
     /// A slow rise or fall towards the threshold.

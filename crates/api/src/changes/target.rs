@@ -26,7 +26,6 @@ pub const MAX_LEAD_IN_SECS: i64 = 60;
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Target {
     Query {
         stream: StreamKey,

@@ -53,7 +53,6 @@ pub struct LogSearch {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Language {
     #[default]
     Kql,
@@ -150,7 +149,6 @@ impl Filter {
 /// What to find out about the lines of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Task {
     /// The first lines, and a histogram of all.
     #[default]

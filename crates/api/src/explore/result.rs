@@ -40,7 +40,6 @@ pub enum Status {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Content {
     /// The task is pending or has failed.
     Nothing,

@@ -5,7 +5,6 @@ use ledger::id::ActorId;
 
 /// An alert token, without its secret. It does not expire.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AlertTokenInfo {
     pub id: String,
     pub name: String,
@@ -28,7 +27,6 @@ impl AlertTokenInfo {
 
 /// A new alert token. Its secret cannot be retrieved later.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct IssuedAlertToken {
     pub secret: String,
     pub info: AlertTokenInfo,

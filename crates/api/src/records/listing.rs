@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct IncidentListing {
     pub page: IncidentPage,
     /// For the incidents of that page.
@@ -25,7 +24,6 @@ impl From<IncidentPage> for IncidentListing {
 
 /// What in an incident may need attention.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct IncidentRemarks {
     /// When its status was written.
     pub status_at: Option<Micros>,

@@ -9,7 +9,6 @@ use evidence::query::connector::{Descriptor, Language};
 /// Convert with `From` and [`SourceCard::describe`](super::SourceCard::describe) where it enters or
 /// leaves one of those.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct SourceDescription {
     pub name: String,
     descriptor: Descriptor,

@@ -50,7 +50,6 @@ use ledger::text::figure::{LabelledTime, MarkName};
 use metrics::MetricLines;
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct FigureOptions {
     /// Its names and numbers choose what is shown. May be empty.
     pub claim: String,
@@ -236,7 +235,6 @@ fn list_last_fixes(state: &State, periods: &[ImpactPeriod]) -> Vec<Micros> {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Figure {
     /// A chart, whose file still has CSS variables for colours, or a small table.
     pub content: ProofContent,

@@ -14,7 +14,6 @@ const MAX_NAMED: usize = 3;
 const MAX_OTHER_STALLS: usize = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LeadershipHeadline {
     /// The main sentence, after one that names any missing broker.
     pub lead: String,

@@ -31,7 +31,6 @@ pub struct LeadershipPlan {
 
 /// An ECharts option that is laid out for one size in pixels. It has no text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SizedOption {
     pub json: String,
     pub width: u16,

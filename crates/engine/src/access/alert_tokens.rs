@@ -22,7 +22,6 @@ const CREATE: &str = "could not create the token";
 
 /// The holder of an alert token, for the duration of one notification.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct AlertSender {
     /// Acts as the token's owner, and can run no query. Use it only to record the notification.
     pub caller: Caller,

@@ -37,9 +37,6 @@ use store::links::{Guest, UploadRow};
 use store::people::{Person, SessionRow};
 use uuid::Uuid;
 
-#[doc(hidden)]
-pub use crate::compat::auth::*;
-
 const HOUR_US: i64 = 3_600_000_000;
 /// A session ends this long after its last use.
 const IDLE_TIMEOUT_US: i64 = 12 * HOUR_US;

@@ -36,7 +36,6 @@ pub struct CredentialCaller {
 
 /// A credential's access to one incident. Each write checks it again.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Seat {
     pub engine: Engine,
     pub session: Session,

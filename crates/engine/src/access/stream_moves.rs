@@ -15,7 +15,6 @@ const OWNER_KINDS: [&str; 2] = ["stream.opened", "stream.owned"];
 
 /// A change of one stream's owner, as one member experiences it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct StreamMove {
     pub stamp: Stamp,
     pub stream: StreamKey,

@@ -8,7 +8,6 @@ const MINUTE_US: i64 = 60_000_000;
 macro_rules! actions {
     ($($variant:ident: $key:literal, $label:literal;)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum AuditAction {
             $($variant,)*
         }

@@ -7,9 +7,6 @@ use ledger::model::record::{Envelope, TooLarge, seal};
 use ledger::model::system_event::SystemEvent;
 use store::{Appended, LedgerKind, Ledgers, StoreError};
 
-#[doc(hidden)]
-pub use crate::compat::system_ledger::*;
-
 /// Cannot collide with incident slugs, which have no underscores.
 const SLUG: &str = "_house";
 /// The same in every data folder.

@@ -12,7 +12,8 @@ use crate::Engine;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response, track_reads,
 };
-use analysis::framework::views::{self, ResultView, Rows, View};
+use crate::result_views::{self, Rows, View};
+use analysis_base::framework::views::ResultView;
 use api::batch::{Batch, CitedEvidence};
 use api::changes::Event;
 use api::error::ApiError;
@@ -130,7 +131,7 @@ async fn list_times_of(
             Ok(events.into_iter().filter(is_cited).map(|event| event.at).collect())
         }
         _ => {
-            let payload = views::load(stored, view.filter(View::is_citable)).await?;
+            let payload = result_views::load(stored, view.filter(View::is_citable)).await?;
             let mut lines = payload.map(|payload| payload.list_rows()).unwrap_or_default();
             // The number of a stored row is no position in the response.
             if lines.is_empty() && view.is_none_or(|view| view.rows != Rows::Stored) {

@@ -17,9 +17,6 @@ use std::io::{self, Seek};
 use store::chunks::{read_chunk, stream_blocking};
 use tempfile::SpooledTempFile;
 
-#[doc(hidden)]
-pub use crate::compat::csv::*;
-
 /// A compressed file above this size waits for its reader on disk.
 const SPOOL_BYTES: usize = 1024 * 1024;
 

@@ -14,9 +14,6 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
-#[doc(hidden)]
-pub use crate::compat::drawing::*;
-
 /// A chart's size in pixels. The SVG has a view box, so it scales.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Size {

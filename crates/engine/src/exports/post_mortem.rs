@@ -25,7 +25,6 @@ const REBUILT: &str = "Rebuilt from the record, so it may differ from what was p
 const OTHER_AUDIENCE_HINT: &str = "Export the post-mortem for that audience, as HTML or Markdown.";
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ExportRequest {
     pub profile: Profile,
     pub format: ExportFormat,
@@ -71,7 +70,6 @@ impl ExportRequest {
 }
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ExportedFile {
     /// The file's name, without an extension.
     pub name: String,

@@ -8,6 +8,7 @@ mod documents;
 mod excerpts;
 mod figures;
 mod origin;
+mod ranked;
 mod revision;
 
 pub(crate) use analyses::prove_with_analysis;
@@ -17,15 +18,15 @@ pub(super) use documents::load_excerpts;
 
 use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, track_reads};
-use analysis::framework::views::View;
+use crate::result_views::View;
 use analysis_base::framework::proofs::{add_detail, format_window};
 use evidence::secrets::mask;
 use ledger::id::LedgerId;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::post_mortem::report::Report;
 use ledger::proof::{Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs};
+use ledger::rules::evidence_title::title_evidence;
 use ledger::rules::incident_start;
 
 /// The default suits a page for the team.

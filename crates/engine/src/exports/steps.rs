@@ -6,8 +6,8 @@ use crate::parsing::track_reads;
 use api::charts::ProofSize;
 use ledger::id::{HypothesisId, LedgerId, Slug};
 use ledger::model::state::State;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Proof, ProofContent, ProofRequest};
+use ledger::rules::evidence_title::title_evidence;
 use ledger::rules::steps::rows::StepRow;
 use ledger::view::steps::{StepsView, steps_view};
 

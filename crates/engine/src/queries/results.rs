@@ -9,7 +9,7 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{
     apply_roles, is_redacted, parse_blob, parse_response, raw_of, read_failed, skim_blob,
 };
-use analysis::framework::views::{Rows, View};
+use crate::result_views::{Rows, View};
 use analysis_base::framework::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};

@@ -3,8 +3,8 @@
 use super::backoff::Backoff;
 use crate::commands::execute::system_actor;
 use crate::parsing::{StoredEvidence, hold_memory, raw_of, replies, require_reads};
+use crate::result_views::{self, Payload, Rows, View};
 use crate::{Engine, failed};
-use analysis::framework::views::{self, Payload, Rows, View};
 use api::error::ApiError;
 use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, Statement, mcp};
@@ -35,7 +35,8 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<Option<Box<dyn Payload>>, ApiError> {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
-        require_reads(views::load(&stored, View::find(state, id).filter(View::is_citable))).await
+        require_reads(result_views::load(&stored, View::find(state, id).filter(View::is_citable)))
+            .await
     }
 
     /// Stores the rows of a result unless they are stored or need not be. `answer` is recorded
@@ -103,7 +104,7 @@ impl Engine {
             if view.is_none() {
                 return replies::write_rows(stored, id).await;
             }
-            let payload = views::load(&self.open_context(ledger, &state), view).await?;
+            let payload = result_views::load(&self.open_context(ledger, &state), view).await?;
             payload.map(|payload| payload.to_json().map_err(failed)).transpose()
         };
         let Some(json) = require_reads(hold_memory(write_rows)).await? else { return Ok(()) };

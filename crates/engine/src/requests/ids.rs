@@ -4,9 +4,6 @@ use ledger::id::{ActorId, CommandId, LedgerId};
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
-#[doc(hidden)]
-pub use crate::compat::ids::*;
-
 /// Derives a new ledger's ID from its opening command, so that a retry does not open a second
 /// incident.
 pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {

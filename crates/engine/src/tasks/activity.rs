@@ -6,7 +6,6 @@ use tokio::time::Instant;
 
 /// How much background work of one name a server has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TaskCount {
     pub running: usize,
     /// Work that is called for and has not started.

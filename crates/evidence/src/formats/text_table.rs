@@ -20,7 +20,6 @@ pub(crate) fn strip_fence(line: &str) -> Option<&str> {
 }
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Format {
     /// This byte separates the cells, which may be quoted as in CSV.
     Delimited(u8),
@@ -28,7 +27,6 @@ pub enum Format {
 }
 
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Row {
     /// The cells have no spaces around them. A line that is out of alignment is a single cell.
     pub cells: StringRecord,

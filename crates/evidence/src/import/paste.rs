@@ -59,7 +59,6 @@ pub struct SearchDefaults {
 
 /// Everything besides the text that determines how it is read.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Context<'a> {
     /// The sources to choose from.
     pub sources: &'a [KnownSource],

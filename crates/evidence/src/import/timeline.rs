@@ -33,7 +33,6 @@ const APPROXIMATIONS: [&str; 10] =
     ["about", "approximately", "approx", "around", "roughly", "circa", "ca", "c.", "~", "\u{2248}"];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Paste {
     /// Each with its author, which is empty unless the entry is a chat message.
     pub entries: Vec<(PastedEntry, String)>,

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// The circumstances of the counts at one time. The default knows of no fault, and of no total.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Circumstances {
     /// Whether the counts are known to cover every partition that has a leader.
     pub is_total_known: bool,

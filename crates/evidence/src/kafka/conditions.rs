@@ -22,7 +22,6 @@ const MAX_START_SECS: f64 = 1_800.0;
 
 /// A broker's state according to one signal. More serious states sort later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Condition {
     /// Within the signal's fixed limit.
     Clean,

@@ -5,7 +5,6 @@ use std::fmt;
 
 /// The data behind a [`Distribution`](super::Distribution).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Coverage {
     /// Brokers known to belong to the cluster.
     pub expected: usize,
@@ -31,7 +30,6 @@ pub struct Samples {
 
 /// Why a sum of leader counts is not the cluster's total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Shortfall {
     /// An expected broker has no recent sample.
     MissingBrokers,

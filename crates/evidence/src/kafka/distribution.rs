@@ -26,7 +26,6 @@ pub struct Distribution {
 
 /// The state of the replicas. A field is `None` if the evidence does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ReplicaHealth {
     /// Partitions with fewer in-sync replicas than replicas.
     pub under_replicated: Option<u64>,

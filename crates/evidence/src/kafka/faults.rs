@@ -7,7 +7,6 @@ use crate::display::format_count;
 
 /// What Kafka itself reports beside the leader counts. The default says nothing about its health.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ClusterFaults {
     /// For a minute, no controller has reported that it is the active one.
     pub lacks_controller: bool,

@@ -17,8 +17,6 @@ mod short_date;
 mod table;
 mod timestamp;
 
-#[doc(hidden)]
-pub use crate::compat::entries::*;
 pub(crate) use document::message_of;
 pub use document::{compose_message, find_message, is_json_object, list_request_fields};
 pub use flatten::list_fields;

@@ -32,7 +32,6 @@ const SLOW_QUERY_STARTS: [&str; 3] = ["# Time: ", "# User@Host: ", "# Query_time
 
 /// An error or a statement that is in a field of its own.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Detail<'a> {
     pub field: &'a str,
     pub text: &'a str,

@@ -40,7 +40,6 @@ use std::fmt;
 
 /// The exception that began a chain, and where the application met it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RootCause<'a> {
     /// The class, or Go's `panic`. Empty if the trace has only frames.
     pub exception: &'a str,

@@ -16,7 +16,6 @@ const LUCENE: &str = "lucene";
 
 /// A kind of source and its query languages.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Descriptor {
     /// The value of `kind` in the configuration file.
     pub kind: String,

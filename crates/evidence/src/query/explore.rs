@@ -12,7 +12,6 @@ use serde_json::Value;
 pub const ANNOTATION_KEY: &str = "explore";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Label {
     pub title: String,
     /// The name of the task, such as `lines` or `patterns`.

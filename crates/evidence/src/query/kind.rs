@@ -7,23 +7,18 @@ use crate::query::kql::Kql;
 
 /// What a query is. Making this view allocates nothing and parses no JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum QueryKind<'a> {
     /// PromQL over the window, one point every `step_secs`. With `piece_secs`, the window is sent
     /// as consecutive requests of at most that length.
-    #[non_exhaustive]
     PromqlRange { text: &'a str, step_secs: u32, piece_secs: Option<u32> },
     /// PromQL at the end of the window.
-    #[non_exhaustive]
     PromqlInstant { text: &'a str },
     /// A search that is sent as Query DSL. Its [origin](DslQuery::origin) tells a written body from
     /// KQL and from a task of the log explorer.
     Dsl(DslQuery<'a>),
     /// A Lucene query string that lists the oldest `size` matches. A size of zero only counts them.
-    #[non_exhaustive]
     Lucene { index: &'a str, text: &'a str, time_field: &'a str, size: u32 },
     /// ES|QL. If `time_field` is empty, the window is not applied.
-    #[non_exhaustive]
     Esql { text: &'a str, time_field: &'a str },
     /// Any other language, such as git, a search of traces, a scan or a calculation.
     Statement(StatementRef<'a>),
@@ -31,7 +26,6 @@ pub enum QueryKind<'a> {
 
 /// A body for `_search`, and where to send it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DslQuery<'a> {
     /// An index, alias, list or pattern.
     pub index: &'a str,
@@ -43,14 +37,12 @@ pub struct DslQuery<'a> {
 
 /// Where the body of a [`DslQuery`] came from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DslOrigin {
     /// It was written as Query DSL.
     Written,
     /// It is the translation of this KQL.
     Kql(Kql),
     /// The log explorer made it for a task. `kql` is set if the body also records its search as KQL.
-    #[non_exhaustive]
     Explorer { task: Label, kql: Option<Kql> },
 }
 
@@ -68,7 +60,6 @@ impl DslQuery<'_> {
 /// A borrowed [`Statement`](super::Statement). Its settings are parsed only by
 /// [`to_statement`](Self::to_statement).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StatementRef<'a> {
     /// A [`Language::key`](crate::query::connector::Language::key).
     pub language: &'a str,

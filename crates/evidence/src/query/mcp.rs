@@ -13,7 +13,6 @@ use std::str::FromStr;
 pub const LANGUAGE: &str = "mcp";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ToolCall {
     pub name: String,
     pub arguments: Map<String, Value>,
@@ -21,7 +20,6 @@ pub struct ToolCall {
 
 /// A tool as its server describes it. The description and the schema are untrusted text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ToolDescription {
     pub name: String,
     /// May be empty.

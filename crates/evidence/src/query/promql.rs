@@ -21,8 +21,6 @@ pub use threshold::{
     BRANCH_LABEL, Threshold, find_threshold, find_wrapped, infer_firing_side, remove_threshold,
 };
 
-#[doc(hidden)]
-pub use crate::compat::promql::*;
 use crate::query::{QueryKind, QuerySpec};
 use crate::telemetry::LabelRole;
 use crate::time::{Micros, Window};

@@ -6,9 +6,6 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 use url::Url;
 
-#[doc(hidden)]
-pub use crate::compat::request::*;
-
 #[derive(Clone, Copy, Debug)]
 pub enum Payload<'a> {
     /// Query parameters (GET) or form fields (POST).

@@ -15,7 +15,6 @@ pub use search::{kql, lucene, unquote};
 use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TokenKind {
     Space,
     Comment,
@@ -40,7 +39,6 @@ pub enum TokenKind {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Token<'a> {
     pub kind: TokenKind,
     /// As written.

@@ -14,7 +14,6 @@ pub const SCAN: &str = "changes";
 /// source and its connector. Convert it to a [`QuerySpec`] to run it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Statement {
     /// A [`Language::key`](crate::query::connector::Language::key).
     pub language: String,
@@ -31,7 +30,6 @@ pub struct Statement {
 
 /// A setting of a [`Statement`] that could not be converted to or from its type.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum SettingError {
     #[error("the setting \"{name}\" cannot be stored: {cause}")]
     Unwritable { name: String, cause: String },

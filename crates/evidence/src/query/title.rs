@@ -19,7 +19,6 @@ const MAX_TITLE_CHARS: usize = 120;
 /// known is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct MetricDescription {
     /// Takes the place of the metric's name.
     pub title: String,

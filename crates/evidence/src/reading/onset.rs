@@ -68,7 +68,6 @@ pub struct Sample {
 
 /// The two levels of a change, and how the series varies at the normal one.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Levels {
     pub normal: f64,
     pub changed: f64,
@@ -82,7 +81,6 @@ pub struct Levels {
 
 /// How a series went from one level to the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Shape {
     /// Most of the way at once.
     Step,
@@ -93,7 +91,6 @@ pub enum Shape {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Transition {
     /// The position of the first sample that moved. If it is 0, the change may have begun earlier.
     pub start: usize,

@@ -9,9 +9,6 @@ use crate::reading::{Point, Series};
 use crate::time::Window;
 use crate::values::statistics;
 
-#[doc(hidden)]
-pub use crate::compat::reduce::*;
-
 /// Summary statistics of the finite values in one or more series.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Spread {
@@ -67,21 +64,6 @@ pub fn is_single_series(before: &[Series], after: &[Series]) -> bool {
         ([before], [after]) => before.labels == after.labels,
         _ => before.len() + after.len() <= 1,
     }
-}
-
-/// The released form of [`statistics::median`], which also sorts `values`.
-#[doc(hidden)]
-pub fn median(values: &mut [f64]) -> Option<f64> {
-    let median = statistics::median(values);
-    values.sort_by(f64::total_cmp);
-    median
-}
-
-/// The released form of [`statistics::standard_deviation`], for a population. NaN without values.
-#[doc(hidden)]
-pub fn standard_deviation(values: &[f64]) -> f64 {
-    let count = values.len() as f64;
-    statistics::standard_deviation(values).unwrap_or(0.0) * ((count - 1.0) / count).sqrt()
 }
 
 /// The minimum sample size for estimating a confidence interval or the noise level.

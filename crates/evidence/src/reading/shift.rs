@@ -71,7 +71,6 @@ const MIN_REST_SHARE: f64 = 0.2;
 
 /// A change of one series. Its values are samples of the series, never averages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Shift<'a> {
     pub kind: ShiftKind,
     /// The first sample that differs, or the last one of a series that ended.
@@ -85,7 +84,6 @@ pub struct Shift<'a> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ShiftKind {
     /// To another level, at once.
     Step,

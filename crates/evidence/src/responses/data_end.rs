@@ -29,7 +29,6 @@ const UNFADED_SHARE: f64 = 0.95;
 
 /// The end of a result's data, if that is before the end of its time range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DataEnd {
     /// Later points do not rest on all the data that the query reads.
     pub last_point: Micros,

@@ -29,9 +29,6 @@ use completeness::Completeness;
 pub(crate) use hits::read_hits;
 pub(crate) use table::TableBuilder;
 
-#[doc(hidden)]
-pub use crate::compat::search::*;
-
 const API: Api =
     Api { name: "Elasticsearch or OpenSearch", code: "not_search", default_port: 9_200 };
 

@@ -16,9 +16,6 @@ use crate::reading::{Data, Reading, Remark, RemarkLevel};
 use crate::responses::unexpected::{self, Api};
 use serde_json::value::RawValue;
 
-#[doc(hidden)]
-pub use crate::compat::prometheus::*;
-
 const API: Api = Api { name: "Prometheus", code: "not_prometheus", default_port: 9_090 };
 /// The word with which a source warns that it has applied a limit.
 const TRUNCATION_WORD: &str = "truncated";

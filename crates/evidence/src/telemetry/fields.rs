@@ -229,7 +229,6 @@ fn is_same_name(known: &str, name: &str) -> bool {
 
 /// What a field of a flattened record is used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FieldRole {
     Level,
     Message,

@@ -22,7 +22,6 @@ static ALERT_COMPONENT: Labels =
 
 /// What a label of a series says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LabelRole {
     /// The service to show.
     Service,

@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 /// Stored with queries, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Roles {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<String>,

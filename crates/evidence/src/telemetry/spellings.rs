@@ -21,7 +21,6 @@ const METER_SCHEMES: &[&str] = &[
 
 /// What one exporter calls the metrics of consumer groups, and their labels.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct GroupExporter {
     pub name: &'static str,
     /// The lag of one partition.
@@ -147,7 +146,6 @@ pub struct RenamedLabel {
 
 /// One form in which a source may have a measurement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Spelling {
     pub metric: String,
     /// The PromQL matcher that selects the measurement if others share the metric, or else empty.

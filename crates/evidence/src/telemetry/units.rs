@@ -7,7 +7,6 @@ pub const FAMILY_SUFFIXES: &[&str] = &["_bucket", "_count", "_sum", "_total"];
 
 /// A [`Unit`] of time or of size.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Measure {
     pub is_time: bool,
     /// In nanoseconds or bytes.

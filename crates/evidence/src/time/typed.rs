@@ -16,7 +16,6 @@ const NO_ZONE: &str = "no local time zone is set, so write it in UTC or with an 
 
 /// Why the text of a time field cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TimeFieldError {
     /// The text is not a time, or the range is reversed.
     #[error("{field}: {cause}")]

@@ -30,7 +30,6 @@ const MIN_BARE_ID_DIGITS: usize = 15;
 
 /// A trace matches if one of its spans meets every condition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Search {
     /// The ID of the one trace to find.
     pub trace: Option<u128>,

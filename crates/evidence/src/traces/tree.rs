@@ -15,7 +15,6 @@ use crate::time::Micros;
 const TOLERANCE_MICROS: i64 = 2_000;
 
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Trace<'a> {
     pub id: u128,
     /// Never empty. Depth first, with siblings by their start. The first is the main root.

@@ -2,9 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::number::*;
-
 /// A number stored as the source sent it, so that no precision is lost and `NaN` remains a value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]

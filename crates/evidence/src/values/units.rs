@@ -15,7 +15,6 @@ const KIBI: f64 = 1_024.0;
 
 /// What a unit measures. Only units of one dimension can be converted into each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Dimension {
     /// A plain number, or a multiple such as `K`.
     Number,
@@ -34,7 +33,6 @@ pub enum Dimension {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Unit {
     pub dimension: Dimension,
     /// Its size, as [`Dimension`] defines it.

@@ -46,7 +46,6 @@ pub trait Dump {
 
 /// See [`api::thread_dumps::DumpComparison`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Changes {
     pub pools: Table,
     pub unchanged: Table,

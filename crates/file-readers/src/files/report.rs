@@ -20,7 +20,6 @@ use std::sync::Arc;
 
 /// What a reader found in one file.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct FileAnalysis {
     pub reader: Reader,
     /// `Text` if `reader` has no variant.

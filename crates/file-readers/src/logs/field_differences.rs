@@ -20,8 +20,7 @@ mod document;
 mod members;
 
 pub use document::Document;
-#[doc(hidden)]
-pub use evidence::telemetry::is_shipper_metadata;
+use evidence::telemetry::is_shipper_metadata;
 
 use crate::logs::significance::{SIGNIFICANT, compare_shares};
 use api::explore::{self, Filter};
@@ -50,7 +49,6 @@ const MAX_SHARED_BASELINE_SHARE: f64 = 0.5;
 /// What a field's value must be.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Condition {
     Equals(String),
     AtLeast(f64),
@@ -59,7 +57,6 @@ pub enum Condition {
 
 /// A field's value or range, and how common it is.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct FieldValue {
     pub field: String,
     #[serde(flatten)]
@@ -83,7 +80,6 @@ impl FieldValue {
 
 /// A value that is significantly more common in the selection.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Difference {
     #[serde(flatten)]
     pub value: FieldValue,

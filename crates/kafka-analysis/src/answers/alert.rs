@@ -14,7 +14,6 @@ const SERVER_SUFFIXES: [&str; 5] =
     ["kafka", "kafka-broker", "kafka-brokers", "kafka-controller", "kafka-jmx"];
 
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct AlertScope {
     pub is_about_kafka: bool,
     /// The lag of a consumer, whose own metric need not say which broker it uses.

@@ -17,7 +17,6 @@ const CLEAR_FACTOR: f64 = 3.0;
 const UNALERTED_FACTOR: f64 = 10.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mechanism {
     /// All other brokers wait for replication.
     SlowFollower,
@@ -26,7 +25,6 @@ pub enum Mechanism {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Answer {
     /// The broker's name as in the title.
     pub broker: String,

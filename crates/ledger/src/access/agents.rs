@@ -18,9 +18,6 @@ use crate::model::state::{State, Stream};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-#[doc(hidden)]
-pub use crate::compat::agents::*;
-
 /// What a person's own agent may do in one incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -28,9 +28,6 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-#[doc(hidden)]
-pub use crate::compat::solo::*;
-
 /// What a query changes besides the stream's owner.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {

@@ -9,7 +9,6 @@ use crate::model::state::{Stamp, State};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StreamRequest {
     pub stream: StreamKey,
     pub member: ActorId,

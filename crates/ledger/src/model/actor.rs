@@ -5,9 +5,6 @@ use crate::model::event::Role;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-pub use crate::compat::actor::*;
-
 /// The author of the events that Inquest records by itself.
 pub const SYSTEM_ACTOR: &str = "inquest";
 

@@ -37,7 +37,6 @@ use serde_json::json;
 
 /// A value, with the event that recorded it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Stamped<'a, T> {
     pub stamp: &'a Stamp,
     pub value: T,

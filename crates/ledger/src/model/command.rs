@@ -27,9 +27,6 @@ pub use parts::{
 };
 pub use system::SystemCommand;
 
-#[doc(hidden)]
-pub use crate::compat::command::*;
-
 /// A request to change one incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "command", rename_all = "snake_case")]

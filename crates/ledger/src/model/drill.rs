@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 /// The value of [`Attribute::Drill`]. Together with the actions that are done, it is all that the
 /// simulation follows from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DrillRecord {
     /// When its alert began to fire.
     pub paged_at: Micros,

@@ -34,9 +34,6 @@ pub use parts::{
 };
 pub use source_mode::SourceMode;
 
-#[doc(hidden)]
-pub use crate::compat::event::*;
-
 /// The serde name of each variant is its kind in storage and on the wire. The enum is externally
 /// tagged because an internal tag would double the deserialization code in the browser.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

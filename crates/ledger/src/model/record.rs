@@ -19,9 +19,6 @@ mod redacted;
 pub use chain::{Chain, ChainError, Head, verify};
 pub use redacted::{REDACTED, body_sha256, has_redaction_mark};
 
-#[doc(hidden)]
-pub use crate::compat::record::*;
-
 pub const MAX_BODY_BYTES: usize = 64 * 1024;
 
 /// The `prev_hash` of the first record.

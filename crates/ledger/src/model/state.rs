@@ -41,9 +41,6 @@ pub use prediction::{Contradiction, Explanation, Prediction, PredictionScore};
 pub use run::{Answered, Evidence, EvidenceKind, Progress, Run};
 pub use watch::{MAX_WATCH_READINGS, Watch, WatchReading};
 
-#[doc(hidden)]
-pub use crate::compat::state::*;
-
 /// An incident as of one sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct State {

@@ -12,20 +12,15 @@ use crate::model::webhook::WEBHOOK_LABEL;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-#[doc(hidden)]
-pub use crate::compat::transfers::*;
-
 /// The value of [`Attribute::Transfers`]. It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Transfers {
     pub departures: Vec<Departure>,
     pub arrivals: Vec<Arrival>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Departure {
     pub to: LedgerId,
     /// The fingerprint of the one alert that left. `None` for a merge.
@@ -41,7 +36,6 @@ pub struct Departure {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Arrival {
     pub from: LedgerId,
     pub is_merge: bool,
@@ -54,7 +48,6 @@ pub struct Arrival {
 
 /// The place in a stored notification that last told of an alert.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LastReport {
     pub notification: EvidenceId,
     /// The first alert of a notification is 1.

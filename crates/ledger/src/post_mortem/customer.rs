@@ -24,7 +24,6 @@ pub(super) const LINK_REMOVED: &str = "(link removed)";
 /// Whether a person has accepted a text for customers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum CustomerStatus {
     NotAccepted,
     Accepted,

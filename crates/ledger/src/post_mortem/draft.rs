@@ -16,7 +16,6 @@ use crate::view::parts::{Attribution, Person};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ReportDraft {
     /// The open points, warnings and versions. Its `html` is only the report's header.
     pub preview: PostMortemPreview,
@@ -37,7 +36,6 @@ pub struct ReportDraft {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DraftSection {
     pub key: SectionKey,
     /// Its heading, or the name of a section that is printed without one.
@@ -84,7 +82,6 @@ impl DraftSection {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum SectionKind {
     /// A part of page one without a heading, unless an author gives it one.
     Untitled,
@@ -99,7 +96,6 @@ pub enum SectionKind {
 
 /// A sentence that rests on a retracted claim, and that its author has not yet settled.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FlaggedSentence {
     /// The sentence, and the retracted claims behind it.
     pub belief: PastBelief,
@@ -108,7 +104,6 @@ pub struct FlaggedSentence {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DraftSuggestion {
     pub suggestion: Suggestion,
     pub suggested: Attribution,
@@ -119,7 +114,6 @@ pub struct DraftSuggestion {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TemplateQuestion {
     pub heading: String,
     /// The Markdown beneath the heading in the template. May be empty.
@@ -127,7 +121,6 @@ pub struct TemplateQuestion {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct OtherRow {
     /// Identifies the row in [`ShowRow`](crate::model::authoring::ReportEdit::ShowRow).
     pub row: String,
@@ -138,7 +131,6 @@ pub struct OtherRow {
 
 /// A finding, chart or measured action that the report does not use before its appendices.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct UnusedItem {
     pub id: AnyId,
     /// Plain text.

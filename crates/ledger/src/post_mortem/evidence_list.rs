@@ -9,7 +9,7 @@ use crate::id::EvidenceId;
 use crate::model::actor::Names;
 use crate::model::event::{Material, format_time_range};
 use crate::model::state::{Evidence, EvidenceKind, State};
-use crate::post_mortem::evidence_title::title_evidence;
+use crate::rules::evidence_title::title_evidence;
 use crate::text::{code_span, escape_markdown};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;

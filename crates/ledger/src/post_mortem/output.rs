@@ -27,7 +27,6 @@ pub type ImageUrls = BTreeMap<EvidenceId, String>;
 
 /// Content that a report refers to, but that is stored outside the ledger.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct ReportMedia<'a> {
     pub proofs: &'a Proofs,
     pub images: &'a ImageUrls,
@@ -41,7 +40,6 @@ impl<'a> ReportMedia<'a> {
 
 /// What an exported file says about itself.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct ReportExport<'a> {
     /// Named only beside open points. Omitted if empty.
     pub exporter: &'a str,

@@ -4,7 +4,6 @@ use crate::id::{ActorId, AnyId, EvidenceId, Slug};
 use crate::model::actor::Names;
 use crate::model::event::{Part, Profile};
 use crate::model::state::State;
-use crate::post_mortem::evidence_title::UNTITLED;
 use crate::post_mortem::published::LaterRetractions;
 use crate::post_mortem::report::Report;
 use crate::post_mortem::withdrawn_cause::list_version_warnings;
@@ -13,6 +12,7 @@ use crate::post_mortem::{
     brief_as_of, build_report, build_with_number_points, ids_of, lint,
 };
 use crate::proof::{ProofContent, Proofs};
+use crate::rules::evidence_title::UNTITLED;
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -20,9 +20,6 @@ use crate::view::follow_up::{FollowUpRow, collect_ids, follow_up_row};
 use crate::view::parts::Attribution;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
-
-#[doc(hidden)]
-pub use crate::compat::view_post_mortem::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PostMortemPage {
@@ -46,7 +43,6 @@ pub struct PostMortemPage {
 
 /// The page, with its preview as HTML.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PostMortemPreview {
     /// Its document has the open points, but no sections.
     pub page: PostMortemPage,

@@ -26,9 +26,6 @@ use crate::model::actor::Names;
 use crate::model::event::{Attribute, Profile};
 use crate::model::state::{Published, State};
 
-#[doc(hidden)]
-pub use crate::compat::post_mortem_published::*;
-
 /// The appendices of the version that was published from `state`.
 pub fn list_appendices(state: &State) -> Vec<Appendix> {
     let stored = state.attribute(None, Attribute::Appendices);

@@ -11,7 +11,6 @@ use evidence::time::Micros;
 
 /// A part of a piece of evidence that a document shows as text.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Quote {
     pub evidence: EvidenceId,
     /// The cited lines. Without any, the quote is of the start, or of the lines around `at`.

@@ -26,8 +26,8 @@ use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::event::{CitationKind, Cite, Profile};
 use crate::model::state::State;
-use crate::post_mortem::evidence_title::title_evidence;
 use crate::rules::evidence_behind;
+use crate::rules::evidence_title::title_evidence;
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{
     Cited, Prose, citations, escape_markdown, one_line, skip_cited_lines, to_source,

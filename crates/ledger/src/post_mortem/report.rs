@@ -25,7 +25,6 @@ use std::collections::BTreeSet;
 pub(super) const CORRECTION: &str = "Correction";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Report {
     pub profile: Profile,
     pub title: String,
@@ -76,7 +75,6 @@ impl Report {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ReportSection {
     /// URL fragment, such as `timeline`.
     pub anchor: String,
@@ -114,7 +112,6 @@ impl ReportSection {
 /// Each of these starts on a new page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Placement {
     PageOne,
     Account,
@@ -123,7 +120,6 @@ pub enum Placement {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Content {
     /// A heading, text, table or drawing. Charts and quotes are [`Content::Proof`].
     Block(Block),
@@ -144,7 +140,6 @@ pub enum Content {
 
 /// A short label, such as "Passed" or "Trigger".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Tag {
     pub text: String,
     pub tone: TagTone,
@@ -158,7 +153,6 @@ impl Tag {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum TagTone {
     Neutral,
     Good,
@@ -167,7 +161,6 @@ pub enum TagTone {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SummaryRow {
     /// URL fragment, such as `impact`.
     pub anchor: String,
@@ -176,7 +169,6 @@ pub struct SummaryRow {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Statement {
     /// What a person wrote can have several paragraphs, lists and images.
     pub text: Prose,
@@ -189,7 +181,6 @@ pub struct Statement {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct KeyFigure {
     pub label: Prose,
     pub value: Prose,
@@ -197,7 +188,6 @@ pub struct KeyFigure {
 
 /// A proof with what the report says about all its candidates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PlacedProof {
     pub request: ProofRequest,
     /// Shown if the proof turns out to be of that evidence.
@@ -225,7 +215,6 @@ impl PlacedProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct EvidenceCaution {
     pub evidence: EvidenceId,
     /// Such as "Reported, not verified" or "Partial result".
@@ -235,7 +224,6 @@ pub struct EvidenceCaution {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ReportStep {
     /// Such as "Trigger" or "Effect".
     pub role: String,
@@ -253,7 +241,6 @@ pub struct ReportStep {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RetractedClaim {
     pub text: Prose,
     /// Plain text: who retracted it, by role, and when.
@@ -262,7 +249,6 @@ pub struct RetractedClaim {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct VerdictRow {
     pub subject: Prose,
     pub tag: Option<Tag>,
@@ -270,7 +256,6 @@ pub struct VerdictRow {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TimelineRow {
     pub time: String,
     pub text: Prose,
@@ -286,7 +271,6 @@ pub struct TimelineRow {
 
 /// A row of the evidence appendix. All its text is plain, and any of it but the title may be empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Reference {
     pub evidence: EvidenceId,
     pub title: String,

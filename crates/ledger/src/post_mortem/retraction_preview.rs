@@ -23,7 +23,6 @@ const MAX_TEXT_CHARS: usize = 110;
 
 /// Something that rests on a claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RestingItem {
     /// Such as `Status`, `Root cause` or `Finding`.
     pub label: String,

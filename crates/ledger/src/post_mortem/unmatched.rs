@@ -16,7 +16,6 @@ const MAX_MARKS: usize = 100;
 
 /// What the check of all texts leaves open.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct NumberPoints {
     pub unmatched: Vec<UnmatchedNumbers>,
     /// The texts that could not be checked this time. Their numbers may be right or wrong.
@@ -34,7 +33,6 @@ pub struct NumberPoints {
 
 /// A number that the cited evidence lacks, or that only an agent typed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DoubtfulNumber {
     /// As written, with its unit.
     pub text: String,
@@ -73,7 +71,6 @@ impl NumberMark {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Doubt {
     /// The cited evidence has another value instead of the number.
     Absent,

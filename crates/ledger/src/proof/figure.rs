@@ -10,7 +10,6 @@ use sha2::{Digest, Sha256};
 const NO_EVIDENCE: EvidenceId = EvidenceId(0);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FigureRequest {
     /// It includes the options that it takes from its finding.
     #[serde(serialize_with = "serialize_without_series")]

@@ -12,7 +12,6 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Presentation {
     /// `None` for a proof that Inquest placed.
     pub figure: Option<Figure>,

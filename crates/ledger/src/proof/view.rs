@@ -14,7 +14,6 @@ use serde_json::json;
 /// The value of [`Attribute::ProofView`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct ProofView {
     /// Once the claim no longer rests on this evidence, the view is ignored.
     pub evidence: Option<EvidenceId>,

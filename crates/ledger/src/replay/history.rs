@@ -8,9 +8,6 @@ use crate::model::state::State;
 use crate::replay::apply::{Entry, apply};
 use evidence::time::Micros;
 
-#[doc(hidden)]
-pub use crate::compat::history::*;
-
 /// Number of entries between snapshots.
 pub const SNAPSHOT_EVERY: usize = 125;
 

@@ -32,9 +32,6 @@ pub use pending::{describe_pending_actions, pending_actions};
 pub use plain::PlainVerdict;
 pub(crate) use together::group_close_actions;
 
-#[doc(hidden)]
-pub use crate::compat::action_status::*;
-
 /// What became of one action.
 #[derive(Clone)]
 pub struct ActionVerdict<'a> {

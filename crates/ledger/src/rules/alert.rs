@@ -28,9 +28,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
 
-#[doc(hidden)]
-pub use crate::compat::alert::*;
-
 /// An alert comes from outside, so these bound what is recorded of it.
 const MAX_NAME_CHARS: usize = 120;
 const MAX_LABELS: usize = 40;
@@ -46,7 +43,6 @@ pub const UNKNOWN_ALERTS_WARNING: &str =
     "Some of Alertmanager's alerts are not on the timeline, and may still be firing.";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Alert {
     pub name: String,
     pub started: Micros,

@@ -19,7 +19,6 @@ pub(crate) const ESTIMATE_ERROR_SECS: i64 = 15;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Judgement {
     /// The metric is back at its healthy level, and the traffic goes on.
     Recovered,
@@ -125,7 +124,6 @@ impl AveragedRange {
 
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Assessment {
     pub judgement: Judgement,
     pub window_before: Window,

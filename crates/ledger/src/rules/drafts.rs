@@ -32,7 +32,6 @@ const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
 /// Markdown for each field that is empty, stale, or older than what its draft reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Drafts {
     pub impact: Option<String>,
     pub status: Option<String>,
@@ -180,7 +179,6 @@ pub(crate) fn quote_given_cause(state: &State) -> Option<String> {
 
 /// What the dialog "Mark as root cause" starts with.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ConclusionDraft {
     /// Markdown.
     pub text: String,

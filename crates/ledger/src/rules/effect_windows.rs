@@ -14,7 +14,6 @@ const OWN_CHANGE_SECS: i64 = 30;
 
 /// How a stored measurement relates to the windows that its action has now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum MeasurementStage {
     Final,
     /// Covers only the beginning of the "after" window.

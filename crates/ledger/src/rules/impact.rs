@@ -32,7 +32,6 @@ pub(crate) const FURTHER_ONSET_LABEL: &str = "Impact began again";
 
 /// An interval of time in which the incident had an impact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct ImpactPeriod {
     pub began: Micros,
     /// `None` if it goes on, or if nobody recorded its end before the next period.

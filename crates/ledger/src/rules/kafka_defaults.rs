@@ -16,7 +16,6 @@ const SERVER_PREFIXES: [&str; 3] = ["kafka_server_", "kafka_network_", "kafka_co
 
 /// A page that remembers its label filter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KafkaPage {
     Leadership,
     RequestPath,

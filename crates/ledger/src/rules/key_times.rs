@@ -20,7 +20,6 @@ use evidence::time::Micros;
 const MIN_AFTERWARDS_SECS: i64 = 86_400;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KeyTimes {
     pub trigger: Option<Micros>,
     /// The start of the first [period](super::ImpactPeriod).

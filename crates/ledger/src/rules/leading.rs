@@ -10,7 +10,6 @@ use std::cmp::Reverse;
 /// A role that takes a hypothesis out of the competition for the cause without refuting it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum CausalRole {
     ContributingFactor,
     SupersededBy(HypothesisId),

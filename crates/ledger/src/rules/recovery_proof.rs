@@ -9,7 +9,6 @@ const ROUNDING_SHARE: f64 = 1e-9;
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Proof {
     Clearing,
     /// The rule also clears when this reference falls, so it must not have.

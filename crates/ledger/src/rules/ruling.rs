@@ -28,7 +28,6 @@ use crate::rules::steps::StepRole;
 
 /// How a hypothesis stopped being a possible cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DismissalKind {
     RuledOut,
     Superseded,
@@ -47,7 +46,6 @@ impl DismissalKind {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Dismissal<'a> {
     pub kind: DismissalKind,
     pub stamp: &'a Stamp,
@@ -55,7 +53,6 @@ pub struct Dismissal<'a> {
 
 /// Findings that support a dismissed hypothesis.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SupportConflict<'a> {
     pub hypothesis: &'a Hypothesis,
     pub dismissal: Dismissal<'a>,

@@ -27,7 +27,6 @@ use std::collections::BTreeSet;
 /// A scope is stored, so its JSON must stay readable. The default selects everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Scope {
     pub origin: Origin,
     pub extent: Extent,
@@ -51,7 +50,6 @@ pub struct Scope {
 /// Who decided on the members. Inquest adds members only to a scope that comes from the alert.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Origin {
     #[default]
     Alert,
@@ -64,7 +62,6 @@ pub enum Origin {
 /// How much of its environment a scope selects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Extent {
     #[default]
     Whole,
@@ -75,7 +72,6 @@ pub enum Extent {
 
 /// One label of the environment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Place {
     pub label: String,
     pub value: String,
@@ -98,7 +94,6 @@ pub struct Place {
 /// A whole namespace, one service of a namespace, or a service that has no namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Member {
     pub namespace: Option<String>,
     /// A value of the scope's [service label](Scope::service_label).
@@ -109,7 +104,6 @@ pub struct Member {
 /// What ties a member to the incident. The text names a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Link {
     HasAlert,
     CalledBy(String),
@@ -128,7 +122,6 @@ pub enum Link {
 /// What a source of metrics has said about a scope.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Contents {
     pub source: String,
     pub namespace_label: String,

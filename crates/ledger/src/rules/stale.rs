@@ -43,7 +43,6 @@ const PRECONDITIONS: [&str; 3] = ["after", "once", "when"];
 
 /// Why each text of the summary is out of date, in plain sentences. `None` if it is not.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StaleSummary {
     pub impact: Option<String>,
     pub status: Option<String>,

@@ -18,7 +18,6 @@ pub(crate) const MAX_STEP_CHARS: usize = 300;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum StepRole {
     Trigger,
     Cause,
@@ -66,7 +65,6 @@ impl StepRole {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Step {
     pub role: StepRole,
     pub at: Option<Micros>,

@@ -16,7 +16,6 @@ use crate::text::skip_cited_lines;
 
 /// Markdown. A part that nobody has given is empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SummaryTexts {
     pub causes: Vec<String>,
     pub impact: String,

@@ -15,7 +15,6 @@ const FIRST_LIMITED_READER: u16 = 2;
 
 /// Evidence that Inquest did not fetch, and so cannot vouch for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Supply {
     pub evidence: EvidenceId,
     pub by: ActorId,
@@ -25,7 +24,6 @@ pub struct Supply {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Supplier {
     Person,
     Agent,
@@ -35,7 +33,6 @@ pub enum Supplier {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Delivery {
     /// Written or pasted into a form, or into the arguments of a call.
     Typed,

@@ -9,7 +9,6 @@ use std::fmt;
 /// A [`TestOutcome`] with the distinctions that readers need.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum TestResult {
     /// The refuting observation was made.
     Failed,
@@ -38,7 +37,6 @@ impl TestResult {
 
 /// A hypothesis's tests. One that was repeated counts once, with its best result.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TestCount {
     pub passed: usize,
     /// Consistent with earlier evidence.

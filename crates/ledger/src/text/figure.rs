@@ -32,7 +32,6 @@ const MAX_CAPTION_CHARS: usize = 500;
 pub(crate) const MAX_LABEL_CHARS: usize = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Figure {
     /// Evidence, a finding or an action. A redaction knows its stored name as that of an ID.
     #[serde(rename = "id")]
@@ -60,7 +59,6 @@ pub struct Figure {
 /// A time of the record that a chart can mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum MarkName {
     Trigger,
     Impact,
@@ -76,7 +74,6 @@ impl MarkName {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LabelledTime {
     pub at: Micros,
     /// Plain text.
@@ -90,7 +87,6 @@ impl LabelledTime {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FoundFigure {
     /// The bytes of its Markdown.
     pub range: Range<usize>,

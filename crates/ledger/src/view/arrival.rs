@@ -20,7 +20,6 @@ use std::sync::Arc;
 const MAX_TEXT_CHARS: usize = 300;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Arrival {
     /// The impact, or else the incident's description or title.
     pub problem: Statement,
@@ -38,7 +37,6 @@ pub struct Arrival {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Statement {
     /// Plain text.
     pub text: String,
@@ -50,7 +48,6 @@ pub struct Statement {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Explanation {
     pub id: HypothesisId,
     pub title: String,

@@ -31,7 +31,6 @@ pub struct Cautions {
 
 /// The outcome of an action whose status alone would say too little.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DetailedOutcome {
     id: ActionId,
     /// Such as `Helped`.
@@ -49,7 +48,6 @@ pub struct DetailedOutcome {
 
 /// A level of an assessment, as text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ShownMean {
     /// With its unit.
     pub value: String,
@@ -70,7 +68,6 @@ fn format_means(assessment: Assessment) -> [ShownMean; 2] {
 
 /// The items that have the same suppliers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SuppliedItems {
     /// Such as `Supplied by Ada`.
     pub description: String,

@@ -20,9 +20,6 @@ use crate::view::report_changes::describe_report_change;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::view_changes::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes {
     /// Hypotheses whose state changed, by ID. The state is derived, so no event records it.

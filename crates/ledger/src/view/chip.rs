@@ -14,9 +14,6 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-pub use crate::compat::view_chip::*;
-
 /// The preview shown for a cited ID.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chip {

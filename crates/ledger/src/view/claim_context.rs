@@ -18,7 +18,6 @@ const MAX_SIDE_CHARS: usize = 300;
 const MAX_CHOICE_CHARS: usize = 70;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ClaimContext {
     /// Findings are grouped by author to keep this list small, because it is sent with every page.
     authors: Vec<Author>,
@@ -31,7 +30,6 @@ pub struct ClaimContext {
 
 /// A member, and their findings in one stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Author {
     #[serde(default)]
     pub id: Option<ActorId>,
@@ -43,7 +41,6 @@ pub struct Author {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HypothesisChoice {
     pub id: HypothesisId,
     /// Such as `The disks are slow (Ruled out, H-2)`.
@@ -60,7 +57,6 @@ pub struct HypothesisChoice {
 
 /// A [`SupportConflict`] with both sides in words.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ConflictRow {
     pub hypothesis: HypothesisId,
     /// Such as `a hypothesis that was ruled out has support`.
@@ -74,7 +70,6 @@ pub struct ConflictRow {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ConflictSide {
     /// Such as `Finding by Ben`.
     pub label: String,

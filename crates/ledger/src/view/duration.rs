@@ -7,7 +7,6 @@ use crate::rules::{find_key_times, incident_start, state_since};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StatedDuration {
     /// Such as `Impact lasted`.
     pub label: String,

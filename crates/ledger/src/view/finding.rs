@@ -15,9 +15,6 @@ use crate::view::parts::{
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::view_finding::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
     pub id: FindingId,

@@ -14,7 +14,6 @@ const MAX_TEXT_CHARS: usize = 160;
 
 /// A finding that is neither a step of a hypothesis nor linked to one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct OtherFinding {
     pub id: FindingId,
     /// Plain text.

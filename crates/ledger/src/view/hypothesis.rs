@@ -18,9 +18,6 @@ use crate::view::prediction::{self, Predictions, predictions};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::view_hypothesis::*;
-
 /// A hypothesis or hunch. Its author is deliberately not named.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisRow {

@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 pub type HypothesisReviews = BTreeMap<HypothesisId, HypothesisReview>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HypothesisReview {
     /// `None` only in the default review.
     #[serde(default)]
@@ -41,7 +40,6 @@ pub struct HypothesisReview {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StepLine {
     /// The role.
     pub label: String,
@@ -52,7 +50,6 @@ pub struct StepLine {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LinkedFinding {
     pub id: FindingId,
     pub text: Prose,
@@ -64,7 +61,6 @@ pub struct LinkedFinding {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TestReview {
     /// Oldest first.
     pub results: Vec<TestResult>,

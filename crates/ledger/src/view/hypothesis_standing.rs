@@ -51,7 +51,6 @@ impl Standing {
 
 /// How many rows of the table of hypotheses are in each state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StandingCount {
     pub open: usize,
     pub root_causes: usize,

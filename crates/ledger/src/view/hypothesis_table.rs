@@ -23,7 +23,6 @@ use serde::{Deserialize, Serialize};
 const MAX_UNFOLDED: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HypothesisTable {
     /// Root causes come first, and the hypotheses that are ruled out come last.
     pub rows: Vec<TableRow>,
@@ -32,7 +31,6 @@ pub struct HypothesisTable {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TableRow {
     pub id: HypothesisId,
     pub standing: Standing,
@@ -58,7 +56,6 @@ impl TableRow {
 
 /// A finding, a result or a reason that speaks for or against a hypothesis.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Argument {
     pub text: Prose,
     /// How it bears on the hypothesis, such as `Cause` or `Passed the test`.
@@ -78,7 +75,6 @@ pub struct Argument {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Condition {
     /// The question or the prediction.
     pub id: AnyId,
@@ -89,7 +85,6 @@ pub struct Condition {
 
 /// A test or a prediction that has no clear result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct OpenTest {
     pub condition: Condition,
     /// Why its last result decided nothing, as plain text.
@@ -100,7 +95,6 @@ pub struct OpenTest {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Checker {
     /// Such as `Max is checking` or `Waiting for Max (Metrics)`.
     pub text: String,

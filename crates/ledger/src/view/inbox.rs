@@ -28,7 +28,6 @@ pub use vacancy::{Applicant, Vacancy};
 const MAX_EXCERPT_CHARS: usize = 300;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Message {
     pub kind: Kind,
     /// Identifies the message for read marks.
@@ -55,7 +54,6 @@ pub struct Message {
 
 /// The investigation's tasks come first, the most urgent at the top.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Kind {
     AssignedAction,
     Decision,

@@ -20,10 +20,6 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-// The released names `WarRoom` and `war_room` keep working, but stay out of the documentation.
-#[doc(hidden)]
-pub use crate::compat::view_war_room::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InvestigationView {
     pub impact: Option<WrittenView>,

@@ -15,9 +15,6 @@ use crate::view::question::{QuestionPage, question_page};
 use crate::view::timeline_entry::{TimelineEntryPage, timeline_entry_page};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::view_item::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ItemPage {

@@ -70,7 +70,6 @@ pub struct SetupProgress {
 
 /// What the overview says of a hypothesis besides its [`HypothesisSummary`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HypothesisDetails {
     #[serde(default)]
     pub standing: Standing,

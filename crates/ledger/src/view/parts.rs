@@ -10,9 +10,6 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::rules::retraction_impact::{RetractedDependency, RetractionWarning};
 
-#[doc(hidden)]
-pub use crate::compat::view_parts::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     pub id: ActorId,

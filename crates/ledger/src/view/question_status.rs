@@ -15,7 +15,6 @@ use crate::view::item_title::quote_title;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct QuestionStatus {
     pub id: QuestionId,
     pub kind: StatusKind,
@@ -25,7 +24,6 @@ pub struct QuestionStatus {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum StatusKind {
     RulesOut,
     /// Not retracted.

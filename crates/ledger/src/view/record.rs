@@ -25,7 +25,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The part of a record to list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum RecordFilter {
     #[default]
     Everything,
@@ -43,7 +42,6 @@ pub enum RecordFilter {
 
 /// One page of a stream's record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Record {
     pub filter: RecordFilter,
     /// Newest first.
@@ -55,7 +53,6 @@ pub struct Record {
 
 /// How many items of each kind the whole stream has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RecordCounts {
     pub findings: usize,
     /// The runs of one query count once.
@@ -65,7 +62,6 @@ pub struct RecordCounts {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RecordEntry {
     /// Unique in the record, and the same after a live update.
     pub key: String,
@@ -76,7 +72,6 @@ pub struct RecordEntry {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum EntryContent {
     Finding(Box<FindingView>),
     Query {
@@ -99,7 +94,6 @@ pub enum EntryContent {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct EntryResult {
     pub id: EvidenceId,
     /// The query as it was entered. `None` for an attachment.

@@ -18,7 +18,6 @@ const SAME_START_SECS: u64 = 120;
 const MAX_EARLIER_SECS: i64 = 86_400;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FixChoice {
     pub id: ActionId,
     /// The whole action, as plain text.
@@ -33,7 +32,6 @@ pub struct FixChoice {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PeriodChoice {
     pub period: Window,
     pub is_selected: bool,

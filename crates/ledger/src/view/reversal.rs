@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 const MAX_QUOTED_CHARS: usize = 160;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Reversals {
     /// Newest first.
     pub entries: Vec<Reversal>,
@@ -27,7 +26,6 @@ pub struct Reversals {
 
 /// The news that a claim no longer holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Reversal {
     pub claim: AnyId,
     /// What became of the claim: `Retracted`, or for a hypothesis also `RuledOut` or `TriggerOnly`.

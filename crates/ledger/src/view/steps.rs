@@ -11,11 +11,7 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::rules::steps::rows::StepRow;
 
-#[doc(hidden)]
-pub use crate::compat::view_steps::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StepsView {
     pub hypothesis: HypothesisSummary,
     /// Unset if nobody has written steps, and related timeline entries stand in for them.

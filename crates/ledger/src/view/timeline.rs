@@ -16,9 +16,6 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::rules::onset;
 
-#[doc(hidden)]
-pub use crate::compat::view_timeline::*;
-
 const MAX_ROWS: usize = 60;
 /// The default window includes entries this long before the onset, where the trigger often is.
 const LEAD_IN_SECS: i64 = 3_600;

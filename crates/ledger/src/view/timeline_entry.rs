@@ -12,9 +12,6 @@ use crate::view::parts::{
 };
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::view_moment::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelineEntryView {
     pub id: TimelineEntryId,

@@ -28,7 +28,6 @@ const MAX_LINE_CHARS: usize = 130;
 const MAX_HYPOTHESES: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Wall {
     pub impact: Option<Statement>,
     /// The incident's description stands in until there is a status.
@@ -50,7 +49,6 @@ pub struct Wall {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Statement {
     pub heading: String,
     pub text: String,
@@ -60,7 +58,6 @@ pub struct Statement {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Explanation {
     pub hypothesis: HypothesisSummary,
     /// Only written ones, without those whose finding was retracted.
@@ -68,7 +65,6 @@ pub struct Explanation {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct WallStep {
     pub label: String,
     pub text: String,
@@ -78,7 +74,6 @@ pub struct WallStep {
 
 /// An action, or the oldest open question of somebody who has no action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct WorkLine {
     pub name: String,
     pub text: String,

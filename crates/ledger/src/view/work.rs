@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 
 /// The tasks of one member, or those that nobody has.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Work {
     pub person: Option<ActorId>,
     /// `Unassigned` without a person.
@@ -28,7 +27,6 @@ pub struct Work {
 
 /// An action to perform or a question to answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Task {
     pub id: AnyId,
     /// The whole text, without markup.
@@ -40,7 +38,6 @@ pub struct Task {
 
 /// What decides the controls of an action that is neither done nor declined.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PendingAction {
     pub id: ActionId,
     pub is_approved: bool,

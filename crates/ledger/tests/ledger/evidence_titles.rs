@@ -5,7 +5,7 @@ use evidence::query::{QuerySpec, Statement};
 use evidence::reading::Outcome;
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
-use ledger::post_mortem::evidence_title::{title_evidence, title_query, title_without_query};
+use ledger::rules::evidence_title::{title_evidence, title_query, title_without_query};
 
 #[test]
 fn a_query_is_its_own_title_on_one_line() {

@@ -12,7 +12,6 @@ use std::collections::{BTreeSet, VecDeque};
 
 /// What a claim cites, directly or through other items. Closest first.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Support {
     pub evidence: Vec<EvidenceId>,
     pub lines: Vec<(EvidenceId, u32)>,

@@ -53,7 +53,6 @@ pub struct Index {
 
 /// How much of a piece of evidence an agent typed. Those numbers confirm nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Typed {
     Nothing,
     /// Its query, whose constants may come back as results.

@@ -55,7 +55,6 @@ const MAX_MEMBERS: usize = 20;
 const MAX_RANGE_SECS: i64 = 3_600;
 
 /// What is known before a source is asked. Its methods block.
-#[non_exhaustive]
 pub struct ScopeSearch {
     pub source: String,
     /// The scope to start from.

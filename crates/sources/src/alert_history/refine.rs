@@ -18,7 +18,6 @@ const MAX_LABELS: usize = 32;
 
 /// All alerts of a rule that fired together, as one.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ExactAlert {
     /// The labels that all alerts share in the first five minutes of the firing.
     pub labels: AlertLabels,

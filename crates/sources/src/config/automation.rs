@@ -13,7 +13,6 @@ const DEFAULT_REQUESTS_PER_MINUTE: NonZeroU32 = NonZeroU32::new(6_000).unwrap();
 const MAX_TEMPLATE_CHARS: usize = 10_000;
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct AutomationConfig {
     /// The limit on REST and MCP requests per token.
     pub requests_per_minute: NonZeroU32,

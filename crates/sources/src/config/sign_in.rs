@@ -11,7 +11,6 @@ const EVERYBODY: &str = "*";
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct SignInConfig {
     /// Whether people may sign in without the provider: with a password, or as guests.
     pub passwords: bool,
@@ -20,7 +19,6 @@ pub struct SignInConfig {
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct OidcConfig {
     /// Completes the label "Sign in with".
     pub name: String,

@@ -31,7 +31,6 @@ const MAX_PADDING_BYTES: u64 = 1024 * 1024;
 
 /// What a backup holds besides the database.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct ArchiveContents {
     /// The number of blobs.
     pub bodies: usize,

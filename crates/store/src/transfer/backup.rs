@@ -19,7 +19,6 @@ use tempfile::NamedTempFile;
 /// A concurrent redaction or deletion restarts the backup, up to this many attempts in total.
 const ATTEMPTS: usize = 10;
 
-#[non_exhaustive]
 pub struct Backup {
     pub contents: ArchiveContents,
     /// The first problem of each damaged ledger. If there is any, a restore refuses the archive.

@@ -14,7 +14,6 @@ use tempfile::NamedTempFile;
 /// The database is moved last, because it is what makes a folder a data folder.
 const DATA_FILES: [&str; 3] = [BLOBS, "inquest.db-wal", DATABASE];
 
-#[non_exhaustive]
 pub struct Restored {
     pub ledgers: Vec<VerifiedLedger>,
     /// The number of playbooks and trap files in the backup.

@@ -1,12 +1,13 @@
 //! A connector brings its own result view.
 
 use super::{Notebook, Site, assert_contains};
-use analysis::framework::registry::EvidenceStore;
-use analysis::framework::views::{self, ResultView};
+use analysis_base::framework::registry::EvidenceStore;
+use analysis_base::framework::views::ResultView;
 use api::backend::Backend;
 use api::error::ApiError;
 use api::records::RedactForm;
 use engine::requests::ids;
+use engine::result_views::{self};
 use evidence::reading::{Cell, Column, ColumnRole, Line, Table};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -102,8 +103,8 @@ async fn a_views_rows_are_cited_calculated_exported_and_redacted() {
     // The order of the languages is part of another test.
     super::register_notebook();
     connectors::register(&Roster).unwrap();
-    views::register::<Teams>("teams").unwrap();
-    assert!(views::register::<Teams>("code").is_err());
+    result_views::register::<Teams>("teams").unwrap();
+    assert!(result_views::register::<Teams>("code").is_err());
     let site = Site::start_with("roster").await;
     // The notes of ops have 18 and 14 bytes, and that of dev has 16.
     let (cited, other) = ("ops wrote 32 bytes", "dev wrote 16 bytes");

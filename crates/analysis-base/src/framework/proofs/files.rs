@@ -6,8 +6,8 @@ use crate::framework::registry::Context;
 use file_readers::files::readers::{entries, list_dumps, log};
 use file_readers::files::report::{FileAnalysis, SectionContent};
 use ledger::id::EvidenceId;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Claim, Proof, ProofContent};
+use ledger::rules::evidence_title::title_evidence;
 
 /// `None` if the file has no reader, or no row of its tables matches. Its own lines are then the
 /// better proof, as they always are for logs and chats.

@@ -71,7 +71,6 @@ pub trait Context: Sync {
 
 /// A playbook that its checks suggest.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct PlaybookMatch {
     pub id: String,
     pub title: String,

@@ -14,7 +14,6 @@ const MAX_GAP_SECS: i64 = 3_600;
 const DECIMALS: usize = 12;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum CrossingError {
     #[error(transparent)]
     Unusable(#[from] TallyError),

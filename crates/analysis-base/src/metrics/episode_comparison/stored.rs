@@ -12,8 +12,8 @@ use evidence::reading::{Column, ColumnRole, Data, Headline, Outcome, Reading, Re
 use file_readers::files::report::row;
 use ledger::id::EvidenceId;
 use ledger::model::state::Evidence;
-use ledger::post_mortem::evidence_title::title_without_query;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
+use ledger::rules::evidence_title::title_without_query;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -23,7 +23,6 @@ const MAX_LISTED_EPISODES: usize = 30;
 
 /// The stored body. Whatever reads a calculation reads it as a table, with one row for each series.
 #[derive(Serialize)]
-#[non_exhaustive]
 pub struct StoredTally {
     #[serde(flatten)]
     pub reading: Reading,

@@ -111,7 +111,6 @@ fn write_union(terms: &[Term]) -> String {
 
 /// What a source allows of one query.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct Limits {
     pub finest_step_secs: i64,
     pub max_steps: i64,

@@ -41,7 +41,6 @@ const ROUTING_LABELS: [&str; 9] =
 const ZONE_LABELS: [&str; 4] = ["availability_zone", "az", "shard", "zone"];
 
 /// What a rule compares with its threshold.
-#[non_exhaustive]
 pub struct RuleMetric {
     pub text: String,
     pub threshold: Option<Threshold>,

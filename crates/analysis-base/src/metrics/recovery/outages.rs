@@ -41,7 +41,6 @@ pub struct Reference {
 
 /// How the metric stands at the end of its history.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Condition {
     /// Oldest first.
     pub outages: Vec<Outage>,

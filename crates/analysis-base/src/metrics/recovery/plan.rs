@@ -30,7 +30,6 @@ const MIN_COUNTED_SECS: u64 = 300;
 const SLOPE_RANGE: Duration = Duration::from_secs(300);
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Plan {
     /// The metric, with absent errors as zero.
     pub values: String,

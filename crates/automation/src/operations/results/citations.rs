@@ -1,7 +1,7 @@
 //! The citation of each row, so that no client has to count rows.
 
-use analysis::framework::views::View;
 use analysis_base::framework::selection::may_have_hits;
+use engine::result_views::View;
 use evidence::query::SCAN;
 use evidence::query::calculation::TALLY;
 use ledger::id::EvidenceId;

@@ -8,7 +8,7 @@ use super::series::{Coverage, Interval, SeriesSelection, SeriesSummary, page_sel
 use super::text::{fill_text, write_code, write_line};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
-use analysis::framework::views::View;
+use engine::result_views::View;
 use evidence::query::Query;
 use evidence::reading::{self, Cell, Data, Total};
 use evidence::time::Micros;

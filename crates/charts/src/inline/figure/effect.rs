@@ -26,7 +26,6 @@ const MAX_POOLED_LINES: usize = 8;
 /// Below this, a length that is not whole minutes is given in seconds.
 const MAX_EXACT_SECS: i64 = 600;
 
-#[non_exhaustive]
 pub struct EffectFigure<'a> {
     /// Before the action, and after its settling time.
     pub windows: [Window; 2],
@@ -44,7 +43,6 @@ pub struct EffectFigure<'a> {
 }
 
 /// One comparison. Each pair is of the window before and the window after.
-#[non_exhaustive]
 pub struct EffectRow<'a> {
     /// Empty if the metric has a single series.
     pub name: String,

@@ -28,7 +28,6 @@ use store::child_tokens::ChildToken;
 const MAX_HOURS: u32 = 24;
 
 /// An agent to connect with a personal token.
-#[non_exhaustive]
 pub struct NewAgent {
     pub name: String,
     pub role: AgentRole,
@@ -44,7 +43,6 @@ impl NewAgent {
 }
 
 /// An agent that a personal token connected.
-#[non_exhaustive]
 pub struct ConnectedAgent {
     pub token_id: String,
     pub actor: ActorId,

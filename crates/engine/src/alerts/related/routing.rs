@@ -34,7 +34,6 @@ use store::coordination::Lease;
 const MAX_HOPS: usize = 64;
 
 /// Where some of a notification's alerts belong.
-#[non_exhaustive]
 pub struct AlertRoute {
     /// `None` if they have no incident or have outlived it, so that any firing alert is news.
     pub episode: Option<RoutedIncident>,
@@ -56,7 +55,6 @@ impl AlertRoute {
 }
 
 /// An incident as it was before the current notification.
-#[non_exhaustive]
 pub struct RoutedIncident {
     pub slug: Slug,
     pub is_closed: bool,

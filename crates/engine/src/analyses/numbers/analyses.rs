@@ -4,8 +4,8 @@
 use super::Checker;
 use super::indexes::Input;
 use crate::files::{Corrections, list_dump_drafts};
+use crate::result_views::View;
 use crate::tasks::spawn_blocking;
-use analysis::framework::views::View;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params};
 use api::error::ApiError;
 use ledger::id::EvidenceId;

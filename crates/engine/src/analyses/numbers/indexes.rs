@@ -8,7 +8,7 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{
     LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob,
 };
-use analysis::framework::views::{self, View};
+use crate::result_views::{self, View};
 use analysis_base::log_explorer;
 use api::error::ApiError;
 use evidence::query::{QuerySpec, promql};
@@ -161,7 +161,7 @@ impl Checker<'_> {
         let Self { engine, ledger, state, .. } = self;
         let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
         let stored = StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
-        let payload = views::load(&stored, View::find(state, id)).await?;
+        let payload = result_views::load(&stored, View::find(state, id)).await?;
         // The index is cached, so it takes only the unit that cannot change.
         let unit = state.find_description(id).and_then(|description| description.find_unit());
         let index = parse_blob(stored.blobs, ledger, blob, move |bytes| {

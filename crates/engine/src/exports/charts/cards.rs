@@ -3,10 +3,11 @@
 
 use super::cache::DrawingCache;
 use crate::Engine;
+use crate::Registry;
 use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory, is_redacted, raw_of};
 use crate::queries::targets::SourceFacts;
-use analysis::framework::registry::{Context, Registry};
+use analysis_base::framework::registry::Context;
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use api::error::ApiError;
 use charts::inline::ChartSummary;

@@ -1,7 +1,7 @@
 //! Proofs that are an analysis's own row, table or chart.
 
 use super::{ProofContext, apply_chosen_title};
-use analysis::framework::views::{self, View};
+use crate::result_views::{self, View};
 use analysis_base::framework::proofs::{is_name_lookup, prove_with_file};
 use analysis_base::framework::registry::Analysis;
 use ledger::model::state::{Evidence, State};
@@ -36,7 +36,7 @@ pub(super) async fn prove_with_view(
     let is_whole = cited.lines.is_empty();
     match View::find(state, cited.id) {
         Some(view) if is_whole || view.is_citable() => {
-            let payload = views::load(&stored, Some(view)).await.ok()??;
+            let payload = result_views::load(&stored, Some(view)).await.ok()??;
             let mut drafted = claim.clone();
             if let Some(seen) = claim.find_view_of(cited.id).filter(|seen| !seen.draft.is_empty()) {
                 drafted.text.clone_from(&seen.draft);

@@ -13,10 +13,10 @@ use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
 use ledger::model::state::{Evidence, State};
-use ledger::post_mortem::evidence_title::find_typed_title;
 use ledger::proof::{
     CitedEvidence, Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs,
 };
+use ledger::rules::evidence_title::find_typed_title;
 
 /// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(

@@ -7,7 +7,7 @@ use super::excerpts::prove_with_lines;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response,
 };
-use analysis::framework::views::{self, View};
+use crate::result_views::{self, View};
 use analysis_base::framework::excerpts::{ClaimTerms, Selection, repeats_field};
 use evidence::display::{format_count, shorten};
 use evidence::reading::{Data, Line};
@@ -89,7 +89,7 @@ fn list_picked(state: &State) -> BTreeMap<EvidenceId, BTreeSet<u32>> {
 /// Prefers the rows of the result's own view, then the hits of a search, then its proof.
 async fn quote(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) -> Option<String> {
     let view = View::find(stored.state, id).filter(View::is_citable);
-    let payload = views::load(&stored, view).await.ok()?;
+    let payload = result_views::load(&stored, view).await.ok()?;
     let mut lines = payload.map(|payload| payload.quote(&numbers)).unwrap_or_default();
     if view.is_none() && stored.state.find_run(id).is_some() {
         lines = read_hits(stored, id, numbers.clone()).await;

@@ -5,7 +5,7 @@ use crate::parsing::{
     LimitedBlob, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
     parse_response, scan_blob,
 };
-use analysis::framework::views::{self, Rows, View};
+use crate::result_views::{self, Rows, View};
 use analysis_base::framework::excerpts::{
     Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
     excerpt_table, excerpt_text_file,
@@ -18,8 +18,8 @@ use ledger::id::EvidenceId;
 use ledger::model::event::Material;
 use ledger::model::result_views::CODE;
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Proof, ProofContent};
+use ledger::rules::evidence_title::title_evidence;
 use ledger::view::describe_result;
 
 pub(super) struct LinesProof {
@@ -190,7 +190,7 @@ async fn read_view(
     if is_scan && selection.is_whole() {
         return Err(ApiError::Missing);
     }
-    let payload = views::load(&stored, view.filter(View::is_citable)).await?;
+    let payload = result_views::load(&stored, view.filter(View::is_citable)).await?;
     let mut rows = payload.map(|payload| payload.quote(selection.picked())).unwrap_or_default();
     if rows.is_empty() {
         // The numbers of stored rows do not match positions in the response, so picked rows cannot

@@ -16,9 +16,9 @@ use super::analyses::{is_analysis_input, is_known_to_author};
 use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::state::State;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::post_mortem::placed_figures::list_evidence;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
+use ledger::rules::evidence_title::title_evidence;
 use ledger::rules::{
     absence_of, are_fixes_drafted, find_key_times, incident_start, list_fixes, list_impact_periods,
 };

@@ -24,7 +24,6 @@ const UNKNOWN_BASE: &str = "http://generator.invalid/";
 
 /// The alert that leads a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FiringAlert {
     pub name: String,
     pub started: Micros,

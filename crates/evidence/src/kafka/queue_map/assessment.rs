@@ -17,7 +17,6 @@ const SEVERE_QUOTA_MS: f64 = 1_000.0;
 /// What the measurements support. Only a broker with enough samples can have a slow stage.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Conclusion {
     /// No healthy window was given.
     #[default]

@@ -26,7 +26,6 @@ const MAX_DESCRIBED: usize = 5;
 
 /// A period in which one broker was slow or its threads were busy.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct StressPeriod {
     /// The broker's name in the source.
     pub broker: String,

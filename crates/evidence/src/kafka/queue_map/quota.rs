@@ -12,7 +12,6 @@ const MIN_DELAY_MS: f64 = 100.0;
 
 /// The measurement that shows a broker to throttle more than in its baseline.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct QuotaDelay {
     /// The request type, such as `Produce`.
     pub request: String,

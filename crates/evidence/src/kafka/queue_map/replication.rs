@@ -28,7 +28,6 @@ const MAX_AGE_SCRAPES: f64 = 2.5;
 
 /// The only broker whose writes do not wait long for replication.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SlowFollower {
     /// Its name in the source.
     pub suspect: String,

@@ -89,7 +89,6 @@ fn is_request_address(text: &str) -> bool {
 
 /// A file of Loki's lines that cannot be read line by line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LokiExport {
     ApiResponse,
     GrafanaJson,

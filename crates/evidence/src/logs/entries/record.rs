@@ -23,7 +23,6 @@ pub type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 /// One event of a JSON log.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct LogRecord<'a> {
     pub timestamp: Timestamp,
     /// The level as written, or the name of a numeric level.

@@ -24,7 +24,6 @@ const ZAP_LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "pani
 
 /// A parsed timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Timestamp {
     pub at: Micros,
     /// It has a zone or is a Unix time.

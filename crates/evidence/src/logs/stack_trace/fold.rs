@@ -9,7 +9,6 @@ const MIN_FOLDED_FRAMES: usize = 2;
 
 /// Whole lines of a trace, with their line breaks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Section<'a> {
     pub text: &'a str,
     /// How many frames of libraries the text consists of. 0 for any other text.

@@ -193,7 +193,6 @@ pub fn find_exception(line: &str) -> Option<&str> {
 
 /// What the lines of a log entry so far end with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Progress {
     #[default]
     Outside,

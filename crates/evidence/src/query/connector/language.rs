@@ -4,7 +4,6 @@ use super::{Input, PROMQL, Suggestions, Template};
 
 /// A query language and its form, which always has a text and a time range.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Language {
     /// The name in forms, the API and stored queries. Unique among all connectors.
     pub key: String,
@@ -44,7 +43,6 @@ pub enum Completion {
 
 /// An optional input of the query form.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Field {
     pub name: FieldName,
     pub label: String,

@@ -3,7 +3,6 @@
 use crate::query::code::quote;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Template {
     pub label: String,
     /// The query. `{Path}` is the value of the input with that label, quoted as for a shell, and
@@ -12,7 +11,6 @@ pub struct Template {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Input {
     pub label: String,
     pub placeholder: String,

@@ -18,7 +18,6 @@ const NAME_LABEL: &str = "__name__";
 
 /// The series of a result that share a meaning.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Metric<'a> {
     /// The part of the query that yields its values. Empty if that is unknown.
     pub expression: String,

@@ -32,7 +32,6 @@ pub fn remove_threshold(text: &str, labels: &[(String, String)]) -> Option<Strin
 
 /// The number above or below which a rule fires.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Threshold {
     pub value: f64,
     pub fires_below: bool,

@@ -20,7 +20,6 @@ const MAX_NAMED_METRICS: usize = 2;
 
 /// What a query takes from its metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Statistic {
     Value,
     /// The increase per second.
@@ -33,7 +32,6 @@ pub enum Statistic {
 
 /// How a query reads one metric without any arithmetic of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MetricUse {
     /// A histogram is named without `_bucket` or `_sum`.
     pub metric: String,

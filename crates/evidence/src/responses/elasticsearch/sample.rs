@@ -16,7 +16,6 @@ const MAX_HITS_PER_SLICE: u32 = 100;
 
 /// A random part of the documents in a span of time.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Slice {
     /// How many documents `lines` stand for.
     pub count: u64,

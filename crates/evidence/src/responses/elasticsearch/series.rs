@@ -12,8 +12,7 @@ use crate::time::{Micros, Window};
 use crate::values::number::Number;
 use serde_json::{Value, json};
 
-#[doc(hidden)]
-pub use crate::telemetry::unit_of_field;
+use crate::telemetry::unit_of_field;
 
 pub(crate) const AGGREGATION: &str = "inquest_series";
 /// The percentiles that are requested.

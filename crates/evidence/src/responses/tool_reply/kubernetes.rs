@@ -13,7 +13,6 @@ use crate::time::Micros;
 pub type KubernetesReader = fn(&str, Micros) -> Option<KubernetesOutput>;
 
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct KubernetesOutput {
     /// The parts of the summary that an upload would get.
     pub summary: Vec<String>,

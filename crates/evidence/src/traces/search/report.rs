@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// version 0.3.0 have none, so all their traces stay.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct SearchReport {
     /// The times that were searched. Empty for a trace that was fetched by its ID.
     pub windows: Vec<Window>,

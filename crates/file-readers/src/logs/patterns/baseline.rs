@@ -28,7 +28,6 @@ const MIN_UNCHANGED_ENTRIES: f64 = 20.0;
 /// How the rate of a pattern differs from the baseline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Change {
     New,
     Grown,
@@ -69,7 +68,6 @@ pub struct SourceCount {
 
 /// A pattern and its change.
 #[derive(Clone, Copy, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Comparison<'a> {
     #[serde(flatten)]
     pub pattern: &'a Pattern,

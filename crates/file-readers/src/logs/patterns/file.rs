@@ -63,7 +63,6 @@ fn start_reader<'a>(
 
 /// The pattern of each line of a file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct PatternIds {
     /// A binary file has no lines.
     pub is_binary: bool,

@@ -44,7 +44,6 @@ pub enum Grouping {
 
 /// A line of text, or a document whose fields are known.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Entry<'a> {
     /// May start with a header, and continue with a stack trace on further lines.
     pub message: &'a str,

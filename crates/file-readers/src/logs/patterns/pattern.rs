@@ -35,7 +35,6 @@ impl Serialize for PatternId {
 
 /// A pattern's entries in one period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Tally {
     /// The sum of their weights, rounded so that the counts of all patterns add up to the total.
     pub count: u64,
@@ -69,7 +68,6 @@ impl Tally {
 
 /// Entries that differ only in their values.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Pattern {
     pub id: PatternId,
     /// The message, with `<*>` for values.
@@ -102,7 +100,6 @@ pub struct Pattern {
 
 /// All patterns of the entries that a miner was given.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Patterns {
     /// The most frequent in the current period comes first.
     pub patterns: Vec<Pattern>,

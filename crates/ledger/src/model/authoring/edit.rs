@@ -14,7 +14,6 @@ use serde_json::json;
 /// [that of the section](crate::post_mortem::draft::DraftSection::basis) which they saw, or empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ReportEdit {
     /// Replaces the text of a section. If somebody wrote another text after `base`, theirs stays,
     /// this one becomes a suggestion, and the result has a hint that says so.
@@ -113,7 +112,6 @@ pub enum ReportEdit {
 /// Identifies a figure within its section.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum FigureSlot {
     /// The figure that Inquest placed for this item, or its replacement.
     Generated(AnyId),
@@ -157,7 +155,6 @@ impl ReportEdit {
 /// that it offered for the same section before.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct SuggestedChange {
     /// `None` suggests a new section, which needs a heading.
     pub section: Option<SectionKey>,

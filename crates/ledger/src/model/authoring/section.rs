@@ -11,7 +11,6 @@ use std::sync::Arc;
 /// The value of [`Attribute::ReportSection`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct SectionEdits {
     pub key: SectionKey,
     /// Markdown. `None` while the section follows the record.
@@ -51,7 +50,6 @@ pub(crate) struct RowChoice {
 /// A sentence that rests on retracted claims. Its author can keep it as what was believed at the
 /// time. That choice lapses when the sentence is reworded, or loses more of its support.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PastBelief {
     /// Plain text.
     pub sentence: String,

@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 /// The value of [`Attribute::ReportSuggestion`]. No report prints it until a person accepts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Suggestion {
     /// Identifies the suggestion within its incident.
     pub key: String,

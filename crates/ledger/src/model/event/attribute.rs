@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// An optional field. [`State`](crate::model::state::State) has typed getters for its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Attribute {
     NextStep,
     CallLink,

@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 /// What a question asks its stream to run, over the question's window. On a finding, it is the page
 /// that drafted the text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AnalysisRequest {
     pub analysis: String,
     /// The analysis's options and matchers, or the page's parameters, as they were entered.
@@ -20,7 +19,6 @@ pub struct AnalysisRequest {
 
 /// The run of an analysis that queued a query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AnalysisRun {
     pub analysis: String,
     /// The run's first query, which identifies it.

@@ -8,7 +8,6 @@ use serde_json::json;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PlaybookCheck {
     /// The ID of the playbook.
     pub playbook: String,

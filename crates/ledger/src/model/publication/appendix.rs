@@ -35,12 +35,6 @@ impl Appendix {
         vec![Self::Findings, Self::Evidence, Self::OpenPoints]
     }
 
-    /// Superseded by [`list_chosen_appendices`](crate::model::state::State::list_chosen_appendices).
-    #[doc(hidden)]
-    pub fn preselected() -> Vec<Self> {
-        vec![Self::Evidence, Self::OpenPoints]
-    }
-
     /// The name in URLs and on the command line.
     pub fn as_str(self) -> &'static str {
         self.names().0

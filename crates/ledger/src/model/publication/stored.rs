@@ -9,7 +9,6 @@ const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// A value of [`Attribute::StoredVersion`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StoredVersion {
     pub version: u32,
     pub blob: BlobRef,

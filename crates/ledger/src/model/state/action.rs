@@ -47,7 +47,6 @@ impl Done {
 
 /// Who is to perform an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Assignment {
     pub person: ActorId,
     /// Who assigned or took the action, and when.

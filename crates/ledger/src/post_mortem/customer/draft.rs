@@ -32,7 +32,6 @@ use std::sync::Arc;
 
 /// What is offered for acceptance.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CustomerDraft {
     pub title: String,
     /// Markdown.

@@ -3,7 +3,6 @@
 use super::{DraftSection, UnusedItem};
 use crate::id::AnyId;
 use crate::model::state::State;
-use crate::post_mortem::evidence_title::title_evidence;
 use crate::post_mortem::figures::{is_over_time, list_pinned, measured_actions};
 use crate::post_mortem::findings::active_findings;
 use crate::post_mortem::format::cite;
@@ -11,6 +10,7 @@ use crate::post_mortem::placed_figures::describe_as_figure;
 use crate::post_mortem::report::{Placement, Report, ReportSection};
 use crate::post_mortem::wording::to_sentence;
 use crate::proof::Proofs;
+use crate::rules::evidence_title::title_evidence;
 use crate::text::figure::Figure;
 use crate::text::{citations, one_line};
 use std::collections::BTreeSet;

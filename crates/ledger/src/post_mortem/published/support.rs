@@ -20,7 +20,6 @@ use std::collections::BTreeSet;
 
 /// The claims that were retracted after a version was published.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LaterRetractions {
     pub version: u32,
     /// In the order of their retraction.

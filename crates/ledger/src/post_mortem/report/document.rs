@@ -9,12 +9,12 @@ use super::{
 use crate::id::{AnyId, EvidenceId};
 use crate::model::state::State;
 use crate::post_mortem::evidence_list::tabulate_references;
-use crate::post_mortem::evidence_title::{title_evidence, title_without_query};
 use crate::post_mortem::format::cite;
 use crate::post_mortem::quotes::quote_lines;
 use crate::post_mortem::sections::{prose, section, table};
 use crate::post_mortem::{Block, Document, KEY_FIGURES, LEAD_CHART, Section};
 use crate::proof::{Claim, ProofRequest};
+use crate::rules::evidence_title::{title_evidence, title_without_query};
 use crate::text::{Prose, escape_markdown};
 use std::collections::BTreeSet;
 

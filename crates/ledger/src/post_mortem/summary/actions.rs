@@ -5,7 +5,6 @@ use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Action, State};
-use crate::post_mortem::evidence_title::title_without_query;
 use crate::post_mortem::format::cite;
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone, tones};
 use crate::post_mortem::sections::heading;
@@ -13,6 +12,7 @@ use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{count_of, join_sentences};
 use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action, pending_actions};
 use crate::rules::assessment::{Assessment, Judgement};
+use crate::rules::evidence_title::title_without_query;
 use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
     MeasurementStage, are_fixes_drafted, list_done_actions, list_fixes, measurement_stage,

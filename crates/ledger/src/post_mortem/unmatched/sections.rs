@@ -7,7 +7,6 @@ use crate::post_mortem::lint::{WordingFault, check_typed_section};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SectionPoint {
     pub section: SectionKey,
     /// Plain text that names the section.

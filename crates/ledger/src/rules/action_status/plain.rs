@@ -5,7 +5,6 @@ use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::{MeasurementStage, measurement_stage};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PlainVerdict {
     /// The failure stopped, and has not returned.
     Recovered,

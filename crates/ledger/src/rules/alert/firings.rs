@@ -18,7 +18,6 @@ const MAX_STEADY_CHANGES: usize = 3;
 
 /// What was last reported of one alert.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ReportedAlert {
     /// That of its latest timeline entry, in Markdown.
     pub text: String,
@@ -33,7 +32,6 @@ pub struct ReportedAlert {
 
 /// The moment at which the last alert resolved, or one fired after that.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FiringChange {
     pub at: Micros,
     pub is_firing: bool,

@@ -36,7 +36,6 @@ pub struct PastedRule {
 
 /// Every status but [`Self::Running`] is final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FirstLookStatus {
     Running,
     /// The first look tried everything, although parts may have failed.

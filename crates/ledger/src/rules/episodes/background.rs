@@ -11,7 +11,6 @@ use evidence::time::{Micros, Window};
 
 /// What led up to the latest episode of the incident's first rule.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Background {
     pub lane: Lane,
     pub recurrence: Option<Recurrence>,
@@ -28,7 +27,6 @@ pub struct Background {
 
 /// A move of the metric towards the alert, long before the onset. It may be gradual or a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Drift {
     pub began: Micros,
     pub chart: EvidenceId,

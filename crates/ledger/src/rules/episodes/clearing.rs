@@ -17,7 +17,6 @@ const SAME_END_SECS: i64 = 120;
 /// What an alert itself did, whatever its metric shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum AlertState {
     Firing,
     Pending,
@@ -29,7 +28,6 @@ pub enum AlertState {
 /// Why an alert that has cleared shows no recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Doubt {
     /// The charted comparison still holds, so a guard or an edit of the rule has cleared the alert.
     StillFailing,
@@ -89,7 +87,6 @@ impl Doubt {
 
 /// An incident whose alerts have all cleared, without a recovery of their metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Unconfirmed {
     /// When the last alert ended.
     pub cleared: Micros,

@@ -14,7 +14,6 @@ const EFFECT_SECS: i64 = 60;
 
 /// A period in which a rule held. It ends only when both its alert and its metric show that.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Episode {
     /// When the metric began to fail, which can be before the rule noticed.
     pub began: Micros,
@@ -116,7 +115,6 @@ impl Episode {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum RuleStatus {
     Firing,
     /// The rule's condition holds, but not yet for the length of its `for`.
@@ -164,7 +162,6 @@ pub type Histories = BTreeMap<TimelineEntryId, History>;
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct History {
     /// The last step that was read. `None` before the first reading.
     pub through: Option<Micros>,
@@ -189,7 +186,6 @@ pub struct History {
 /// What the next reading needs in order to carry on from [`History::through`]. Times are in seconds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Progress {
     /// The latest unbroken run of steps at which the rule held.
     pub held_from: Option<i64>,

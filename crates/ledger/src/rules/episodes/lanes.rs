@@ -26,7 +26,6 @@ pub(super) const MAX_NAMED_RULES: usize = 3;
 
 /// One rule through the incident.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Lane {
     pub rule: TimelineEntryId,
     pub name: String,
@@ -121,7 +120,6 @@ impl Lane {
 
 /// All that says whether an incident is broken.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Lanes {
     /// The rule of the opening alert comes first.
     pub rules: Vec<Lane>,

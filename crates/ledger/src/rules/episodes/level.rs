@@ -38,7 +38,6 @@ impl Side {
 
 /// A level as a person entered it. It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LevelChoice {
     pub evidence: EvidenceId,
     /// What the chart measures.
@@ -57,7 +56,6 @@ impl LevelChoice {
 /// What one result shows of a level. It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Crossings {
     /// The level in the result's own unit.
     pub value: f64,
@@ -70,7 +68,6 @@ pub struct Crossings {
 
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ChartLevel {
     pub entry: TimelineEntryId,
     pub choice: LevelChoice,

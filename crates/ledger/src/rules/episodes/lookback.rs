@@ -14,7 +14,6 @@ const MIN_TELLING_SECS: i64 = 3_600;
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Lookback {
     /// The time that was read, as far as the source had data. `None` if nothing could be read.
     pub window: Option<Window>,
@@ -37,7 +36,6 @@ pub struct Lookback {
 /// Why a [`Lookback`] covers less than two weeks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Shortfall {
     NoOlderData,
     SourceLimit,

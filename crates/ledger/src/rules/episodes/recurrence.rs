@@ -13,7 +13,6 @@ const MARGIN_PERCENT: i64 = 10;
 
 /// A rule that has had several episodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recurrence {
     /// Oldest first, including those from before the incident.
     pub episodes: Vec<Episode>,
@@ -22,7 +21,6 @@ pub struct Recurrence {
 
 /// A recovery of a fault that has paused before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Quiet {
     pub since: Micros,
     pub longest_pause_secs: i64,

@@ -18,7 +18,6 @@ pub type LabelValues = BTreeMap<String, BTreeSet<String>>;
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct AlertRule {
     pub name: String,
     /// The first timeline entry of each of its alerts.
@@ -47,7 +46,6 @@ pub struct AlertRule {
 /// The PromQL that reads a rule for the workload and cluster of its alerts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct RuleQuery {
     pub condition: String,
     /// The labels that the alerts have from the condition's result.
@@ -75,7 +73,6 @@ pub struct RuleQuery {
 /// What a rule watches, as far as its text shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Symptom {
     Errors,
     Forecast,
@@ -87,7 +84,6 @@ pub enum Symptom {
 
 /// A notified alert that belongs to no recorded rule yet.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct UnassignedAlert {
     pub entry: TimelineEntryId,
     pub notification: EvidenceId,

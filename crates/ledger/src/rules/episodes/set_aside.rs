@@ -11,7 +11,6 @@ const WHOLE_RULE: &str = "rule";
 
 /// The value of [`Attribute::SetAside`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SetAside {
     Rule,
     /// The episodes that include these times. With no times, nothing is set aside.

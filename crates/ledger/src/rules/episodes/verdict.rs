@@ -36,7 +36,6 @@ const STOPPED_SHARE: f64 = 0.25;
 /// The part of an [`Assessment`] that comes from the rules. It is stored, so its JSON must stay
 /// readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RuleFindings {
     /// The rule whose metric was measured.
     pub rule: TimelineEntryId,

@@ -16,7 +16,6 @@ const MAX_NAME_CHARS: usize = 253;
 const OPERATION: &str = "could not change the scope";
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum ScopeChange {
     Edit(ScopeEdit),
     /// Selects the whole environment.
@@ -26,7 +25,6 @@ pub enum ScopeChange {
 }
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ScopeEdit {
     /// The [`Scope::changed_after`] of the scope that the person saw.
     pub seen_change: u64,

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What tells the incident's cluster from the others in its source.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct KafkaCluster {
     /// The values that its series may have for each label. The empty value stands for its absence.
     pub selected: BTreeMap<String, BTreeSet<String>>,

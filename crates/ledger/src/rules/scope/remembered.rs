@@ -84,7 +84,6 @@ fn remove_numbers(host: &str) -> String {
 
 /// The newest choice for a key counts, in whichever incident it was made.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RuleChoice {
     pub key: RuleKey,
     pub at: Micros,

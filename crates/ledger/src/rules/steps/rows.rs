@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StepRow {
     /// The role. For a timeline entry it is only "Change" or "Event", which claims no cause.
     pub label: String,

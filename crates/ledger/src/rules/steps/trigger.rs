@@ -23,7 +23,6 @@ const MAX_LABEL_CHARS: usize = 48;
 const MINUTE_SECS: i64 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Trigger {
     /// The step's finding, or else its hypothesis.
     pub id: AnyId,

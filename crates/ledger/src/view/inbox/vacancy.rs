@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 /// A stream that somebody asks for, or that has a question but nobody to answer it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Vacancy {
     pub stream: StreamKey,
     /// Whoever asked, if owning the stream would let them find the answer.
@@ -21,7 +20,6 @@ pub struct Vacancy {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Applicant {
     pub id: ActorId,
     /// The label of the button that gives them the stream.

@@ -15,7 +15,6 @@ const COLUMNS: [&str; 6] = ["lead", "where", "before", "after", "began", "query"
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Report {
     /// The number of metrics that were checked.
     pub checked: usize,

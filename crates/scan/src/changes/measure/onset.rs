@@ -43,7 +43,6 @@ const USUAL_ALERTS_FACTOR: f64 = 1.25;
 const SETTLING_SECS: i64 = 60;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Onset {
     /// The last normal sample, or the first of a series that appeared.
     pub at: Micros,

@@ -18,7 +18,6 @@ const LEAD_IN_SECS: i64 = 900;
 
 /// A namespace or service that could be added to a scope.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Neighbour {
     /// Its link is `None` unless it shares a database or a queue with the scope.
     pub member: Member,

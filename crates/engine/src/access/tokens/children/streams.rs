@@ -13,7 +13,6 @@ use ledger::model::state::{State, Stream};
 use store::child_tokens::ChildToken;
 
 /// What the caller should know before connecting an agent to a stream.
-#[non_exhaustive]
 pub struct StreamOffer {
     pub key: StreamKey,
     pub source: Option<String>,

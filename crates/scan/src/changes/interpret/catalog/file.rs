@@ -9,7 +9,6 @@ use toml::{Table, Value};
 /// An invalid entry of the catalog of instrumentation.
 #[derive(Debug, thiserror::Error)]
 #[error("{file}, {place}: {cause}")]
-#[non_exhaustive]
 pub struct CatalogError {
     pub file: String,
     /// The entry or table.

@@ -2,8 +2,8 @@
 //! `tests/counts/instructions.test.mjs` counts the instructions of [`run_counted`].
 #![expect(clippy::expect_used, reason = "a test program fails by panicking")]
 
-use analysis::framework::views::{self, View};
 use analysis_base::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
+use analysis_base::framework::views::ResultView;
 use api::changes::Windows;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -17,6 +17,7 @@ use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, Run, Stamp, State};
 use numbers::checked_numbers::{Check, Cited, Index};
 use scan::changes::{Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan};
+use scan::traces::TracesView;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -85,8 +86,7 @@ fn check_numbers(claim: &str, file: &[u8], options: &Options) -> Value {
 fn compare_traces(windows: Windows, response: Vec<u8>) -> Value {
     let search = TraceSearch::new(windows, response);
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-    let loaded = runtime.block_on(views::load(&search, View::find(&search.state, ID)));
-    let traces = loaded.expect("readable traces").expect("a view");
+    let traces = runtime.block_on(TracesView::read(&search, ID)).expect("readable traces");
     measure(|| traces.summarize()).expect("a summary")
 }
 

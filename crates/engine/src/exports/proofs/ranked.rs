@@ -39,7 +39,7 @@ struct Offer {
 }
 
 impl ProofContext<'_> {
-    pub(crate) async fn prove_by_rank(self, claim: &Claim) -> Option<Proof> {
+    pub(super) async fn prove_by_rank(self, claim: &Claim) -> Option<Proof> {
         let of_analysis = hold_memory(prove_with_analysis(self, claim)).await;
         let terms = ClaimTerms::new(&claim.text);
         let mut candidates: Vec<_> = claim.evidence.iter().collect();

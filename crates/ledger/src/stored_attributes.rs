@@ -8,7 +8,7 @@
 use crate::model::event::{Attribute, Event};
 use crate::model::linked_runs::{AnalysisRequest, PlaybookCheck};
 use crate::model::state::{Evidence, State};
-use crate::rules::alert::{Alert, FirstLookStatus};
+use crate::rules::alert::FirstLookStatus;
 use crate::rules::steps::{Step, StepRole};
 use evidence::time::{Micros, parse_timestamp};
 use serde::Deserialize;
@@ -118,8 +118,7 @@ impl AnalysisRequest {
 
 impl PlaybookCheck {
     /// Up to version 0.3.0, a check's query ended with this, then `playbook/check matchers`.
-    #[doc(hidden)]
-    pub const OLD_MARKER: &str = "\n# Playbook check ";
+    const OLD_MARKER: &str = "\n# Playbook check ";
 
     pub(crate) fn is_old(query: &str) -> bool {
         query.contains(Self::OLD_MARKER)
@@ -131,15 +130,6 @@ impl PlaybookCheck {
         let (playbook, rest) = comment.split_once('/')?;
         let (check, matchers) = rest.split_once(' ').unwrap_or((rest, ""));
         Some((Self::new(playbook, check, matchers), expression))
-    }
-}
-
-impl Alert {
-    /// Superseded by [`FirstLookStatus::find_end`].
-    #[doc(hidden)]
-    pub fn is_end_of_pass(event: &Event) -> bool {
-        matches!(event, Event::AttributeSet { attribute: Attribute::Alert, value, .. }
-            if serde_json::from_str(value).is_ok_and(|alert: Self| alert.is_finished))
     }
 }
 
