@@ -71,7 +71,7 @@ const TOOLS = {
   save_trap: [WRITERS, { retraction: "R-1", warning: text }],
   list_traps: [READERS],
   propose_hypothesis: [WRITERS, hypothesis],
-  record_test_result: [WRITERS, async () => ({ id: (await owner.call("/hypotheses", hypothesis)).hypothesis.tests[0].question, result: "observed", text, evidence })],
+  record_test_result: [WRITERS, async () => ({ id: (await owner.call("/hypotheses", hypothesis)).hypothesis.tests[0].question, result: "refuted", text, evidence })],
   write_steps: [COORDINATORS, async () => ({ id: (await owner.call("/hypotheses", hypothesis)).hypothesis.id, steps: [{ role: "cause", text }] })],
   record_prediction: [WRITERS, { stream, subject: "The next dump", expected: text }],
   // An agent scores only its own predictions, and this one is the investigator's.

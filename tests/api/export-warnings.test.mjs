@@ -177,7 +177,7 @@ test("a disputed finding is marked in the author's own words, in a figure and as
 test("only the internal export quotes a dispute, even if management gets every section", async () => {
   const { call, send, edit, write, read, readDraft, accept } = await start();
   await send("add-refuter", { hypothesis: "H-1", stream, observation: "The pool has room" });
-  await call("/findings", { stream, text: "The pool had no room.", evidence: ["E-1"], question: "Q-1", result: "not_observed" });
+  await call("/findings", { stream, text: "The pool had no room.", evidence: ["E-1"], question: "Q-1", result: "not_refuted" });
   await call("/items/Q-1", { dispute: `${OBJECTION} in the test.` });
   await call("/items/F-1", { dispute: `${OBJECTION} at first.` });
   await accept("The pool ran dry (F-1).");

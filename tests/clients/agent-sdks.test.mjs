@@ -27,7 +27,7 @@ const INVESTIGATOR_CALLS = [
   ["ask_question", { stream, text }],
   ["answer_question", { id: "Q-1", text, evidence: ["E-1"] }],
   ["propose_hypothesis", { text, tests: [{ refuted_if: "The disks are idle." }] }],
-  ["record_test_result", { id: "Q-2", result: "not_observed", text, evidence: ["E-1"] }],
+  ["record_test_result", { id: "Q-2", result: "not_refuted", text, evidence: ["E-1"] }],
   ["record_prediction", { subject: "The next dump", expected: text }],
   ["score_prediction", { id: "P-1", outcome: "not_decidable", reason: text }],
   ["propose_action", { text }],

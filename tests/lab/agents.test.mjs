@@ -105,7 +105,7 @@ test("a coordinator and four investigators run one investigation", { timeout: 24
     assert.equal(skew.data.series[0].value.toFixed(2), "1.35");
     const answer = { id, text: "Broker A leads 35% more.", evidence: [skew.id] };
     assert.match((await metrics.refuse("answer_question", answer)).hint, /record_test_result/);
-    assert.equal((await metrics.call("record_test_result", { ...answer, result: "observed" })).hypothesis.status, "refuted");
+    assert.equal((await metrics.call("record_test_result", { ...answer, result: "refuted" })).hypothesis.status, "refuted");
     await appears("The brokers are healthy.");
 
     await code.call("retract_claim", { claim: finding.id, refuted_by: [skew.id], reason: "A broker is overloaded too." });
