@@ -1,16 +1,12 @@
 // Markup in a bundle cannot run, and the charts that Inquest drew are exported as they were stored.
 
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { after, test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
-import { replaceBlob, seal } from "../support/bundles.mjs";
-import { succeed } from "../support/released.mjs";
+import { importCopy, replaceBlob } from "../support/bundles.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -38,23 +34,14 @@ async function readText(client, path) {
 }
 
 /** Imports a copy in which `change` has edited each record, and returns a function that reads its pages. */
-async function importCopy(change) {
-  const bundle = JSON.parse(await readText(server.ada, `/i/${slug}/post-mortem.json`));
-  bundle.slug = bundle.ledger = randomUUID();
-  for (const record of bundle.records) {
-    record.ledger = bundle.ledger;
-    change(bundle, record);
-  }
-  seal(bundle);
-  const file = join(server.data, "bundle.json");
-  await writeFile(file, JSON.stringify(bundle));
-  succeed(["import", file, "--data", server.data]);
-  return (path) => readText(server.ada, `/i/${bundle.slug}/${path}`);
+async function importChanged(change) {
+  const copy = await importCopy(server, slug, change);
+  return (path) => readText(server.ada, `/i/${copy}/${path}`);
 }
 
 /** `revive` gets the name and the value of each field of the stored version. */
 function importVersion(revive) {
-  return importCopy((bundle, record) => {
+  return importChanged((bundle, record) => {
     if (JSON.parse(record.body).attribute !== "stored_version") return;
     replaceBlob(bundle, record, (event) => event.value.blob, (content) => JSON.stringify(JSON.parse(content, revive)));
   });
@@ -87,7 +74,7 @@ test("every text of an imported version stays text", async () => {
 
 test("an imported link to a script is shown as text", async () => {
   assert.match(await readText(server.ada, `/i/${slug}/E-2`), /href="https:\/\/wiki/);
-  const read = await importCopy((_, record) => (record.body = record.body.replace("https://wiki.example/queue", "javascript:run()")));
+  const read = await importChanged((_, record) => (record.body = record.body.replace("https://wiki.example/queue", "javascript:run()")));
   const page = await read("E-2");
   assert.ok(page.includes(">javascript:run()<") && !page.includes('href="javascript:'));
 });

@@ -1,6 +1,10 @@
 // Changes a bundle into one that another release could have written.
 
-import { createHash } from "node:crypto";
+import assert from "node:assert/strict";
+import { createHash, randomUUID } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { succeed } from "./released.mjs";
 
 const hash = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest("hex");
 const fromHex = (text) => Buffer.from(text, "hex");
@@ -17,6 +21,23 @@ export function seal(bundle) {
     record.hash = previous = hash("inquest ledger record 1", ...fields.flatMap((field) => [encodeInteger(Buffer.byteLength(field), 8), field]));
   }
   bundle.head.hash = previous;
+}
+
+/** Imports a copy of an incident in which `change` has edited each record, and returns the copy's slug. */
+export async function importCopy(server, slug, change) {
+  const response = await server.ada.get(`/i/${slug}/post-mortem.json`);
+  assert.equal(response.status, 200);
+  const bundle = await response.json();
+  bundle.slug = bundle.ledger = randomUUID();
+  for (const record of bundle.records) {
+    record.ledger = bundle.ledger;
+    change(bundle, record);
+  }
+  seal(bundle);
+  const file = join(server.data, "bundle.json");
+  await writeFile(file, JSON.stringify(bundle));
+  succeed(["import", file, "--data", server.data]);
+  return bundle.slug;
 }
 
 /** Replaces a blob with what `change` makes of it. `findReference` takes the body of `record`, and returns its reference to the blob. */
