@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { confirmRedaction, measureAction } from "../support/forms.mjs";
 
 const NAME = "quillfeather";
 const now = () => Math.floor(Date.now() / 1000);
@@ -32,7 +33,7 @@ async function openIncident(context, alert = {}) {
     waitForVerdict: () => until("the verdict", async () => (await site.loadState(slug)).actions["A-1"].measured),
     async redactName() {
       await call("/timeline", { text: `${NAME} has called`, at: "now" });
-      await (await site.signInAsAdministrator()).send("redact", { slug, text: NAME, why: "A customer." });
+      await confirmRedaction((await site.signInAsAdministrator()).send, { slug, text: NAME, why: "A customer." });
     },
   });
 }
@@ -46,7 +47,7 @@ describe("after a redaction", { concurrency: true }, () => {
     await site.redactName();
     assert.match(await site.waitForWall(/query was redacted|now, normally/), /No current value/);
     await site.act();
-    await assert.rejects(site.ben.send("measure-action", { slug: site.slug, action: "A-1" }), /was redacted/);
+    await assert.rejects(measureAction(site.ben, site.slug, "A-1"), /was redacted/);
     assert.match(JSON.stringify(await site.run('depth{customer="[redacted]"}')), /"code":"redacted"/);
     assert.deepEqual(listSent().filter((query) => query.includes("depth")), []);
   });
@@ -61,7 +62,7 @@ describe("after a redaction", { concurrency: true }, () => {
     assert.match(wall, /may contain redacted text/);
     const runCount = (await site.listRuns(site.slug)).length;
     await site.act();
-    await assert.rejects(site.ada.send("measure-action", { slug: site.slug, action: "A-1" }), /may contain redacted text/);
+    await assert.rejects(measureAction(site.ada, site.slug, "A-1"), /may contain redacted text/);
     assert.equal((await site.listRuns(site.slug)).length, runCount);
   });
 
@@ -93,7 +94,7 @@ describe("redacting a result", { concurrency: true }, () => {
     const isNew = ({ id, query, progress }) => !known.includes(id) && query.ask.text === text && progress.answered;
     return (await until("the result", async () => (await site.listRuns(site.slug)).find(isNew))).id;
   };
-  const redact = async (site, evidence) => (await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, evidence, why: "A customer." })).evidence;
+  const redact = async (site, evidence) => (await confirmRedaction((await site.signInAsAdministrator()).send, { slug: site.slug, evidence, why: "A customer." })).evidence;
 
   test("erases every later measurement of its metric, and the names in the verdicts", async (context) => {
     const site = await openIncident(context);
@@ -103,7 +104,7 @@ describe("redacting a result", { concurrency: true }, () => {
     const measured = [(await site.waitForVerdict())[1].evidence];
     // The state has only the latest measurement, and these are in a person's name.
     for (let round = 0; round < 2; round += 1) {
-      await site.ben.send("measure-action", { slug: site.slug, action: "A-1" });
+      await measureAction(site.ben, site.slug, "A-1");
       measured.push((await site.waitForVerdict())[1].evidence);
     }
     assert.equal(new Set(measured).size, 3);

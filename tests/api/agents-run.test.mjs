@@ -9,6 +9,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
+import { startSolo } from "../support/forms.mjs";
 import { inquest, scratchFolder } from "../support/operator.mjs";
 import { sample, startPrometheusRoom, startSource } from "../browser/stub.mjs";
 
@@ -142,7 +143,7 @@ test("after every investigator crashes, the coordinator is stopped and solo mode
   const incident = await openIncident();
   const run = await startRun(t, incident, { plans: ["hang", "crash"], flags: ["--grace", "0"] });
   assert.match(await expectCleanEnd(incident, run, 1), /^Coordinator: stopped$/m);
-  await instance.ada.send("start-solo", { slug: incident.slug });
+  await startSolo(instance.ada, incident.slug);
 });
 
 for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 })) {

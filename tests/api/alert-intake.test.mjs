@@ -130,7 +130,7 @@ test("alerts arrive after the token's owner has become a reader", async () => {
   const slug = await open("Owned");
   await site.ben.call(`/incidents/${slug}/note`, { text: "I will take this." });
   const { incident, members } = JSON.parse(await read(`/i/${slug}/state`)).state;
-  await site.server.ada.send("hand-over", { slug, to: Object.keys(members).find((id) => id !== incident.coordinator) });
+  await site.server.ada.send("hand-over-with-streams", { slug, to: Object.keys(members).find((id) => id !== incident.coordinator) });
   await site.server.ben.send("set-role", { slug, member: incident.coordinator, role: "reader" });
   await site.notify("Owned", buildAlert("Owned", { ended: 600 }), buildAlert("Worse", { labels: { severity: "critical" } }));
   assert.deepEqual(await site.describeAlerts(slug), ["Owned resolved", "Worse fires"]);

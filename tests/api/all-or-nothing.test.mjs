@@ -61,8 +61,8 @@ test("a form whose last part is refused saves nothing", async () => {
     ["save-entry", { text: "Another entry.", title: tooLong }],
     ["save-entry", { entry: "M-1", text: "Changed.", at, title: tooLong }],
     ["record-action", { text, outcome: "splendid" }],
-    ["log-action", { action: "A-1", outcome: "splendid" }],
-    ["rule-out", { hypothesis: "H-1", text: "The cache is warm.", evidence: "E-1, E-99" }],
+    ["record-action", { action: "A-1", outcome: "splendid" }],
+    ["rule-out-hypothesis", { hypothesis: "H-1", why: "The cache is warm.", refuted_by: "E-1, E-99" }],
     ["record-finding-with-meaning", { stream, text, evidence: "E-1", "meaning[kind]": "supports", "meaning[hypothesis]": "H-99" }],
     ["save-follow-up", { "form[text]": "Add an alert.", "form[priority]": tooLong }],
   ]) {
@@ -89,17 +89,16 @@ test("the parts of concurrent requests go to their own items, and a retry adds n
   assert.deepEqual([(await record("a")).id, await countEvents()], [ids[0], events]);
 });
 
-test("a hypothesis is ruled out by a test that the same request adds", async () => {
-  await send("rule-out", { hypothesis: "H-1", text: "The cache is warm.", evidence: "E-1" });
-  const { status, tests } = await script.call("/items/H-1");
-  assert.deepEqual([status, tests.at(-1).refuted_if], ["refuted", "The cache is warm."]);
+test("a hypothesis is ruled out by a finding that the same request adds", async () => {
+  const { ids: [reason] } = await send("rule-out-hypothesis", { hypothesis: "H-1", why: "The cache is warm.", refuted_by: "E-1" });
+  assert.deepEqual([(await script.call("/items/H-1")).status, (await script.call(`/items/${reason}`)).text], ["refuted", "The cache is warm."]);
 });
 
 test("an incident whose creator is among the chosen members opens", async () => {
   const members = await (await server.ada.get("/rpc/colleagues")).json();
   const chosen = Object.fromEntries(members.map(({ id }, index) => [`members[${index}]`, id]));
   const fields = { command_id: crypto.randomUUID(), title: "Everyone", severity: "2", onset: "", description: "", labels: "", ...chosen };
-  assert.ok((await post(server.address, server.ada.cookie, "create-incident", fields)).status < 400);
+  assert.ok((await post(server.address, server.ada.cookie, "start-incident", fields)).status < 400);
   assert.equal(Object.keys((await readState("everyone")).state.members).length, 2);
 });
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { loadSite } from "../support/forms.mjs";
 import { inquest } from "../support/operator.mjs";
 import { addOutsiders } from "../support/outsiders.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
@@ -143,7 +144,7 @@ before(async () => {
     tokens[seat] = createToken(server.data, seat, { user, agent: true });
     agents[seat] = await connectHttp(server.address, tokens[seat]);
   }
-  await server.ada.send("set-role", { slug, member: (await (await server.ben.get("/rpc/incidents")).json()).me.actor.id, role: "investigator" });
+  await server.ada.send("set-role", { slug, member: (await loadSite(server.ben)).me.actor.id, role: "investigator" });
   await agents.teammate.call("join_incident", { incident: slug, stream: "third" });
   owner = restClient(server.address, tokens.investigator, `/incidents/${slug}`);
   for (const query of ["up", "missing"]) await owner.call("/queries", { query, ...window });

@@ -22,7 +22,7 @@ const stream = "prometheus";
 /** Ada coordinates. Unless she is alone, Ben is an investigator. */
 async function openIncident(title, { isAlone = false } = {}) {
   const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
-  const slug = await ada.send("open-incident", fields);
+  const slug = await ada.send("start-incident", fields);
   const findId = async (name) => {
     const { names } = await (await ada.get(`/i/${slug}/state`)).json();
     return Object.keys(names).findLast((id) => names[id].name === name);
@@ -116,7 +116,7 @@ test("an agent suggests an assignee for its proposal, and is never one", async (
   assert.equal(await isRefused("update_item", { id: "A-1", assignee: "Robot" }), true);
   await assert.rejects(send(ada, "assign-action", { action: "A-1", assignee: await findId("Robot") }), /only people change production/);
 
-  await send(ada, "decide-action", { action: "A-1", approve: "true" });
+  await send(ada, "review-action", { action: "A-1", approve: "true" });
   assert.equal(await isRefused("update_item", { id: "A-1", assignee: "Ada" }), true);
   assert.equal((await api.call("/items/A-1")).assignee, "Ben");
 });
@@ -128,7 +128,7 @@ test("an action is free again once its assignee is read-only or removed", async 
   await send(ada, "set-role", { member: benId, role: "reader" });
   assert.equal(await readAssignee(), undefined);
   await assert.rejects(send(ada, "assign-action", { action: "A-1", assignee: benId }), /read-only/);
-  await send(ada, "remove-member", { member: benId });
+  await send(ada, "remove-member-with-streams", { member: benId });
   await assert.rejects(send(ada, "assign-action", { action: "A-1", assignee: benId }), /not a member/);
   await send(ada, "set-role", { member: benId, role: "investigator" });
   assert.equal(await readAssignee(), undefined);
@@ -174,12 +174,12 @@ test("an approved action returns to the banner when its hypothesis is ruled out,
   for (const query of ["kafka_server_replicamanager_leadercount", "up"]) await api.call("/queries", { stream, query, ...window });
   await api.call("/findings", { stream, text: "A broker is gone.", evidence: ["E-1"], meaning: "cause", hypothesis: "A broker was stopped." });
   await api.call("/actions", { text: "Start the broker", hypothesis: "H-1" });
-  await send(ada, "decide-action", { action: "A-1", approve: "true" });
+  await send(ada, "review-action", { action: "A-1", approve: "true" });
   await api.call("/findings", { stream, text: "It answers.", evidence: ["E-2"], meaning: "rules_out", hypothesis: "H-1" });
   assert.match(readBanner(await readPage(ada, "")), /To do: Start the broker \(H-1\).*“A broker was stopped” was ruled out.*Approve again/);
   assert.match(readDialog(await readPage(ada, "?dialog=decide-action&item=A-1")), /“A broker was stopped” was ruled out/);
   assert.match((await api.call("/items/A-1")).warning, /H-1 was ruled out/);
-  await send(ada, "decide-action", { action: "A-1", approve: "true" });
+  await send(ada, "review-action", { action: "A-1", approve: "true" });
   assert.doesNotMatch(await readPage(ada, ""), /aria-label="Decisions"/);
 
   assert.equal(readChoice(await readPage(ada, "?dialog=new-action&item=H-1"), "hypothesis"), "H-1");

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../support/agents.mjs";
 import { desk, post } from "../browser/desk.mjs";
+import { createJoinLink } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { startRoom } from "../browser/stub.mjs";
 
@@ -43,7 +44,7 @@ function browse(slug, client) {
 }
 
 async function inviteGuest(slug, role) {
-  const { address } = await server.ada.send("join-link", { slug, role, hours: "1" });
+  const { address } = await createJoinLink(server.ada.send, { slug, role, hours: "1" });
   const joined = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: `A ${role}` });
   return browse(slug, desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]));
 }

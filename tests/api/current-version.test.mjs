@@ -7,6 +7,8 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, createGate, describeSource, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 import { openCase } from "./proof.mjs";
+import { importWithPart } from "../support/bundles.mjs";
+import { createJoinLink, loadFrame } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const UPDATED = "Version 1, with later measurements or alerts";
@@ -23,11 +25,10 @@ function connect({ ada }, slug) {
     slug, send, get, read,
     edit: (change) => send("edit-report", { edit: JSON.stringify(change) }),
     publish: (profile) => send("publish-version", { profile, why: "Ready.", appendices: "evidence" }),
-    /** The export's label without its date. The preview must have the same. */
+    /** The export's label without its date. The preview, which has only the appendix of evidence, must have the same. */
     async readLabel(profile, appendices = "evidence") {
-      const query = `profile=${profile}&appendices=${appendices}`;
-      const [label] = (await read(query)).match(/Draft|Version \d[^:\n]*/);
-      assert.ok((await get("post-mortem-preview", query)).view.html.includes(label));
+      const [label] = (await read(`profile=${profile}&appendices=${appendices}`)).match(/Draft|Version \d[^:\n]*/);
+      if (appendices === "evidence") assert.ok((await get("report-screen", `profile=${profile}&is_preview=true`)).view.preview.html.includes(label));
       return label;
     },
   };
@@ -50,9 +51,9 @@ test("a version stays current through a review and other audiences' versions, un
   const { slug, call, send, edit, publish, readLabel } = await openReport();
   await publish("internal");
   await send("sign", { version: "1" });
-  const { address } = await send("join-link", { role: "investigator", hours: "1" });
+  const { address } = await createJoinLink(send, { role: "investigator", hours: "1" });
   await server.ben.send("join", { secret: address.split("/").at(-1) });
-  const { me } = await (await server.ben.get(`/rpc/frame?slug=${slug}`)).json();
+  const { me } = await loadFrame(server.ben, slug);
   await edit({ ask_for_review: { reviewer: me.actor.id } });
   await call("/post-mortem/suggestions", { section: "summary", text: "Orders were late." });
   await send("set-alias", { name: "Orders", alias: "Requests" });
@@ -119,7 +120,7 @@ test("a report that is published before its fix is measured", async (context) =>
   const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
   await site.waitForEnd(slug);
   await call("/hypotheses", { text: "Consumers are missing.", tests: [{ stream: "metrics", refuted_if: "All of them run." }] });
-  await site.ben.send("own-stream", { slug, stream: "metrics", owner: (await (await site.ben.get(`/rpc/frame?slug=${slug}`)).json()).me.actor.id });
+  await site.ben.send("own-stream", { slug, stream: "metrics", owner: (await loadFrame(site.ben, slug)).me.actor.id });
   const ben = restClient(site.address, createToken(site.data, "Laptop", { user: "Ben" }), `/incidents/${slug}`);
   await ben.call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-2"], meaning: "supports", hypothesis: "H-1" });
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "Consumers are missing." });
@@ -127,7 +128,7 @@ test("a report that is published before its fix is measured", async (context) =>
   await send("record-action", { text: "Add consumers (H-1)", at: toTime(fixed) });
   const overview = await (await site.ada.get(`/i/${slug}`)).text();
   const [, draft] = overview.match(/name="status" value="(Root cause: [^"]*Done: [^"]*)"/);
-  await send("write-part", { part: "summary", text: draft });
+  await send("accept-drafts", { status: draft });
   await publish("management");
   const published = await read("version=1");
 
@@ -144,11 +145,11 @@ test("a report that is published before its fix is measured", async (context) =>
   await context.test("gives the recovery one time", () => assert.match(report, /fell from 500 to 3, and the failure stopped at (once|about [\d:]+)\./));
   await context.test("counts the repair in favour of its cause", () => assert.match(report, /A measured improvement followed its repair/));
   await context.test("is a draft once a person rewords the alert", async () => {
-    await send("correct-moment", { moment: "M-1", text: "The queue was full.", at: toTime(fault + 30), precision: "second", evidence: "E-1" });
+    await send("save-entry", { entry: "M-1", entry_type: "alert", text: "The queue was full.", at: toTime(fault + 30), precision: "second", evidence: "E-1" });
     assert.equal(await readLabel("management"), "Draft");
   });
   await context.test("prints a drafted summary to which a person has added", async () => {
-    await send("write-part", { part: "summary", text: `${draft} Nothing was lost.` });
-    assert.match(await read("profile=management"), /Root cause: Consumers.*Nothing was lost/);
+    const copy = connect(site, await importWithPart(site, slug, "summary", `${draft} Nothing was lost.`));
+    assert.match(await copy.read("profile=management"), /Root cause: Consumers.*Nothing was lost/);
   });
 });

@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
 import { ALL_APPENDICES, desk, until } from "../browser/desk.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { loadSite } from "../support/forms.mjs";
 
 const slug = "lock-convoy";
 const WARNING = "The data is simulated.";
@@ -74,7 +75,7 @@ test("a stream says that its source is simulated, and the ticket shop's stay rec
 
 test("the drill's sources are healthy before the first drill", async () => {
   const checked = await until("the health checks", async () => {
-    const { sources } = await (await onCall.get("/rpc/incidents")).json();
+    const { sources } = await loadSite(onCall);
     const states = sources.filter(({ name }) => name.startsWith("drill-")).map(({ health }) => JSON.stringify(health));
     return states.every((state) => !/unknown/.test(state)) && states;
   });

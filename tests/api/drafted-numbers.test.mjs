@@ -91,7 +91,7 @@ test("leadership, also against another signal", () => assertConfirmed(kafka, ["l
 test("the request path, also of another broker", () => assertConfirmed(kafka, ["queue-map", "queue-map?broker=broker-b"]));
 test("consumer groups", async () => {
   const text = String(await sample("kafka/cli/group-fraud-scoring-describe-end.txt"));
-  await visitor.send("add-paste", { slug: kafka.slug, stream: "responders", title: "Groups", text });
+  await visitor.send("add-paste-dated", { slug: kafka.slug, stream: "responders", title: "Groups", text });
   await assertConfirmed(kafka, ["consumer-groups"]);
 });
 test("thread dumps", () => assertConfirmed(kafka, ["thread-dumps"]));

@@ -9,6 +9,7 @@ import { signIn } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { describeSource, toTime } from "../support/alerts.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { inquest } from "../support/operator.mjs";
 import { openRecurring } from "../support/recurring.mjs";
 
@@ -256,7 +257,7 @@ test("a comparison keeps its episodes, travels in a bundle, and is redacted with
   }
   assert.equal(await (await draw(id, other)).json(), drawn);
 
-  await server.ada.send("redact", { slug, evidence: whole, why: "It names a customer." });
+  await confirmRedaction(server.ada.send, { slug, evidence: whole, why: "It names a customer." });
   await assert.rejects(draw(id), /404/);
   assert.doesNotMatch(JSON.stringify(await call(`/evidence/${id}`)), /mirror/);
 });
@@ -272,7 +273,7 @@ test("redacting a result erases the reruns that Inquest made of it, and what was
     // A rerun that somebody asks for is a result of its own.
     await call(`/evidence/${original}/comparison`, { with: "rerun" });
 
-    const { evidence } = await server.ada.send("redact", { slug, evidence: original, why: "It names a customer." });
+    const { evidence } = await confirmRedaction(server.ada.send, { slug, evidence: original, why: "It names a customer." });
 
     assert.deepEqual(evidence, [original, rerun, comparison.id, calculation.id]);
     await assert.rejects(draw(comparison.id), /404/);
@@ -284,7 +285,7 @@ test("redacting a result erases the reruns that Inquest made of it, and what was
 test("redacting a page of a search erases the rest of its lines", async () => {
   const page = await query({ stream: "logs", query: "timeout", language: "lucene", from: LAST.from, to: LAST.to, size: 1 });
   const { id } = await call(`/evidence/${page}/all-lines`, {});
-  assert.deepEqual((await server.ada.send("redact", { slug, evidence: page, why: "It names a customer." })).evidence, [page, id]);
+  assert.deepEqual((await confirmRedaction(server.ada.send, { slug, evidence: page, why: "It names a customer." })).evidence, [page, id]);
 });
 
 test("a rerun that release 0.7.0 made is erased too, but not a person's longer query", async (context) => {
@@ -296,7 +297,7 @@ test("a rerun that release 0.7.0 made is erased too, but not a person's longer q
   assert.equal(status, 0, stderr);
   assert.equal(inquest(["user", "add", "Root", "--admin", "--data", site.data], site.password).status, 0);
   const administrator = await signIn(site.address, "Root", site.password);
-  const redact = async (id) => (await administrator.send("redact", { slug: "stall-queue-q0-and-3-more", evidence: id, why: "It names a customer." })).evidence;
+  const redact = async (id) => (await confirmRedaction(administrator.send, { slug: "stall-queue-q0-and-3-more", evidence: id, why: "It names a customer." })).evidence;
   // E-3 and E-8 are each followed by their rerun and its comparison. E-6 is a person's longer run of the query of E-3.
   assert.deepEqual(await redact("E-3"), ["E-3", "E-4", "E-5"]);
   assert.deepEqual(await redact("E-8"), ["E-8", "E-9", "E-10"]);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 import { assertFails, succeed } from "../support/released.mjs";
 import "../support/time-limits.mjs";
 
@@ -14,10 +15,10 @@ after(() => server.stop());
 const { ada, data, slug } = server;
 const rest = restClient(server.address, createToken(data, "Script", { user: "Ada" }), `/incidents/${slug}`);
 await rest.call("/note", { text: "The note names the zeppelin." });
-await ada.send("add-paste", { slug, stream: "prometheus", title: "A dump of the zeppelin", text: "zeppelin" });
+await ada.send("add-paste-dated", { slug, stream: "prometheus", title: "A dump of the zeppelin", text: "zeppelin" });
 await ada.send("accept-for-customers", { slug, title: "Late orders", text: "We are sorry." });
-await ada.send("publish", { slug, profile: "internal" });
-await ada.send("publish", { slug, profile: "customer", why: "For customers." });
+await ada.send("publish-version", { slug, profile: "internal", appendices: DEFAULT_APPENDICES });
+await ada.send("publish-version", { slug, profile: "customer", why: "For customers.", appendices: DEFAULT_APPENDICES });
 const download = async (path) => (await fetch(`${server.address}/i/${slug}/${path}`, { headers: { cookie: ada.cookie } })).status;
 
 for (const audience of ["customer", "management"]) {

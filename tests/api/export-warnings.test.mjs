@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
-import { createToken } from "../support/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { importWithPart } from "../support/bundles.mjs";
 import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -116,14 +117,15 @@ test("a cause in the author's own words is tagged until they have kept it for an
 });
 
 test("a cause in the author's own words is tagged when the finding behind it is retracted", async () => {
-  const { send, write, edit, read, retract } = await start();
+  const { slug, write, edit, read, retract } = await start();
   await write("root-cause", `${OWN_WORDS}.`);
   await retract("F-1");
   assert.match(await read("management"), /requests queue\. .*Depends on a retracted claim/);
   await edit({ restore: { section: "root-cause" } });
-  await send("write-section", { part: "hypotheses", text: `${OWN_WORDS}.` });
-  await retract("H-1");
-  assert.match(await read("management"), /requests queue\. .*May give a cause that was retracted/);
+  const copy = await importWithPart(server, slug, "hypotheses", `${OWN_WORDS}.`);
+  await restClient(server.address, token).call(`/incidents/${copy}/retractions`, { claim: "H-1", reason: "The gauge was broken.", refuted_by: ["E-2"] });
+  const report = await (await server.ada.get(`/i/${copy}/post-mortem.md?profile=management`)).text();
+  assert.match(report, /requests queue\. .*May give a cause that was retracted/);
 });
 
 test("a retracted claim in the label of a link is flagged like any other citation", async () => {

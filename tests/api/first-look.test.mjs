@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { connectHttp, createToken } from "../support/agents.mjs";
 import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
+import { confirmRedaction, startSolo } from "../support/forms.mjs";
 
 const isOfAlert = ({ query }) => query.includes("depth");
 const isOfScan = ({ path }) => path.startsWith("/api/v1/label/");
@@ -25,7 +26,7 @@ test("a redaction ends the pass, which does not bring the text back", async (con
   });
   const slug = await server.notify(buildGroup("Payments", { labels }));
   await until("the first query", () => metrics.requests.some(isOfAlert));
-  await server.ada.send("redact", { slug, text: labels.customer, why: "A customer." });
+  await confirmRedaction(server.ada.send, { slug, text: labels.customer, why: "A customer." });
   redaction.resolve();
   const { skipped } = await server.waitForEnd(slug);
   assert.ok(!JSON.stringify(await server.loadState(slug)).includes(labels.customer), "the text is back");
@@ -104,13 +105,12 @@ test("the alert's figure and chart end with its data", async (context) => {
   });
   const slug = await server.notify(buildGroup("Backlog", { expression: "avg_over_time(depth[1m]) > 100" }));
   await server.waitForEnd(slug);
-  const { dashboard, alert: released, alert_screen: alert } = (await (await server.ada.get(`/rpc/overview-page?slug=${slug}`)).json()).view;
+  const { dashboard, alert_screen: alert } = (await (await server.ada.get(`/rpc/overview-screen?slug=${slug}`)).json()).view;
   const [{ figure, detail, html }] = dashboard.charts.cards;
   assert.deepEqual([figure, detail], ["500", "at worst, up from 3, as of 10:01:00"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
   assert.match(alert.caption, /"figure">500<.*\(up from 3\)<.*>As of 10:01:00</);
   assert.match(alert.plot, /Alerts above 100/);
-  assert.deepEqual(Object.keys(released), ["runbook", "onset", "is_running", "headline", "leads", "skipped", "scanned_until", "order"]);
 });
 
 test("no chart follows a query that timed out", async (context) => {
@@ -197,7 +197,7 @@ test("a retried notification records the alert that a crash has lost", async (co
   const { labels } = (await server.loadState(first)).incident;
   // What a crash leaves: the group's latest incident, without an alert.
   const fields = { title: "Reopened", severity: "2", onset: "", description: "", "sources[0]": "metrics", streams: "Alertmanager alerts" };
-  const slug = await server.ada.send("open-incident", { ...fields, labels: `alertmanager_group=${labels.alertmanager_group}` });
+  const slug = await server.ada.send("start-incident", { ...fields, labels: `alertmanager_group=${labels.alertmanager_group}` });
   assert.equal(await server.notify(group), slug);
   assert.notEqual(await server.loadAlert(slug), null);
   assert.match((await server.waitForEnd(slug)).onset, /09:55:00 UTC \(estimated/);
@@ -208,7 +208,7 @@ test("a scan that ended without a result is named, and the chat is promised no l
   const slug = await server.notify(buildGroup("Backlog"));
   await until("the scan", () => metrics.requests.some(isOfScan));
   const { id } = (await server.listRuns(slug)).at(-1);
-  await server.ada.send("start-solo", { slug });
+  await startSolo(server.ada, slug);
   await server.ada.send("own-stream", { slug, stream: "metrics", owner: (await server.loadState(slug)).incident.coordinator });
   await server.ada.send("cancel-query", { slug, evidence: id });
   assert.match((await server.waitForEnd(slug)).skipped.join(" "), new RegExp(`^metrics was not scanned: .* \\(${id}\\)\\.$`));

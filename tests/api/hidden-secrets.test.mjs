@@ -6,6 +6,8 @@ import { deflateRawSync, gzipSync } from "node:zlib";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { openCase } from "./proof.mjs";
+import { importWithEvent } from "../support/bundles.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const SECRET = "zqxjkv9";
@@ -53,12 +55,17 @@ test("the verdict and the chart of an action mask their labels", async () => {
   const { slug, call } = await openCase(server, token, stream);
   await call("/actions", { text: "Restart the cache", done_at: DONE, expected_effect: { stream, query: "queue_length", direction: "down" } });
   assert.match(await checkExports(slug), /The metric for .*redis:\/\/app:\[masked\]@/);
-  // With results that a person chose, each series is compared with itself, and the chart names it.
+  // In a stored measurement of results that a person chose, each series is compared with itself, and the chart names it.
   const { state } = await (await server.ada.get(`/i/${slug}/state`)).json();
   const { text: query, step_secs: step } = state.actions["A-1"].expects[1].ask;
   const run = async (from, to) => (await call("/queries", { stream, query, from, to, step: `${step}s` })).id;
-  await server.ada.send("measure-effect", { slug, action: "A-1", before: await run(FROM, DONE), after: await run(DONE, TO) });
-  assert.match(await checkExports(slug), /figure-effect.*redis:\/\/app:\[masked\]@/);
+  async function measure(from, to, value) {
+    const whole = { evidence: await run(from, to), points: 10, low: value, median: value, high: value };
+    const names = ["a", "b"].map((host) => `{addr="redis://app:${SECRET}@${host}",password="${SECRET}${host}"}`);
+    return { ...whole, series: Object.fromEntries(names.map((name) => [name, whole])) };
+  }
+  const measured = { action: "A-1", before: await measure(FROM, DONE, "4200"), after: await measure(DONE, TO, "3") };
+  assert.match(await checkExports(await importWithEvent(server, slug, "effect.measured", measured)), /figure-effect.*redis:\/\/app:\[masked\]@/);
 });
 
 test("a redaction, its preview and its refusal list the files that could not be searched", async () => {
@@ -79,5 +86,5 @@ test("a redaction, its preview and its refusal list the files that could not be 
   await assert.rejects(send("look-for-text"), /may remain in E-1, E-2, E-3\./);
   await paste(`It is ${SECRET}.`);
   assert.deepEqual((await send("look-for-text")).unsearched, unsearched);
-  assert.deepEqual((await send("redact", { evidence: "E-1", why: "A password." })).unsearched, ["E-2", "E-3"]);
+  assert.deepEqual((await confirmRedaction(send, { evidence: "E-1", why: "A password." })).unsearched, ["E-2", "E-3"]);
 });

@@ -35,9 +35,9 @@ test("two outages of 10 and 25 minutes last 35, and keep their own dates and sum
   assert.doesNotMatch(report, /8 Apr 2021|As stated at|As of /);
   assert.match((await call("")).onset, /^2021-04-07T08:00/);
 
-  const { view } = await (await server.ada.get(`/rpc/post-mortem-preview?slug=${slug}&profile=customer`)).json();
+  const { view } = await (await server.ada.get(`/rpc/report-screen?slug=${slug}&profile=customer`)).json();
   const times = "began on 7 Apr 2021 at 08:00 UTC. It stopped at 08:10 UTC, and began again on 8 Apr 2021 at 09:00 UTC. It ended at 09:25 UTC.";
-  assert.ok(view.customer_draft.text.includes(times), view.customer_draft.text);
+  assert.ok(view.preview.customer_draft.text.includes(times), view.preview.customer_draft.text);
 });
 
 test("the earlier outage may be entered second", async () => {

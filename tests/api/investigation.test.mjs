@@ -81,7 +81,7 @@ test("an alert leads to a tested cause, and the post-mortem shows what was retra
   // The post-mortem names a cause only once a person has marked it.
   const exportPostMortem = () => coordinator.call("/exports/post-mortem?format=markdown");
   assert.match(findSection(await exportPostMortem(), "Root cause"), /Not confirmed/);
-  await server.ada.send("propose-cause", { slug: incident, hypothesis: cause.id, rival: rival.id, text: `A broker was stopped (${cause.id}).` });
+  await server.ada.send("mark-root-cause", { slug: incident, hypothesis: cause.id, rival: rival.id, text: `A broker was stopped (${cause.id}).` });
   const postMortem = await exportPostMortem();
   assert.match(findSection(postMortem, "Root cause"), /A broker was stopped/);
   assert.doesNotMatch(findSection(postMortem, "Root cause"), /Not confirmed/);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { desk, post } from "../browser/desk.mjs";
+import { listJoinLinks } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
@@ -111,7 +112,7 @@ test("a second link does not raise a guest's role", async () => {
 
 test("a revoked second link gives nothing, and a guest's access ends with their first link", async () => {
   const slug = await openWithStreams();
-  const findNewestLink = async () => (await server.ada.send("list-join-links", { slug }))[0].id;
+  const findNewestLink = async () => (await listJoinLinks(server.ada, slug))[0].id;
   const guest = await joinAsGuest((await invite(slug, []))[0], "Lou");
   const firstLink = await findNewestLink();
   const [revoked] = await invite(slug, ["prometheus"]);
@@ -120,7 +121,7 @@ test("a revoked second link gives nothing, and a guest's access ends with their 
   await post(server.address, guest.cookie, "join", { secret: (await invite(slug, ["second"]))[0] });
   assert.deepEqual(await listOwners(slug), [null, "Lou"]);
   await server.ada.send("revoke-join-link", { slug, link: firstLink });
-  await assert.rejects(guest.get("/rpc/incidents"), /401/);
+  await assert.rejects(guest.get("/rpc/incident-listing"), /401/);
 });
 
 test("a guest of another incident joins as a new guest", async () => {
@@ -136,7 +137,7 @@ test("an unknown stream, or a stream for a reader, creates no link", async () =>
   const slug = await openWithStreams();
   await assert.rejects(invite(slug, ["prometheus", "nowhere"]), /422.*no stream nowhere/);
   await assert.rejects(invite(slug, ["prometheus"], { role: "reader" }), /422.*only an investigator/);
-  assert.deepEqual(await server.ada.send("list-join-links", { slug }), []);
+  assert.deepEqual(await listJoinLinks(server.ada, slug), []);
 });
 
 /** Submits a dialog with the owners that it proposes. */
@@ -194,7 +195,7 @@ test("ending solo mode or removing a member proposes only an owner who asked for
   const member = await findId(slug, "Ivy");
   await acceptProposal(slug, `remove-member&member=${member}`, "remove-member-with-streams", { member });
   assert.deepEqual(await listOwners(slug), [null, "Jo"]);
-  await assert.rejects(ivy.get("/rpc/incidents"), /401/);
+  await assert.rejects(ivy.get("/rpc/incident-listing"), /401/);
 });
 
 const join = (cookie, secret) => post(server.address, cookie, "join", { secret, name: `Guest ${++serial}` });
@@ -210,7 +211,7 @@ for (const visibility of ["open", "private"]) {
       await (name === "Ben" ? join(server.ben.cookie, used) : joinAsGuest(used, name));
       const member = await findId(slug, name);
       const dialog = await readRemovalDialog(slug, member);
-      await server.ada.send("remove-member", { slug, member });
+      await server.ada.send("remove-member-with-streams", { slug, member });
 
       assert.match(await (await join(undefined, used)).text(), /admits no new guests/);
       assert.match(await (await fetch(`${server.address}/join/${used}`)).text(), /admits no new guests/);
@@ -225,6 +226,6 @@ test("a second link that a removed guest has followed admits no new guest either
   const slug = await openWithStreams();
   const [first, second] = await invite(slug, ["prometheus", "second"]);
   await join((await joinAsGuest(first, "Gus")).cookie, second);
-  await server.ada.send("remove-member", { slug, member: await findId(slug, "Gus") });
+  await server.ada.send("remove-member-with-streams", { slug, member: await findId(slug, "Gus") });
   assert.match(await (await join(undefined, second)).text(), /admits no new guests/);
 });

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const toMinute = (minute) => `2026-09-10T13:${String(minute).padStart(2, "0")}:00Z`;
 const readText = async (person, path) => (await person.get(path)).text();
@@ -57,10 +58,10 @@ test("a level on a file", async (context) => {
   await context.test("a redaction reaches its name, and removes it with its result", async () => {
     await setLevel("10", { name: "<i>Queue of *velvet_otter*" });
     assert.match(await loadScreen(), /&lt;i&gt;Queue/);
-    await send("redact", { text: "*velvet_otter*", why: "A customer." });
+    await confirmRedaction(send, { text: "*velvet_otter*", why: "A customer." });
     assert.doesNotMatch(await readText(ada, `/i/${slug}/state`), /velvet/);
     assert.equal((await listBars()).length, 3);
-    await send("redact", { evidence, why: "A customer." });
+    await confirmRedaction(send, { evidence, why: "A customer." });
     assert.equal(await loadScreen(), null);
   });
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { connectHttp, createToken } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
@@ -41,7 +42,7 @@ async function openIncident() {
     },
     calculate: (sql, id) => incident.call("/calculations", { stream, sql: sql.replace("REPLY", id.replace("-", "_")) }),
     download: (path) => server.ada.get(`/i/${incident.slug}/${path}`),
-    redact: (text) => server.ada.send("redact", { slug: incident.slug, text, why: "A secret." }),
+    redact: (text) => confirmRedaction(server.ada.send, { slug: incident.slug, text, why: "A secret." }),
   };
 }
 

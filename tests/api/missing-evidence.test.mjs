@@ -29,7 +29,7 @@ for (const [condition, spoil] of [["missing", remove], ["damaged", damage]]) {
     const { slug } = server;
     await server.ada.run(slug, { stream: "prometheus", language: "promql", text: "queue_size", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
     await server.ada.send("pin-chart", { slug, evidence: "E-1", pinned: "true" });
-    const readCard = async () => (await (await server.ada.get(`/rpc/overview?slug=${slug}`)).json()).view.charts.cards[0];
+    const readCard = async () => (await (await server.ada.get(`/rpc/overview-screen?slug=${slug}`)).json()).view.dashboard.charts.cards[0];
 
     const [bodies, backup] = [join(server.data, "bodies"), await scratchFolder(t)];
     await cp(bodies, backup, { recursive: true });

@@ -42,7 +42,7 @@ const outcomes = ({ numbers }) => numbers.map(({ text, status, reason }) => `${t
 const query = async (text) => (await agent.call("run_query", { query: text, ...window, step: "60s" })).id;
 const claim = (text, ...evidence) => agent.call("record_finding", { text, evidence });
 const pasteAsAgent = async (text) => (await agent.call("attach_evidence", { title: "Output", text })).id;
-const pasteAsPerson = async (text) => (await server.ada.send("add-paste", { slug: server.slug, stream: "metrics", title: "Output", text })).ids[0];
+const pasteAsPerson = async (text) => (await server.ada.send("add-paste-dated", { slug: server.slug, stream: "metrics", title: "Output", text })).ids[0];
 
 test("each kind of misquote is named, and accused only if the evidence has another value", async () => {
   const latency = await query("histogram_quantile(0.9, sum by (le) (rate(duration_seconds_bucket[1m])))");
@@ -183,7 +183,7 @@ test("citing a sample takes nothing from the other numbers, and its time is not 
   for (const citation of [`${id} at 13:05:00`, `(${id} at 13:05:00)`]) {
     assert.deepEqual(outcomes(await claim(`${text} ${citation}`, id)), ["0% found", "71% found"]);
   }
-  await server.ada.send("write-section", { slug: server.slug, part: "summary", text: `${text} (${id} at 13:05:00) (${id} \`job="web"\` at 13:00:00).` });
+  await server.ada.send("save-report-section", { slug: server.slug, section: "summary", text: `${text} (${id} at 13:05:00) (${id} \`job="web"\` at 13:00:00).` });
   assert.match(await person.call("/exports/post-mortem?appendices=evidence"), /13:01:00 deploy\.? \\?\[1\\?\]\.?\n/);
 });
 

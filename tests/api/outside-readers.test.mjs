@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
@@ -19,15 +20,13 @@ async function start() {
 test("no version for customers is published without a text", async () => {
   const { send } = await start();
   async function assertRefused() {
-    for (const endpoint of ["publish", "publish-version"]) {
-      await assert.rejects(send(endpoint, { profile: "customer", why: "Ready.", appendices: "" }), /409.*no text has been accepted/);
-    }
+    await assert.rejects(send("publish-version", { profile: "customer", why: "Ready.", appendices: "" }), /409.*no text has been accepted/);
   }
   await assertRefused();
   await send("accept-for-customers", { title: "Late orders", text: "## What happened\n\n## When" });
   await assertRefused();
   await send("accept-for-customers", { title: "Late orders", text: "## What happened\nOrders were late." });
-  await send("publish", { profile: "customer" });
+  await send("publish-version", { profile: "customer", appendices: DEFAULT_APPENDICES });
 });
 
 test("customers get no address that starts with www", async () => {

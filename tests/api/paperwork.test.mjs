@@ -17,7 +17,7 @@ const token = createToken(server.data, "Script", { user: "Ada" });
 
 /** An incident with the results E-1 and E-2. */
 async function open(title, onset = "2026-09-10 02:00") {
-  const slug = await server.ada.send("open-incident", { title, severity: "2", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title, severity: "2", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
   const { call } = restClient(server.address, token, `/incidents/${slug}`);
   for (const query of ["up", "errors"]) await call("/queries", { stream, query, from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" });
   const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
@@ -46,7 +46,7 @@ test("an impact starts no hypothesis, and ends whichever explanation leads", asy
   assert.match(await readText("/hypotheses?view=ruled-out"), /The release is slow/);
   assert.match(await readReport(), /Explained in 2 steps/);
 
-  await send("retract-claim", { claim: "F-1", why: "It was the staging site." });
+  await send("retract-and-rule-out", { claim: "F-1", why: "It was the staging site." });
   assert.doesNotMatch(await readReport(), new RegExp(`Impact\\W+${IMPACT}|epends on a retracted`));
 });
 

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { buildFile, download, upload } from "../support/load.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
@@ -35,7 +36,7 @@ for (const [size, files, bytes] of [["small", 4, 1_000], ["large", 1, 1_200_000]
     for (const id of ids) download(server, `/i/${server.slug}/${id}`).catch(() => {});
     for (const path of paths) pipes.push(await open(path, "w"));
 
-    const slug = await server.ada.send("open-incident", { title: "Other", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" });
+    const slug = await server.ada.send("start-incident", { title: "Other", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" });
     const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
     assert.equal((await rest.call("/queries", { stream: "prometheus", query: "up" })).outcome, "value");
   });
@@ -63,11 +64,11 @@ test("a slow search holds up no other incident, and ends when its client leaves"
   const first = fetch(url, request).catch(() => {});
   pipe = await open(path, "w");
 
-  const slug = await server.ada.send("open-incident", { title: "Other", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title: "Other", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" });
   const other = await upload({ ...server, slug }, "other.log", text);
   const counted = await restClient(server.address, token, `/incidents/${slug}`).call("/logs", { file: other, show: "counts" });
   assert.match(JSON.stringify(counted.data), new RegExp(`\\b${rows}\\b`));
-  assert.deepEqual((await server.ada.send("redact", { slug, text: "request 0000007", why: "An ID." })).evidence, [other]);
+  assert.deepEqual((await confirmRedaction(server.ada.send, { slug, text: "request 0000007", why: "An ID." })).evidence, [other]);
 
   // An equal search waits for one that is running. The redaction cleared the cache, so start another.
   await pipe.close();

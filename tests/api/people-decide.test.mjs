@@ -212,7 +212,7 @@ test("a coordinating agent stops directing when its creator hands over", async (
   ];
   assert.deepEqual(await direct(), [200, 200]);
   const [{ owner: bensId }] = (await loadState()).streams;
-  await server.ada.send("transfer-command", { slug, to: bensId });
+  await server.ada.send("hand-over-with-streams", { slug, to: bensId });
   assert.deepEqual(await direct(), [403, 403]);
   await agent.call("/questions", { stream, text: "Are all targets up?" });
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, describeSource } from "../support/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 
 const START = Date.parse("2026-09-10T13:00:00Z") / 1000;
 const WINDOW = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
@@ -29,6 +30,7 @@ async function open(t, metrics, labels) {
     sent,
     read,
     load,
+    loadRequestPath: () => loadAnalysis(ada, slug, "request_path"),
     async runChecks(playbook) {
       await ada.send("run-checks", { slug, stream: "metrics", playbook, matchers: 'env="prod"', ...WINDOW });
       const { state } = JSON.parse(await read("state"));
@@ -81,7 +83,7 @@ test("the Kafka pages do not offer the derived value of a check", async (t) => {
   const incident = await open(t, ["process_start_time_seconds"], [{ job: "cart" }]);
   const checks = await incident.runChecks("bad-deploy");
   const own = await incident.run({ text: "client_latency_seconds" });
-  const { clients } = await incident.load("queue-map");
+  const { clients } = await incident.loadRequestPath();
   assert.equal(checks.length, 2);
   assert.deepEqual(clients.map(({ id }) => id), [own.id]);
 });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../support/agents.mjs";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 import { readFixture, succeed, unpackFixture } from "../support/released.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
@@ -23,13 +24,13 @@ function connect(slug) {
     download,
     read: async (query, format) => (await download(query, format)).text(),
     send: (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields }),
-    preview: async (query) => (await (await server.ada.get(`/rpc/post-mortem-preview?slug=${slug}&${query}`)).json()).view,
+    preview: async (query) => (await (await server.ada.get(`/rpc/report-screen?slug=${slug}&is_preview=true&${query}`)).json()).view.preview,
   };
 }
 
 async function openIncident(title, onset = "2026-09-10 13:00") {
   const fields = { title, severity: "1", onset, description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
-  return connect(await server.ada.send("open-incident", fields));
+  return connect(await server.ada.send("start-incident", fields));
 }
 
 async function importBundle(slug, content) {
@@ -46,9 +47,9 @@ const findNumbers = (text, pattern) => [...new Set([...text.matchAll(pattern)].m
 
 test("the draft for customers has the impact, its times and the status, and nothing internal", async () => {
   const { send, preview } = await openIncident("rating-service is down");
-  await send("write-part", { part: "impact", text: "Half of all bookings failed." });
-  await send("write-part", { part: "summary", text: "rating-02 ran out of memory." });
-  await send("write-section", { part: "hypotheses", text: "A cache grew without limit." });
+  await send("write-impact", { text: "Half of all bookings failed." });
+  await send("save-report-section", { section: "summary", text: "rating-02 ran out of memory." });
+  await send("save-report-section", { section: "root-cause", text: "A cache grew without limit." });
   await send("save-follow-up", { "form[text]": "Limit the cache." });
   await send("save-entry", { text: "rating-02 is healthy", at: "2026-09-10 13:25", precision: "minute", entry_type: "recovery" });
   const readDraft = async () => (await preview("profile=customer")).customer_draft;
@@ -68,7 +69,7 @@ test("the draft for customers has the impact, its times and the status, and noth
 test("after a conclusion, the draft has the Impact step, and says only that the cause is known", async () => {
   const { slug, send, preview } = await openIncident("No confirmations");
   const api = restClient(server.address, token, `/incidents/${slug}`);
-  await send("add-paste", { stream: "prometheus", title: "Queue", text: "no consumer" });
+  await send("add-paste-dated", { stream: "prometheus", title: "Queue", text: "no consumer" });
   await api.call("/hypotheses", { text: "A certificate expired.", tests: [{ stream: "prometheus", refuted_if: "It is valid." }] });
   await api.call("/findings", { stream: "prometheus", text: "Confirmations were not sent.", evidence: ["E-1"], meaning: "impact", hypothesis: "H-1" });
   await api.call("/findings", { stream: "prometheus", text: "The broker refuses it.", evidence: ["E-1"], meaning: "supports", hypothesis: "H-1" });
@@ -117,7 +118,7 @@ test("every script is warned until a text is accepted", async () => {
 test("no file for customers has the severity or an internal name", async () => {
   const { send, download } = await openIncident("zeppelin-service is down");
   await send("accept-for-customers", { title: "Late orders", text: "We are sorry." });
-  await send("publish", { profile: "customer" });
+  await send("publish-version", { profile: "customer", appendices: DEFAULT_APPENDICES });
   for (const [query, name] of [["profile=customer", "incident-report-2026-09-10"], ["version=1", "incident-report-2026-09-10-v1"]]) {
     for (const format of ["md", "html", "tar"]) {
       const file = await download(query, format);
@@ -133,7 +134,7 @@ test("each version keeps the appendices that it was published with", async () =>
   await send("publish-version", { profile: "internal", appendices: "note" });
   await send("publish-version", { profile: "internal", why: "Shorter.", appendices: "" });
   await send("publish-version", { profile: "internal", why: "Longer.", appendices: "note" });
-  await send("publish", { profile: "internal", why: "From a script." });
+  await send("publish-version", { profile: "internal", why: "From a script.", appendices: DEFAULT_APPENDICES });
   const hasNote = async (query) => (await read(query)).includes("blames the disks");
   assert.deepEqual(await Promise.all([1, 2, 3, 4].map((version) => hasNote(`version=${version}`))), [true, false, true, false]);
   assert.equal(await hasNote("version=1&appendices=findings,evidence,open-points"), false);
@@ -152,8 +153,8 @@ test("the changes since a version include its title and facts", async () => {
   const text = "Some orders were late.";
   await send("change-severity", { severity: "3", why: "" });
   await send("accept-for-customers", { title: "Late orders", text });
-  await send("publish", { profile: "management" });
-  await send("publish", { profile: "customer", why: "Ready." });
+  await send("publish-version", { profile: "management", appendices: DEFAULT_APPENDICES });
+  await send("publish-version", { profile: "customer", why: "Ready.", appendices: DEFAULT_APPENDICES });
   assert.deepEqual([await compare(1), await compare(2)], [[], []]);
   await send("change-severity", { severity: "1", why: "All orders." });
   await send("accept-for-customers", { title: "Lost orders", text });
@@ -163,8 +164,8 @@ test("the changes since a version include its title and facts", async () => {
 
 test("a version that directly follows another has only its own number", async () => {
   const { send, read } = await openIncident("Twice");
-  await send("publish", { profile: "management" });
-  await send("publish", { profile: "management", why: "Again." });
+  await send("publish-version", { profile: "management", appendices: DEFAULT_APPENDICES });
+  await send("publish-version", { profile: "management", why: "Again.", appendices: DEFAULT_APPENDICES });
   assert.deepEqual((await read("version=2")).match(/Version \d/g), ["Version 2"]);
 });
 
@@ -219,7 +220,7 @@ test("an internal version of an earlier release still has every cited line, and 
     assert.equal(text.match(/pool_1=full/g).length, 1);
   }
 
-  await send("publish", { profile: "internal", why: "Again." });
+  await send("publish-version", { profile: "internal", why: "Again.", appendices: DEFAULT_APPENDICES });
   const current = await read("version=2");
   assert.deepEqual(findNumbers(current, /order (\d+) timed out/g), range(3, 14));
   assert.deepEqual(findNumbers(current, /pool_(\d+)=full/g), range(1, 20));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { confirmRedaction, loadFrame } from "../support/forms.mjs";
 import { listOpenWork, waitForIdle } from "../support/idle.mjs";
 
 const now = () => Math.floor(Date.now() / 1000);
@@ -79,7 +80,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     await until("the value", async () => (await site.look()).includes(">500<"));
     await site.call("/actions", { text: "Restart secret-host", done_at: toTime(now() - 20) });
     assert.match(await loadScreen(site.ben), /secret-host/);
-    await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, text: "secret-host", why: "A name." });
+    await confirmRedaction((await site.signInAsAdministrator()).send, { slug: site.slug, text: "secret-host", why: "A name." });
     assert.doesNotMatch(await loadScreen(site.ada), /secret-host/);
   });
 
@@ -117,9 +118,9 @@ describe("an incident that goes on", { concurrency: true }, () => {
 
   test("a coordinator cannot borrow the access of the owner who recorded an action", async (context) => {
     const site = await openIncident(context);
-    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await (await site.ben.get(`/rpc/frame?slug=${site.slug}`)).json()).me.actor.id });
+    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await loadFrame(site.ben, site.slug)).me.actor.id });
     await site.ben.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 100) });
-    const { hint } = await site.ada.send("choose-metric", { slug: site.slug, action: "A-1", metric: "salaries", stream: "metrics", direction: "down" });
+    const { hint } = await site.ada.send("choose-chart", { slug: site.slug, action: "A-1", chart: "query", metric: "salaries", stream: "metrics", direction: "down" });
     assert.match(hint, /A-1 was not measured/);
     await waitForIdle(site);
     assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
@@ -131,16 +132,16 @@ describe("an incident that goes on", { concurrency: true }, () => {
     const earlier = requests.length;
     const isChosen = async () => JSON.stringify((await site.loadState(site.slug)).actions).includes("salaries");
     site.source.answer = (request) => until("the new metric", isChosen).then(() => answer(request));
-    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await (await site.ben.get(`/rpc/frame?slug=${site.slug}`)).json()).me.actor.id });
+    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await loadFrame(site.ben, site.slug)).me.actor.id });
     await site.ben.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 200) });
     await until("a reading", () => requests.length > earlier, 60_000);
-    await site.ada.send("choose-metric", { slug: site.slug, action: "A-1", metric: "salaries", stream: "metrics", direction: "down" });
+    await site.ada.send("choose-chart", { slug: site.slug, action: "A-1", chart: "query", metric: "salaries", stream: "metrics", direction: "down" });
     assert.deepEqual(requests.filter(({ query }) => query.includes("salaries")), []);
   });
 
   test("a result that was redacted is not stored again", async (context) => {
     const site = await openIncident(context);
-    await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, text: '"queue":"mail"', why: "A name." });
+    await confirmRedaction((await site.signInAsAdministrator()).send, { slug: site.slug, text: '"queue":"mail"', why: "A name." });
     const before = (await site.listRuns(site.slug)).length;
     await site.call("/actions", { text: "Add consumers", done_at: toTime(now() - 700) });
     await site.call("/status", { status: "mitigated" });

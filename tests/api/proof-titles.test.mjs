@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { createToken } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const [FROM, TO] = ["2026-09-10T13:00:00Z", "2026-09-10T13:30:00Z"];
@@ -72,7 +73,7 @@ test("a ratio is titled like its card, but only in a report that lists its evide
   const { title, send, read } = await pinChart(RATIO);
   assert.ok((await read(".html")).includes(`<span><b>${title}</b>`), title);
   assert.ok((await read(".html")).includes(`<td><b>${title}</b>`), "the appendix has the same title");
-  await send("publish", { profile: "management" });
+  await send("publish-version", { profile: "management", appendices: DEFAULT_APPENDICES });
   for (const ending of [".html?appendices=", ".html?profile=management", ".md?profile=management", ".tar?profile=management", ".html?version=1", ".tar?version=1"]) {
     const text = await read(ending);
     assert.match(text, /The measured metric/, ending);

@@ -8,6 +8,7 @@ import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { seal } from "../support/bundles.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -32,7 +33,7 @@ async function start() {
     send,
     read,
     readSteps: async (query = "") => (await read(`.md?${query}`)).split(/^## /m).find((section) => section.startsWith("How it")),
-    change: (fields) => send("change-proof", { item: "F-1", ...Object.fromEntries(Object.entries(fields).map(([name, value]) => [`proof[${name}]`, value])) }),
+    change: (fields) => send("change-figure", { section: "proof", slot: '{"generated":"F-1"}', "figure[shows]": "![](E-2)", ...fields }),
   };
 }
 
@@ -81,12 +82,12 @@ test("a reworded finding keeps the line that its page offered", async () => {
 test("an editor changes and hides a proof, but not that of a published version", async () => {
   const { prove, send, change, read, readSteps } = await start();
   await prove("The queue grew.", "E-1", "E-2");
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   const published = await read(".html?version=1");
-  await change({ evidence: "E-2", lines: "2", title: "The <new> timeout" });
+  await change({ "figure[lines]": "2", "figure[caption]": "The <new> timeout" });
   assert.match(await readSteps(), /```\n2: timeout: 0.25\n```/);
   assert.match(await read(".html"), /<b>The &lt;new&gt; timeout<\/b>/);
-  await change({ evidence: "E-2", hidden: "true" });
+  await change({ remove: "true" });
   assert.doesNotMatch(await readSteps(), /timeout|web-1/);
   assert.equal(await read(".html?version=1"), published);
 });
@@ -94,30 +95,28 @@ test("an editor changes and hides a proof, but not that of a published version",
 test("a redaction reaches what a view copied from its evidence, and unhides no other series", async () => {
   const { send, read, readSteps } = await start();
   await send("record-finding-with-meaning", { ...fillForm({ draft: "Velvet otter waits.", hidden_series: ["web-2"] }), evidence: "E-1 E-2" });
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   const readView = async () => JSON.parse(await read(".json")).records.find((record) => record.body.includes("proof_view")).body;
   assert.match(await readView(), /Velvet/);
   assert.match(await readSteps("version=1"), /1 other series not shown/);
-  await send("redact", { evidence: "E-2", why: "A customer." });
+  await confirmRedaction(send, { evidence: "E-2", why: "A customer." });
   assert.doesNotMatch(await readView(), /Velvet/);
   assert.match(await readSteps(), /1 other series not shown/);
-  await send("redact", { evidence: "E-1", why: "A customer." });
+  await confirmRedaction(send, { evidence: "E-1", why: "A customer." });
   assert.doesNotMatch(await readView(), /web-2/);
 });
 
 test("a choice that cannot be shown is refused", async () => {
-  const { prove, change, paste } = await start();
+  const { prove, change } = await start();
   await prove("The queue grew.", "E-1", "E-2");
-  await assert.rejects(change({ evidence: await paste("Unrelated") }), /does not cite that evidence/);
-  await assert.rejects(change({ evidence: "E-2", lines: "40" }), /no such lines/);
-  await assert.rejects(change({ evidence: "E-2", lines: "1-4000000000" }), /at most 200 lines/);
-  await assert.rejects(change({ evidence: "E-1", from: "2026-09-09 10:00", to: "2026-09-09 11:00" }), /E-1 covers only/);
+  await assert.rejects(change({ "figure[lines]": "40" }), /no such lines/);
+  await assert.rejects(change({ "figure[lines]": "1-4000000000" }), /at most 200 lines/);
 });
 
 test("a version whose content was not stored keeps the result that matched its step best", async () => {
   const { prove, send, read } = await start();
   await prove("The timeout is 0.25.", "E-1", "E-2");
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   assert.doesNotMatch(await read(".md?version=1"), /timeout: 0.25/);
   const bundle = { ...JSON.parse(await read(".json")), ledger: randomUUID(), slug: "unstored" };
   for (const record of bundle.records) {
@@ -135,7 +134,7 @@ test("a chart marks a fix as presumed until a person names it", async () => {
   const { call, send, read } = await start();
   await send("record-finding-with-meaning", fillForm({ hidden_series: ["web-2"] }));
   await call("/actions", { text: "Drain the queue", done_at: "2026-09-10T13:25:00Z" });
-  await send("resolve-incident", { summary: "It ended." });
+  await send("resolve-with-fixes", { summary: "It ended." });
   const listMarks = async () => [...new Set((await read(".html")).match(/[\w ]*fix(?=<\/tspan>)/gi))];
   assert.deepEqual(await listMarks(), ["Presumed fix"]);
   await send("name-fixes", { "answers[fixes][]": "A-1" });

@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { createToken } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const SECRET = "Zq9xvLm4K7pw";
@@ -39,14 +40,14 @@ test("the dialog of one result erases nothing until it has listed all that it er
   await call("/queries", { stream, query: "unrelated", ...window });
   await call("/calculations", { stream, sql: "SELECT max(value) FROM E_1" });
   await call("/findings", { stream, text: "The queue grew.", evidence: ["E-1"] });
-  await server.ada.send("publish", { slug, profile: "internal" });
+  await server.ada.send("publish-version", { slug, profile: "internal", appendices: DEFAULT_APPENDICES });
   const listKept = async () => {
     const headers = { cookie: server.ada.cookie };
     const responses = await Promise.all([1, 2, 3].map((number) => fetch(`${server.address}/i/${slug}/E-${number}/raw`, { headers })));
     return responses.flatMap(({ ok }, index) => (ok ? [`E-${index + 1}`] : []));
   };
   async function confirm(path) {
-    const response = await (await openForm(path, "redact|confirm-redaction"))({ why: "Personal data." });
+    const response = await (await openForm(path, "confirm-redaction"))({ why: "Personal data." });
     const { pathname, search } = new URL(response.headers.get("location"), server.address);
     return pathname + search;
   }
@@ -72,7 +73,7 @@ for (const [name, path, endpoint, fields] of [
     await send("write-paragraph", { text: `The key ${SECRET} leaked.` });
     await send("edit-report", { edit: JSON.stringify({ write: { section: "summary", text: `The key ${SECRET} leaked.` } }) });
     const post = await openForm(`/i/${slug}${path}`, endpoint);
-    await send("redact", { text: SECRET, why: "A key." });
+    await confirmRedaction(send, { text: SECRET, why: "A key." });
     const response = await post(fields);
     assert.equal(response.status, 409);
     assert.match(await response.text(), new RegExp(`text was redacted while this form was open.*${SECRET}`, "s"));
@@ -86,6 +87,6 @@ for (const [name, path, endpoint, fields] of [
 test("a save whose base is older than a redaction is refused", async () => {
   const { slug } = await openCase(server, token, stream);
   const { seq } = await server.ada.send("write-impact", { slug, text: `The key ${SECRET} leaked.` });
-  await server.ada.send("redact", { slug, text: SECRET, why: "A key." });
+  await confirmRedaction(server.ada.send, { slug, text: SECRET, why: "A key." });
   await assert.rejects(server.ada.send(`write-impact?base=${seq}`, { slug, text: `The key ${SECRET} leaked twice.` }), /409.*redacted/);
 });

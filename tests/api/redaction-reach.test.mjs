@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, describeSource, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
 
 const NAME = "quillfeather";
@@ -19,7 +20,7 @@ async function readStored(api, slug) {
 async function startSite(context) {
   const site = await startRelatedSite(context, "", { firstLook: false });
   return Object.assign(site, {
-    redact: (slug, fields, desk = site.server.ada) => desk.send("redact", { slug, why: "Personal data.", ...fields }),
+    redact: (slug, fields, desk = site.server.ada) => confirmRedaction(desk.send, { slug, why: "Personal data.", ...fields }),
     preview: (slug, fields, desk = site.server.ada) => desk.send("look-for-text", { slug, ...fields }),
     merge: (slug, other) => site.ada.call(`/incidents/${slug}/merge`, { other }),
     has: async (slug, text = NAME) => (await readStored(site.ada, slug)).toLowerCase().includes(text.toLowerCase()),
@@ -80,7 +81,7 @@ describe("a verdict", { concurrency: true }, () => {
       const events = records.map(({ body }) => JSON.parse(body)).filter(({ attribute }) => attribute === "assessment");
       return events.map(({ value }) => value);
     };
-    const redact = (fields) => site.ada.send("redact", { slug, why: "A customer.", ...fields });
+    const redact = (fields) => confirmRedaction(site.ada.send, { slug, why: "A customer.", ...fields });
     return { ...site, evidence, readVerdicts, redact };
   }
 

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -179,12 +180,12 @@ test("a version stores each figure, and a redaction reaches captions, marks and 
   const { show, send, run, read, readFigures } = await start();
   await run("kafka_server_replicamanager_leadercount", 10, 30);
   const drafted = await show(`![](E-1?hide=web-1)\n![](E-1?hide=web-2)\n![](E-1?marks=fix&mark=${at(9)},Velvet%20otter)\n![Velvet otter waits](E-3)`);
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   assert.deepEqual(await readFigures("version=1"), drafted);
-  await send("redact", { text: "Velvet otter", why: "A customer." });
+  await confirmRedaction(send, { text: "Velvet otter", why: "A customer." });
   for (const ending of [".html", ".html?version=1", ".tar?version=1", ".json"]) assert.doesNotMatch(await read(ending), /Velvet/, ending);
   assert.deepEqual((await readFigures("version=1")).map((figure) => figure.includes("<svg")), [true, true, false, true]);
-  await send("redact", { evidence: "E-1", why: "A customer." });
+  await confirmRedaction(send, { evidence: "E-1", why: "A customer." });
   assert.match((await readFigures())[0], /the evidence was redacted/);
   assert.doesNotMatch((await readFigures("version=1"))[0], /web-2/);
   assert.doesNotMatch(await read(".json"), /hide=web/);

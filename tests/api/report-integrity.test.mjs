@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { openCase } from "./proof.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
@@ -37,7 +38,7 @@ test("redacting a word that also names a section or a field keeps the author's c
   await edit({ add: { heading: "Luck", text: "It was night." } });
   await edit({ include: { section: "root-cause", is_included: false } });
   await edit({ show_row: { row: "M-1", is_shown: false } });
-  for (const text of words) await send("redact", { text, why: "A code name." });
+  for (const text of words) await confirmRedaction(send, { text, why: "A code name." });
   const report = await read();
   assert.match(report, /(\\\[redacted\\\]\s){6}[^]*## Luck\s+It was night/);
   assert.doesNotMatch(report, /Lunch|## Root cause/);
@@ -48,9 +49,9 @@ test("the figure of a finding forgets its hidden series once all its evidence is
   const { call, send, write, read } = await start();
   await call("/findings", { stream, text: "Both agree.", evidence: ["E-1", "E-2"] });
   await write("![](F-1?hide=web-1)\n\n![](F-2?hide=web-2)");
-  await send("redact", { evidence: "E-1", why: "A customer." });
+  await confirmRedaction(send, { evidence: "E-1", why: "A customer." });
   assert.deepEqual((await read("json")).match(/web-\d/g), ["web-2"]);
-  await send("redact", { evidence: "E-2", why: "A customer." });
+  await confirmRedaction(send, { evidence: "E-2", why: "A customer." });
   assert.doesNotMatch(await read("json"), /web-\d/);
 });
 

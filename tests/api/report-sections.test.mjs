@@ -5,6 +5,8 @@ import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { importWithPart } from "../support/bundles.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -21,11 +23,17 @@ async function start() {
   await call("/findings", { stream, text: "The pool of db-7 ran dry.", evidence: ["E-1"], reasoning, meaning: "cause", hypothesis: "The pool is too small." });
   await call("/findings", { stream, text: "The queue was empty.", evidence: ["E-2"] });
   for (const text of ["Lunch arrived", "db-7 was resized"]) await call("/timeline", { text, at: "now" });
+  return connect(slug);
+}
+
+function connect(slug) {
+  const { call } = restClient(server.address, token, `/incidents/${slug}`);
   const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
   const edit = (change, person) => send("edit-report", { edit: JSON.stringify(change) }, person);
   const read = async (ending = "md?appendices=evidence") => (await server.ada.get(`/i/${slug}/post-mortem.${ending}`)).text();
   const readDraft = async () => (await (await server.ada.get(`/rpc/report-draft?slug=${slug}&profile=internal`)).json()).view;
   return {
+    slug,
     call,
     send,
     edit,
@@ -172,31 +180,18 @@ test("an author can remove neither a retraction nor the doubt about a cause", as
   assert.match(report, /## Appendix: claims that were retracted\s+\*\*Retracted:\*\* ~~The queue was empty/);
 });
 
-test("the released route writes the matching section, also over a typed one", async () => {
-  const { send, write, read, readSection } = await start();
-  await send("write-section", { part: "what_happened", text: "It broke.\n\n## Luck\nIt was night." });
+test("a heading in a stored text starts a section that an author can type over", async () => {
+  const { slug } = await start();
+  const { write, read, readSection } = connect(await importWithPart(server, slug, "what_happened", "It broke.\n\n## Luck\nIt was night."));
   assert.equal((await readSection("own-section-1")).source, "It was night.");
   await write("own-section-1", "It was a holiday.");
   assert.match(await read(), /## Luck\s+It was a holiday\./);
-  await send("write-section", { part: "what_happened", text: "## Luck\nIt was Sunday." });
-  assert.match(await read(), /## Luck\s+It was Sunday\./);
-});
-
-test("a section that is hidden from management stays hidden when the released route moves it", async () => {
-  const { send, edit, read } = await start();
-  await send("write-section", { part: "what_happened", text: "## Luck\nIt was night.\n## Blame\nThe vendor slept." });
-  await edit({ show_to_management: { section: "own-section-2", is_shown: false } });
-  for (const before of ["## Luck\nIt was night.\n## Cost\nNone.\n", ""]) {
-    await send("write-section", { part: "what_happened", text: `${before}## Blame\nThe vendor slept.` });
-    assert.match(await read(), /vendor slept/);
-    assert.doesNotMatch(await read("md?profile=management"), /vendor slept/);
-  }
 });
 
 test("a redaction reaches typed text and headings, and leaves the sections in place", async () => {
   const { send, edit, read } = await start();
   await edit({ add: { heading: "Calls from Zyxwv Ltd", text: "Zyxwv Ltd called first." } });
-  await send("redact", { text: "Zyxwv Ltd", why: "A customer." });
+  await confirmRedaction(send, { text: "Zyxwv Ltd", why: "A customer." });
   assert.match(await read("html"), /Calls from \[redacted\]<\/h2>[^]*\[redacted\] called first/);
   assert.doesNotMatch(await read("json"), /Zyxwv/);
 });

@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { ALL_APPENDICES } from "../browser/desk.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction, loadSite } from "../support/forms.mjs";
 
 /** A word that nothing but a suggestion contains. */
 const WORD = "zqxjkv";
@@ -17,7 +18,7 @@ const server = await startPrometheusRoom(async (_, response) => {
 const personalToken = createToken(server.data, "Script", { user: "Ada" });
 const credential = createToken(server.data, "Writer", { user: "Ben", agent: true });
 const agent = await connectHttp(server.address, credential);
-const benId = (await (await server.ben.get("/rpc/incidents")).json()).me.actor.id;
+const benId = (await loadSite(server.ben)).me.actor.id;
 after(async () => {
   await agent.client.close();
   await server.stop();
@@ -28,7 +29,7 @@ async function openIncident() {
   const { slug } = await restClient(server.address, personalToken).call("/incidents", { title: "Checkout fails", solo: true });
   const rest = restClient(server.address, personalToken, `/incidents/${slug}`);
   const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
-  await send("add-paste", { stream: "prometheus", title: "Errors", text: "host,errors\nweb-01,53\nweb-02,17\n" });
+  await send("add-paste-dated", { stream: "prometheus", title: "Errors", text: "host,errors\nweb-01,53\nweb-02,17\n" });
   await rest.call("/queries", { stream: "prometheus", query: "up", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" });
   const read = async (path, person = server.ada) => (await person.get(`/i/${slug}/${path}`)).text();
   return {
@@ -148,7 +149,7 @@ test("no export or version prints a suggestion that is open or dismissed, but th
   await suggest({ section: "summary", text: `Open ${WORD}`, remark: `Remark ${WORD}` });
   await suggest({ heading: `Heading ${WORD}`, text: `![Caption ${WORD}](E-2)` });
   await edit({ dismiss: { suggestion: (await suggest({ section: "impact", text: `Dismissed ${WORD}` })).id } });
-  await send("publish", { profile: "internal", why: "Ready." });
+  await send("publish-version", { profile: "internal", why: "Ready.", appendices: DEFAULT_APPENDICES });
   for (const query of [ALL_APPENDICES, "profile=management", "profile=customer", "version=1"]) {
     for (const format of ["md", "html", "tar"]) assert.ok(!(await read(`post-mortem.${format}?${query}`)).includes(WORD), `${format}?${query}`);
   }
@@ -172,7 +173,7 @@ test("an agent cannot accept its suggestion", async () => {
 test("a redaction reaches the heading, the text and the remark, and the suggestion can still be accepted", async () => {
   const { rest, suggest, send, edit, readSection } = await openIncident();
   const { id, section } = await suggest({ heading: `About ${WORD}`, text: `Orders of ${WORD} failed.`, remark: `Ask ${WORD}.` });
-  await send("redact", { text: WORD, why: "A customer." });
+  await confirmRedaction(send, { text: WORD, why: "A customer." });
   assert.ok(!JSON.stringify([await rest.call("/exports/bundle"), await rest.call("/post-mortem/outline")]).includes(WORD));
   await edit({ accept: { suggestion: id } });
   assert.equal((await readSection(section)).text, "Orders of [redacted] failed.");

@@ -19,14 +19,14 @@ const stream = "prometheus";
 /** F-1 and F-2 support the root cause H-1, whose text cites neither. N-1 proposes it. A-1 cites F-1, and A-2 only H-1. */
 async function investigate(title) {
   const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
-  const slug = await ada.send("open-incident", fields);
+  const slug = await ada.send("start-incident", fields);
   const { call } = restClient(server.address, token, `/incidents/${slug}`);
   const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
   for (const query of ["kafka_server_replicamanager_leadercount", "up"]) await call("/queries", { stream, query, ...window });
   await call("/findings", { stream, text: "A broker is gone for good.", evidence: ["E-1"], meaning: "cause", hypothesis: "A broker was stopped." });
   await call("/findings", { stream, text: "The others took over.", evidence: ["E-1"], meaning: "supports", hypothesis: "H-1" });
   await call("/findings", { stream, text: "The scrapes were answered.", evidence: ["E-2"], meaning: "rules_out", hypothesis: "The network is slow." });
-  await ada.send("propose-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "H-1 fits." });
+  await ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "H-1 fits." });
   await call("/actions", { text: "Restart the broker (based on F-1)." });
   await call("/actions", { text: "Move the partitions", hypothesis: "H-1" });
   return {
@@ -91,7 +91,7 @@ test("exports say that the finding was retracted, not the action", async () => {
 
 test("an action that was approved before the retraction returns to the banner until it is confirmed", async () => {
   const { send, retract, readPage } = await investigate("Approved first");
-  for (const action of ["A-1", "A-2"]) await send("decide-action", { action, approve: "true", why: "" });
+  for (const action of ["A-1", "A-2"]) await send("review-action", { action, approve: "true", why: "" });
   await send("set-next-step", { text: "Ben does A-1." });
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);
   await retract();
@@ -105,7 +105,7 @@ test("an action that was approved before the retraction returns to the banner un
 test("an approval that crosses the retraction is answered with the warning", async () => {
   const { send, retract } = await investigate("Approved late");
   await retract();
-  const { hint } = await send("decide-action", { action: "A-1", approve: "true", why: "" });
+  const { hint } = await send("review-action", { action: "A-1", approve: "true", why: "" });
   assert.equal(hint, "A-1 is approved. Depends on a retracted claim: F-1.");
 });
 
@@ -120,7 +120,7 @@ test("an overstatement is retracted without refuting evidence", async () => {
   const { call, send, readPage } = await investigate("Overstated");
   const [field] = (await readPage("?dialog=retract&item=F-1")).match(/<input[^>]*name="killed_by"[^>]*>/);
   assert.doesNotMatch(field, /required/);
-  await send("retract-claim", { claim: "F-1", killed_by: "", why: REASON });
+  await send("retract-and-rule-out", { claim: "F-1", killed_by: "", why: REASON });
   await call("/retractions", { claim: "F-2", reason: REASON });
   assert.deepEqual((await call("/findings")).items.map(({ status }) => status), ["retracted", "retracted", "active"]);
 });

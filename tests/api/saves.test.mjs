@@ -20,8 +20,6 @@ async function openForm(person, endpoint) {
 }
 
 for (const [endpoint, field, others] of [
-  ["write-section", "text", { part: "what_happened" }],
-  ["write-section", "text", { part: "actions" }],
   ["write-impact", "text"],
   ["write-stand", "text"],
   ["set-next-step", "text"],
@@ -29,14 +27,13 @@ for (const [endpoint, field, others] of [
   ["update-summary", "status", { impact: "Second" }],
   ["edit-incident", "title"],
   ["accept-for-customers", "text", { title: "Delays" }],
-  ["set-key-figures", "owner"],
   ["set-alias", "alias", { name: "db-7" }],
   ["set-title", "title", { id: "F-1" }],
   ["mark-root-cause", "conclusion", { hypothesis: "H-1" }],
   ["write-steps", "steps[0][text]", { hypothesis: "H-1", "steps[0][position]": 1, "steps[0][role]": "cause", "steps[0][finding]": "F-1" }],
   ["save-follow-up", "form[owner]", { "form[id]": Object.keys((await readState()).follow_ups)[0] }],
 ]) {
-  test(`${endpoint} ${others?.part ?? field}: the second save from one base is refused, and one without a base is not`, async () => {
+  test(`${endpoint} ${field}: the second save from one base is refused, and one without a base is not`, async () => {
     const save = await openForm(ada, endpoint);
     await save({ ...others, [field]: "First" });
     const { seq } = await readState();
@@ -47,16 +44,16 @@ for (const [endpoint, field, others] of [
 }
 
 test("of two simultaneous saves, exactly one is written", async () => {
-  const forms = [await openForm(ada, "write-section"), await openForm(ben, "write-section")];
-  const results = await Promise.allSettled(forms.map((save, index) => save({ part: "summary", text: `Text ${index}` })));
+  const forms = [await openForm(ada, "write-stand"), await openForm(ben, "write-stand")];
+  const results = await Promise.allSettled(forms.map((save, index) => save({ text: `Text ${index}` })));
   assert.deepEqual(results.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
   assert.match(results.find(({ reason }) => reason).reason.message, /409/);
 });
 
 test("neither a save of another value nor a retry is a conflict", async () => {
-  const save = await openForm(ada, "write-section");
-  await ben.send("write-section", { slug, part: "impact", text: "Orders failed." });
-  const fields = { part: "not_known", text: "Why it began.", command_id: "sent-twice" };
+  const save = await openForm(ada, "write-stand");
+  await ben.send("write-impact", { slug, text: "Orders failed." });
+  const fields = { text: "We look for why it began.", command_id: "sent-twice" };
   await save(fields);
   await save(fields);
 });

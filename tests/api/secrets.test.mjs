@@ -6,6 +6,7 @@ import { until } from "../browser/desk.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -74,6 +75,6 @@ test("a person's words stay as they are, and the preview offers to redact their 
   assert.match(await readPreview(), /This report may contain a password or key, under “What is known”.*dialog=redact/s);
   assert.ok((await incident.call("/exports/post-mortem?format=markdown")).includes(SECRET));
   assert.ok(!JSON.stringify(await incident.call("/briefing")).includes(SECRET));
-  await server.ada.send("redact", { slug: incident.slug, text: SECRET, why: "A password." });
+  await confirmRedaction(server.ada.send, { slug: incident.slug, text: SECRET, why: "A password." });
   assert.doesNotMatch(await readPreview(), /may contain/);
 });

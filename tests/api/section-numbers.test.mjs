@@ -5,6 +5,8 @@ import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { openCase } from "./proof.mjs";
+import { importWithPart } from "../support/bundles.mjs";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 
 const stream = "prometheus";
 const WRONG = "rating-02 logged 53 errors";
@@ -18,15 +20,19 @@ const token = createToken(server.data, "Script", { user: "Ada" });
 /** E-1 has the errors of three hosts, and E-2 the length of a queue. */
 async function openReport() {
   const { slug, call } = await openCase(server, token, stream);
-  const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
   for (const text of ["host,errors\nshipment-01,53\nshipment-02,52\nrating-02,35\n", "queue,messages\nmail,48213\n"]) {
-    await send("add-paste", { stream, title: "Output", text });
+    await server.ada.send("add-paste-dated", { slug, stream, title: "Output", text });
   }
+  return { call, ...connect(slug) };
+}
+
+function connect(slug) {
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
   const edit = (change) => send("edit-report", { edit: JSON.stringify(change) });
   const download = async (path) => (await server.ada.get(`/i/${slug}/${path}`)).text();
   const read = async (query = "", format = "md") => (await download(`post-mortem.${format}?${query}`)).replaceAll(/<[^>]*>|[*\\]/g, "");
   return {
-    slug, call, send, edit, read,
+    slug, send, edit, read,
     write: (section, text) => edit({ write: { section, text } }),
     readPoints: async () => (await read()).split(/^## Appendix: open points/im)[1] ?? "",
   };
@@ -41,7 +47,7 @@ for (const [where, section, text] of [
   test(`a wrong number in ${where} is marked in every export, until it is corrected`, async () => {
     const { write, read, send } = await openReport();
     await write(section, text);
-    await send("publish", { profile: "internal" });
+    await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
     for (const query of ["profile=internal", "profile=management", "version=1"]) {
       for (const format of ["md", "html", "tar"]) assert.match(await read(query, format), MARKED, `${query} as ${format}`);
     }
@@ -102,8 +108,8 @@ test("a text that an author has replaced has no open points until it is restored
 });
 
 test("of the sections in one older text, only the replaced one loses its open points", async () => {
-  const { send, write, readPoints } = await openReport();
-  await send("write-section", { part: "what_happened", text: "It broke yesterday.\n\n## Plans\nWe repair it tomorrow." });
+  const { slug } = await openReport();
+  const { write, readPoints } = connect(await importWithPart(server, slug, "what_happened", "It broke yesterday.\n\n## Plans\nWe repair it tomorrow."));
   await write("own-section-1", "It is repaired.");
   assert.deepEqual((await readPoints()).match(/yesterday|tomorrow/g), ["yesterday"]);
 });

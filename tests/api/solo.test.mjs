@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { desk, post } from "../browser/desk.mjs";
+import { createJoinLink, loadFrame, loadSite } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 
 const query = { stream: "metrics", language: "promql", text: "depth", from: "2024-03-01 09:00", to: "2024-03-01 10:00", step: "60" };
@@ -22,7 +23,7 @@ after(async () => {
   for (const cleanup of cleanups.reverse()) await cleanup();
 });
 
-const identify = async (client) => (await (await client.get("/rpc/incidents")).json()).me.actor.id;
+const identify = async (client) => (await loadSite(client)).me.actor.id;
 const openAlone = () => openIncident(server.ada, `Alone ${++serial}`, { "sources[0]": "metrics", "sources[1]": "other" });
 
 async function openFromAlert() {
@@ -38,7 +39,7 @@ async function describeTeam(slug) {
 }
 
 async function joinAsGuest(slug, role) {
-  const { address } = await server.ada.send("join-link", { slug, role, hours: "1" });
+  const { address } = await createJoinLink(server.ada.send, { slug, role, hours: "1" });
   const response = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: `Guest ${++serial}` });
   return desk(server.address, response.headers.getSetCookie()[0].split(";")[0]);
 }
@@ -56,7 +57,7 @@ test("the first person in an incident that a webhook opened takes over with a qu
   const slug = await openFromAlert();
   await server.ben.run(slug, query);
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
-  const { header } = await (await server.ben.get(`/rpc/frame?slug=${slug}`)).json();
+  const { header } = await loadFrame(server.ben, slug);
   assert.deepEqual(header.members.map(([{ name }]) => name), ["Ben"]);
   await server.ben.send("undo-solo", { slug });
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
@@ -65,7 +66,7 @@ test("the first person in an incident that a webhook opened takes over with a qu
 test("someone who took over and ended solo mode can start it again", async () => {
   const slug = await openFromAlert();
   await server.ben.run(slug, query);
-  await server.ben.send("end-solo", { slug, streams_to: "" });
+  await server.ben.send("end-solo-with-streams", { slug });
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: false, metrics: null, other: null });
   await server.ben.run(slug, query);
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
@@ -87,9 +88,9 @@ test("a more severe alert raises the severity after a query took over", async ()
 test("a coordinator who has written or invited keeps coordination", async () => {
   const writes = {
     "write-impact": { text: "Mail is late." },
-    "add-paste": { stream: "other", title: "A log", text: "The queue is full." },
+    "add-paste-dated": { stream: "other", title: "A log", text: "The queue is full." },
     "add-moment": { at: "2024-03-01 09:30", precision: "minute", text: "A customer called." },
-    "join-link": { role: "investigator", hours: "1" },
+    "invite": { role: "investigator", hours: "1" },
   };
   for (const [endpoint, fields] of Object.entries(writes)) {
     const slug = await openFromAlert();
@@ -140,7 +141,7 @@ test("in solo mode, the coordinator's token and agent query a stream that was op
 test("solo mode cannot be undone once a finding rests on it", async () => {
   const slug = await openAlone();
   const { id } = await server.ada.run(slug, query);
-  await server.ada.send("record-finding", { slug, stream: "metrics", text: "The queue grows.", evidence: id });
+  await server.ada.send("record-finding-with-meaning", { slug, stream: "metrics", text: "The queue grows.", evidence: id });
   await assert.rejects(server.ada.send("undo-solo", { slug }), /409/);
 });
 
@@ -162,7 +163,7 @@ test("a new coordinator who holds no stream is not asked to pass streams on", as
   const slug = await openAlone();
   await server.ada.run(slug, query);
   await server.ben.send("write-paragraph", { slug, text: "I am here to help." });
-  await server.ada.send("hand-over", { slug, to: ben });
+  await server.ada.send("hand-over-with-streams", { slug, to: ben });
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ada, other: null });
   assert.doesNotMatch(await (await server.ben.get(`/i/${slug}/people?dialog=inbox`)).text(), /only you can query/);
 });

@@ -8,6 +8,7 @@ import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { replaceBlob, seal } from "../support/bundles.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
@@ -92,7 +93,7 @@ test("a redaction removes its text, also behind an alias, and keeps the rest", a
   const original = await publishAll();
   for (const [incident, word] of [[await importFromOtherRelease(original), "tardy"], [original, "late"]]) {
     assert.match(await incident.read("version=2"), /zqxjkv\\?@Client/);
-    await incident.send("redact", { text: ADDRESS, why: "An address." });
+    await confirmRedaction(incident.send, { text: ADDRESS, why: "An address." });
     for (const text of await incident.readAll()) assert.match(text, new RegExp(`Orders of .*redacted.* were ${word}`));
     assert.doesNotMatch(readBlobs(await incident.exportBundle()), /zqxjkv/);
     assert.match(await incident.read("version=1"), /kjhgfd holds the lock[^]*An address\./);
@@ -101,9 +102,9 @@ test("a redaction removes its text, also behind an alias, and keeps the rest", a
 
 test("redacted evidence leaves no chart, line or timeline entry in a version", async () => {
   const { send, read, exportBundle } = await importFromOtherRelease(await publishAll());
-  await send("redact", { text: "wvbnmq", why: "A customer." });
+  await confirmRedaction(send, { text: "wvbnmq", why: "A customer." });
   assert.match(await read("version=1"), /kjhgfd/);
-  await send("redact", { evidence: "E-2", why: "A name." });
+  await confirmRedaction(send, { evidence: "E-2", why: "A name." });
   assert.doesNotMatch(readBlobs(await exportBundle()), /wvbnmq|kjhgfd/);
   assert.match(await read("version=1"), /were tardy[^]*Removed by a redaction/);
 });
@@ -112,14 +113,14 @@ test("redacting a word of the stored format does not damage a version", async ()
   const { send, read } = await publishAll();
   const published = await read("version=2", "html");
   await send("write-paragraph", { text: "The passwords are page_one and blob." });
-  for (const text of ["page_one", "blob"]) await send("redact", { text, why: "A secret." });
+  for (const text of ["page_one", "blob"]) await confirmRedaction(send, { text, why: "A secret." });
   assert.equal(await read("version=2", "html"), published);
 });
 
 test("versions that are published at the same time each get their own content", async () => {
   const { send, read } = connect((await openCase(server, token, stream)).slug);
   await send("accept-for-customers", { title: "Late orders", text: "We are sorry." });
-  await Promise.all(AUDIENCES.map((profile) => send("publish", { profile, why: "Ready." })));
+  await Promise.all(AUDIENCES.map((profile) => send("publish-version", { profile, why: "Ready.", appendices: DEFAULT_APPENDICES })));
   for (const version of [1, 2, 3]) assert.match(await read(`version=${version}`), new RegExp(`Version ${version}`));
 });
 

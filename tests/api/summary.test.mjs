@@ -21,7 +21,7 @@ const stream = "prometheus";
 /** The trigger F-1 starts H-1, whose cause is F-2 and whose impact is F-3. */
 async function investigate(title) {
   const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
-  const slug = await server.ada.send("open-incident", fields);
+  const slug = await server.ada.send("start-incident", fields);
   const { call } = restClient(server.address, token, `/incidents/${slug}`);
   await call("/queries", { stream, query: "up", from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" });
   const record = (text, meaning, hypothesis) => call("/findings", { stream, text, evidence: ["E-1"], meaning, hypothesis });

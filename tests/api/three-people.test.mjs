@@ -51,7 +51,7 @@ test("three people get from a question to a report, past a wrong claim", async (
   // A colleague's evidence refutes the answer, and open pages hear of the retraction.
   await record(lena, CAUSE, { "meaning[kind]": "cause" });
   const live = await lena.get(`/i/${slug}/live?after=${(await loadState(lena, slug)).seq}`);
-  await send(max, "retract-claim", { claim: "F-1", killed_by: "E-2", why: "It was another host.", believed: "" });
+  await send(max, "retract-and-rule-out", { claim: "F-1", killed_by: "E-2", why: "It was another host.", believed: "" });
   await readUntil(live, /It was another host\./);
   assert.deepEqual(await listRecipients("It was another host."), ["ada", "lena"]);
 

@@ -35,7 +35,7 @@ const local = (ms) => `${clock(ms, 9)} local`;
 const PAGE_FIELDS = {
   "onset": (onset) => page("edit-incident", { title: "Under test", onset }),
   "entry": (at) => page("add-moment", { at, precision: "minute", text }),
-  "action": (at) => page("action-done", { at, text, by: "The storage team" }),
+  "action": (at) => page("record-action", { at, text, by: "The storage team" }),
   "paste": (taken_at) => page("add-paste-dated", { stream, title: "A text", text, taken_at }),
   "question": (from) => page("ask-question", { stream, text: `Why since ${from}?`, from }),
   "query": (from) => page("run-query", { stream, language: "promql", text: "up", from, to: "now", step: "60" }),
@@ -70,7 +70,7 @@ for (const [door, fields, forms] of [["page", PAGE_FIELDS, [...FORMS, local]], [
 test("a time of day is on the day of a past incident, in every field", async () => {
   const day = iso(start - 3 * 24 * 60 * MINUTE).slice(0, 10);
   await PAGE_FIELDS.onset(`${day} 08:00`);
-  await page("resolve-incident", { summary: "It ended." });
+  await page("resolve-with-fixes", { summary: "It ended." });
   const { entry, action, paste, question } = PAGE_FIELDS;
   for (const [index, send] of [entry, action, paste, question, REST_FIELDS.entry, REST_FIELDS.action].entries()) {
     const time = `09:${10 + index}:07`;

@@ -21,7 +21,7 @@ const RELEASED = Date.parse("2026-12-26T19:01:47Z");
 /** Makes a finding the trigger, and returns the overview with it. The finding is then unlinked again. */
 async function recordTrigger(stream, text) {
   const { id } = await call("/findings", { stream, text, evidence: text.match(/E-\d+/g), meaning: "trigger", hypothesis: "Pricing got slow." });
-  const { overview, charts } = (await load("overview-page")).view.dashboard;
+  const { overview, charts } = (await load("overview-screen")).view.dashboard;
   await visitor.send("add-meaning", { slug, finding: id, "meaning[kind]": "none", "meaning[hypothesis]": "Pricing got slow.", "meaning[at]": "" });
   const mark = overview.timeline.find((entry) => entry.id === id);
   return { label: mark?.label, at: mark && mark.occurred.at / 1000, chart: charts.cards[0].html };
@@ -67,7 +67,7 @@ test("a deploy that is chosen while marking the root cause becomes its trigger",
   const finding = { stream: "metrics", evidence: [deploy.cite.split(":")[0]] };
   await call("/findings", { ...finding, text: "Pricing waits.", meaning: "cause", hypothesis: "Pricing waits for a lookup." });
   await call("/findings", { ...finding, text: "Traffic is steady.", meaning: "rules_out", hypothesis: "Traffic grew." });
-  const { hypotheses } = (await load("overview-page")).view.dashboard.overview;
+  const { hypotheses } = (await load("overview-screen")).view.dashboard.overview;
   const findId = (start) => hypotheses.find(({ title }) => title.startsWith(start)).id;
   const hypothesis = findId("Pricing waits for");
   const mark = { slug, hypothesis, rival: findId("Traffic grew"), text: `${hypothesis} fits.` };
@@ -75,7 +75,7 @@ test("a deploy that is chosen while marking the root cause becomes its trigger",
 
   const [trigger] = (await load("trigger-choices")).find(([, label]) => label.startsWith(deploy.title));
   await visitor.send("mark-root-cause", { ...mark, trigger });
-  const { timeline } = (await load("overview-page")).view.dashboard.overview;
+  const { timeline } = (await load("overview-screen")).view.dashboard.overview;
   assertNearRelease(timeline.find(({ label }) => label.startsWith("Trigger: pricing 3.5.0")).occurred.at / 1000);
 });
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import "../support/time-limits.mjs";
 
 const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
@@ -29,7 +30,7 @@ test("a used key is refused for alerts that the stream already has", async () =>
 
 test("a retry neither restores a redacted file nor confirms a guess at it", async () => {
   await upload("secret", "swordfish");
-  await ada.send("redact", { slug, text: "swordfish", why: "A key." });
+  await confirmRedaction(ada.send, { slug, text: "swordfish", why: "A key." });
   for (const guess of ["swordfish", "jellyfish"]) assert.match((await upload("secret", guess)).body.detail, /has been redacted/);
 });
 

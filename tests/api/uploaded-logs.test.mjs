@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { WINDOW, documents, listLogChecks } from "../lab/explorer-cases.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const TEXT_LOG = `Starting the shop
 
@@ -90,7 +91,7 @@ test("a request that cannot be carried out says why", async () => {
 test("a redacted file can no longer be explored", async () => {
   const request = { file: await upload("secret.log", "2026-09-10 13:00:01 INFO the password is swordfish\n"), show: "patterns" };
   assert.match((await rest.call("/logs", request)).data.patterns[0].template, /swordfish/);
-  await server.ada.send("redact", { slug: server.slug, evidence: request.file, why: "A secret." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, evidence: request.file, why: "A secret." });
   assert.equal((await rest.send("/logs", request)).status, 404);
 });
 
@@ -126,7 +127,7 @@ test("a file's layout is decided again once its zone is corrected", async () => 
 test("the time that a file's layout quotes is not shown after its redaction", async () => {
   const evidence = await upload("times.log", "2026-09-10 19:47:53 web-1 2026-09-10 17:47:53 INFO sold\n".repeat(3));
   assert.match(String((await explore(evidence, "lines")).notices), /Times such as 19:47/);
-  await server.ada.send("redact", { slug: server.slug, text: "19:47:53", why: "A private time." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, text: "19:47:53", why: "A private time." });
   await assert.rejects(explore(evidence, "lines"), /: 404 /);
 });
 
@@ -136,6 +137,6 @@ test("a file that was recognized as a listing is not taken for a thread dump, no
   const readPage = async () => (await (await server.ada.get(`/rpc/leadership?slug=${server.slug}`)).json()).view;
   const { readings, dumps } = await readPage();
   assert.deepEqual([readings.map(({ id }) => id), dumps], [[listing], []]);
-  await server.ada.send("redact", { slug: server.slug, evidence: listing, why: "A name." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, evidence: listing, why: "A name." });
   assert.deepEqual((await readPage()).readings, []);
 });

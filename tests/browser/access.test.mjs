@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { desk, post, signIn } from "./desk.mjs";
+import { createJoinLink, listJoinLinks, loadSite } from "../support/forms.mjs";
 import { inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -34,7 +35,7 @@ function addAccount(name) {
 }
 
 async function createLink(client, slug, role = "investigator", hours = "1") {
-  const link = await client.send("join-link", { slug, role, hours });
+  const link = await createJoinLink(client.send, { slug, role, hours });
   return { ...link, secret: link.address.split("/").pop() };
 }
 
@@ -54,8 +55,8 @@ async function handOverToGuest() {
   const slug = await newIncident();
   const link = await createLink(server.ada, slug);
   const guest = await join(link, "Gil");
-  const { me } = await (await guest.get("/rpc/incidents")).json();
-  await server.ada.send("hand-over", { slug, to: me.actor.id });
+  const { me } = await loadSite(guest);
+  await server.ada.send("hand-over-with-streams", { slug, to: me.actor.id });
   return { slug, link, guest };
 }
 
@@ -130,7 +131,7 @@ test("a guest's link expires with their own", async () => {
 
 test("revoking a link also revokes the links and tokens that descend from it", async () => {
   const { slug, guest } = await handOverToGuest();
-  const [{ id }] = await guest.send("list-join-links", { slug });
+  const [{ id }] = await listJoinLinks(guest, slug);
   const childLink = await createLink(guest, slug);
   const child = await join(childLink, "Kim");
   const token = await createUploadHeaders(child, slug);
@@ -147,8 +148,8 @@ test("removing a guest ends their session and upload tokens, but not those of th
   const link = await createLink(server.ada, slug);
   const [guest, other] = [await join(link, "Gil"), await join(link, "Kim")];
   const token = await createUploadHeaders(guest, slug);
-  const { me } = await (await guest.get("/rpc/incidents")).json();
-  await assertCutOff(guest, slug, () => server.ada.send("remove-member", { slug, member: me.actor.id }));
+  const { me } = await loadSite(guest);
+  await assertCutOff(guest, slug, () => server.ada.send("remove-member-with-streams", { slug, member: me.actor.id }));
   assert.equal(await upload(server.address, slug, token), 401);
   await snapshot(other, slug);
 });
@@ -156,7 +157,7 @@ test("removing a guest ends their session and upload tokens, but not those of th
 test("an account that becomes a reader can no longer use its upload token", async () => {
   const slug = await newIncident();
   const token = await createUploadHeaders(server.ben, slug);
-  const { me } = await (await server.ben.get("/rpc/incidents")).json();
+  const { me } = await loadSite(server.ben);
   await server.ada.send("set-role", { slug, member: me.actor.id, role: "reader" });
   assert.equal(await upload(server.address, slug, token), 401);
 });
@@ -164,9 +165,9 @@ test("an account that becomes a reader can no longer use its upload token", asyn
 test("a coordinator cannot revoke the link of another incident", async () => {
   const slug = await newIncident();
   await createLink(server.ada, slug);
-  const links = await server.ada.send("list-join-links", { slug });
+  const links = await listJoinLinks(server.ada, slug);
   await assert.rejects(server.ben.send("revoke-join-link", { slug: await newIncident(server.ben), link: links[0].id }), /404/);
-  assert.deepEqual(await server.ada.send("list-join-links", { slug }), links);
+  assert.deepEqual(await listJoinLinks(server.ada, slug), links);
 });
 
 test("a closed incident admits guests only through links created since", async () => {
@@ -190,7 +191,7 @@ test("a guest sees only the incident's people and sources", async () => {
 
   assert.deepEqual(await (await guest.get("/rpc/colleagues")).json(), []);
 
-  const sources = async (client) => (await (await client.get("/rpc/incidents")).json()).sources.map(({ name }) => name);
+  const sources = async (client) => (await loadSite(client)).sources.map(({ name }) => name);
   assert.deepEqual(await sources(guest), ["metrics"]);
   assert.deepEqual(await sources(server.ben), ["metrics", "payroll"]);
   const paste = { text: `${source.address}/payroll/api/v1/query?query=up` };

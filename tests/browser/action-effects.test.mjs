@@ -111,7 +111,7 @@ test("one dialog records and measures an action, whose metric then has one answe
 
 test("working alone, an entry becomes a measured action and a drafted status", async () => {
   const details = { title: "Entry", severity: "2", onset: iso(ONSET), description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
-  const slug = await server.ada.send("open-incident", details);
+  const slug = await server.ada.send("start-incident", details);
   const effect = async (id) => (await restClient(server.address, token, `/incidents/${slug}`).call(`/items/${id}`)).effect;
   await server.ada.send("save-entry", { slug, text: "Rolled back", at: iso(ROLLBACK), entry_type: "change" });
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { measureAction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { showMoreOptions } from "./recording.mjs";
@@ -48,7 +49,7 @@ test("an action is added, done and measured", async () => {
   await dialog(page).getByLabel("Done by").fill("Ops");
   await submitDialog(dialog(page), "Mark done");
   await list.getByText("Effect not measured").waitFor();
-  await assert.rejects(send("measure-action", { action: "A-1" }), /the first reading of A-1 is possible at|no data in either window/);
+  await assert.rejects(measureAction(room.ada, room.slug, "A-1"), /the first reading of A-1 is possible at|no data in either window/);
   // The form accepts an early request, because the server measures by itself as soon as it can.
   await choose("Measure effect");
   await submitDialog(dialog(page), "Measure");
@@ -60,7 +61,7 @@ test("an action is added, done and measured", async () => {
   await list.getByText("Helped (metric chosen afterwards)").waitFor();
   // Ben cannot query, so his request keeps the final verdict.
   const measured = await loadState();
-  await room.ben.send("measure-action", { slug: room.slug, action: "A-1" });
+  await measureAction(room.ben, room.slug, "A-1");
   const { actions, evidence } = await loadState();
   assert.deepEqual([actions, evidence], [measured.actions, measured.evidence]);
 
@@ -98,7 +99,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await submitDialog(form, "Save");
   await drawer.getByText("Rolled back").waitFor();
 
-  const typo = await send("choose-metric", { action: "A-2", metric: "reqests", stream: "prometheus", direction: "up" });
+  const typo = await send("choose-chart", { action: "A-2", chart: "query", metric: "reqests", stream: "prometheus", direction: "up" });
   assert.match(typo.hint, /no data in either window/);
   await drawer.getByText("reqests").waitFor();
   await drawer.getByRole("link", { name: "Measure effect" }).click();
@@ -119,7 +120,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
 });
 
 test("an action that nobody has is taken with one click, and reported done with another", async () => {
-  await room.ben.send("propose-action", { slug: room.slug, text: "Drain the node" });
+  await room.ben.send("add-action", { status: "proposed", slug: room.slug, text: "Drain the node" });
   const ada = await open("?tab=actions");
   const ben = await room.open(browser, room.ben, `/i/${room.slug}?tab=actions`);
   const findRow = ({ page }) => page.getByRole("tabpanel", { name: "Actions" }).getByRole("listitem").filter({ hasText: "Drain the node" });
@@ -140,6 +141,6 @@ test("somebody who cannot query is refused a measurement if there is no result t
   // The stream's owner has not chosen this metric, so the server never measures it by itself.
   const { ids: [action] } = await sendAsBen("record-action", { text: "Add brokers", at: DONE, metric: "min(requests)", stream: "prometheus", direction: "up" });
   await waitForIdle(room);
-  await assert.rejects(sendAsBen("measure-action", { action }), /: 403 /);
+  await assert.rejects(measureAction(room.ben, room.slug, action), /: 403 /);
   assert.doesNotMatch(JSON.stringify((await loadState()).evidence), /min\(requests\)/);
 });

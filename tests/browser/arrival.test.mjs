@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
+import { createJoinLink } from "../support/forms.mjs";
 
 let browser;
 let room;
@@ -21,7 +22,7 @@ after(async () => {
 
 /** The path of a link that lets one person after another in. */
 async function makeLink(role) {
-  const { address } = await room.ada.send("join-link", { slug: room.slug, role, hours: "2" });
+  const { address } = await createJoinLink(room.ada.send, { slug: room.slug, role, hours: "2" });
   return new URL(address).pathname;
 }
 

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { succeed } from "../support/released.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
@@ -95,7 +96,7 @@ test("redaction reaches calculations, and the others survive export and import",
   const encoded = await calculate(`SELECT hex(user) AS user FROM ${table(input)}`);
   const derived = await calculate(`SELECT lower(user) FROM ${table(encoded.id)}`);
   const kept = await calculate(`SELECT sum(stall_ms) FROM ${table(stalls)}`);
-  const scope = await server.ada.send("redact", { slug: server.slug, text: "ada@example.com", why: "Personal data." });
+  const scope = await confirmRedaction(server.ada.send, { slug: server.slug, text: "ada@example.com", why: "Personal data." });
   assert.deepEqual(scope.evidence, [input, encoded.id, derived.id]);
   assert.equal((await rest.call(`/evidence/${derived.id}`)).data, undefined);
   assert.match((await rest.send("/calculations", { stream, sql: encoded.request.query })).body.detail, /redacted/);

@@ -46,7 +46,7 @@ test("the list shows a new incident and a new status by itself, and keeps the fo
   await visit("/");
   await page.getByRole("link", { name: "Under test" }).focus();
   await server.ada.send("write-stand", { slug: server.slug, text: "We are rolling back." });
-  await server.ben.send("open-incident", { title: "Mail is late", severity: "3", onset: "", description: "", labels: "", streams: "" });
+  await server.ben.send("start-incident", { title: "Mail is late", severity: "3", onset: "", description: "", labels: "", streams: "" });
   await page.getByRole("link", { name: "Mail is late" }).waitFor();
   await page.getByRole("listitem").filter({ hasText: /We are rolling back\..*Status written/s }).waitFor();
   await page.getByRole("link", { name: "Open 2" }).waitFor();

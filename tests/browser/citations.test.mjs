@@ -36,7 +36,7 @@ test("an old line keeps its place, and old pattern and field rows are reported a
     async function proveWith(evidence, line) {
       const finding = { stream: "logs", text: `See ${evidence}:${line}.`, evidence: [evidence], meaning: "cause", hypothesis: `Line ${line} of result ${evidence.slice(2)} explains it.` };
       const { new_hypothesis: id } = await rest.call("/findings", finding);
-      return (await (await client.get(`/rpc/steps?slug=checkout-errors&id=${id}`)).json()).view.steps[0].proof;
+      return (await (await client.get(`/rpc/steps-of-explanation?slug=checkout-errors&id=${id}`)).json()).steps[0].proof;
     }
     assert.match(await proveWith("E-23", 70), /<code>.*coupon/i);
     for (const evidence of ["E-32", "E-35"]) assert.match(await proveWith(evidence, 1), /The cited row was not stored/, evidence);

@@ -6,6 +6,7 @@ import { restClient } from "../support/agents.mjs";
 import { describeSource, loadState, openSoloIncident, queryFields, readUntil, retry, startCluster, startCountingSource, uploadText } from "../support/cluster.mjs";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { inquest } from "../support/operator.mjs";
 import { psql } from "../support/postgres.mjs";
 import { startSource } from "./stub.mjs";
@@ -64,7 +65,7 @@ test("concurrent redactions on both servers keep each other's changes", async ()
   const slug = await openSoloIncident(a.ada, "Two leaks", "metrics");
   await a.ada.send("write-paragraph", { slug, text: "Keys: secret0 and secret1." });
   await onBoth(({ ada }, index) => Promise.all([
-    ada.send("redact", { slug, text: `secret${index}`, why: "A key." }),
+    confirmRedaction(ada.send, { slug, text: `secret${index}`, why: "A key." }),
     ...range(5).map((number) => ada.send("write-paragraph", { slug, text: `Meanwhile ${number}` })),
   ]));
   await onBoth(async ({ ada }) => assert.doesNotMatch(JSON.stringify(await loadState(ada, slug)), /secret\d/));
@@ -158,7 +159,7 @@ test("idempotency keys and rate limits count both servers", async () => {
 test("an incident that is opened on both servers at once is created once", async () => {
   for (const round of range(8)) {
     const fields = { title: `Twice ${round}`, severity: "2", onset: "", description: "", labels: "", streams: "", command_id: `open-twice-${round}` };
-    assert.deepEqual(await onBoth(({ ada }) => ada.send("open-incident", fields)), [`twice-${round}`, `twice-${round}`]);
+    assert.deepEqual(await onBoth(({ ada }) => ada.send("start-incident", fields)), [`twice-${round}`, `twice-${round}`]);
   }
 });
 
@@ -248,7 +249,7 @@ test("a browser catches up after an outage without a reload, and drops text reda
   assert.equal(loads, 0);
 
   await killBoth();
-  await Promise.all([page.waitForEvent("load"), a.ada.send("redact", { slug, text: "hunter2", why: "A password." })]);
+  await Promise.all([page.waitForEvent("load"), confirmRedaction(a.ada.send, { slug, text: "hunter2", why: "A password." })]);
   assert.doesNotMatch(await page.content(), /hunter2/);
 });
 

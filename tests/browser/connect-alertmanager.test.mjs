@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { answerAsQueue, describeSource, startWatchedSource } from "../support/alerts.mjs";
+import { listSlugs } from "../support/forms.mjs";
 import { runAlertmanager } from "../support/live.mjs";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
@@ -61,7 +62,7 @@ test("the shown configuration delivers a test alert with a first look, and leave
     assert.deepEqual(await findBarriers(page), []);
 
     const read = async (path) => (await server.ada.get(path)).json();
-    const slug = (await read("/rpc/incidents")).rows.map(([slug]) => slug).find((slug) => slug !== server.slug);
+    const slug = (await listSlugs(server.ada)).find((slug) => slug !== server.slug);
     await until("the queries of the first look", async () => Object.values((await read(`/i/${slug}/state`)).state.evidence).some(({ what, recorded }) => what.run && recorded.by === "inquest"));
 
     await page.getByRole("button", { name: "Revoke production" }).click();

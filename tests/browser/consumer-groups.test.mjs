@@ -10,6 +10,7 @@ import { RECORDING, serveSamples } from "./prometheus.mjs";
 import { sample } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog } from "./ui.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 
 const AT = Date.UTC(2024, 2, 1, 10) / 1000;
 const exported = String(gunzipSync(await sample("kafka/metrics/kafka_exporter-0-baseline.txt.gz"))).split("\n").filter((line) => line.startsWith("kafka_consumergroup"));
@@ -45,7 +46,7 @@ test("consumer groups", async (t) => {
   await t.test("a time without samples does not show older data", async () => {
     await ada.send("query-consumer-groups", { slug, stream: "prometheus", from: iso(AT), to: iso(AT + 3600) });
     await ada.answered(slug, "E-6");
-    const { view } = await (await ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
+    const view = await loadAnalysis(ada, slug, "consumer_groups");
     assert.deepEqual([view.snapshot, view.warnings], [null, ["E-6 has no consumer group data for 1 Mar 2024 11:00:00 UTC."]]);
   });
 

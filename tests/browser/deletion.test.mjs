@@ -10,6 +10,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { queryFields, readCookie, retry } from "../support/cluster.mjs";
 import { onPostgres } from "../support/database.mjs";
 import { desk, post } from "./desk.mjs";
+import { createJoinLink } from "../support/forms.mjs";
 import { databaseContains, inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -36,7 +37,7 @@ test("a deletion leaves nothing of the incident but its audit entries, and spare
   await ada.send("write-paragraph", { slug, text: "The quokka is down." });
   await ada.run(slug, queryFields("prometheus", "up"));
   await ada.send("upload-token", { slug, stream: "files" });
-  const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
+  const link = await createJoinLink(ada.send, { slug, role: "reader", hours: "1" });
   const guest = desk(address, readCookie(await post(address, undefined, "join", { secret: link.address.split("/").pop(), name: "Guest quokka" })));
   const agent = restClient(address, createToken(data, "Agent quokka", { incident: slug, stream: "files" }));
   const ledger = findLedger(slug);
@@ -52,7 +53,7 @@ test("a deletion leaves nothing of the incident but its audit entries, and spare
   for (const text of ["quokka", "Quokka"]) assert.equal(await databaseContains(data, text), false, text);
   assert.match(await live.text(), /event: reload/);
   await assert.rejects(ada.get(`/i/${slug}/state`), /404/);
-  await assert.rejects(guest.get("/rpc/incidents"), /401/);
+  await assert.rejects(guest.get("/rpc/incident-listing"), /401/);
   assert.equal((await agent.send("/incidents")).status, 401);
   assert.deepEqual(JSON.parse(await read(ada, "/rpc/search?text=quokka")).hits, []);
 

@@ -36,7 +36,7 @@ test("a rollback during the impact reaches the post-mortem with one click", asyn
 
 test("an entry that is reworded still marks its change, instead of repeating it", async () => {
   const entry = (await server.rest.call("/timeline")).items.find(({ text }) => text.includes("went back"));
-  await server.ada.send("correct-moment", { slug: server.slug, moment: entry.id, at: entry.occurred_at, precision: "second", text: "Rolled the notifications back." });
+  await server.ada.send("save-entry", { slug: server.slug, entry: entry.id, entry_type: "change", at: entry.occurred_at, precision: "second", text: "Rolled the notifications back." });
   const { events, services } = await loadServices(server);
   const all = [...events, ...services.flatMap((service) => service.events)];
   assert.deepEqual(all.filter((event) => event.entry === entry.id).map(({ kind }) => kind), ["deploy"]);

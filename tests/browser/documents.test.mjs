@@ -34,7 +34,7 @@ before(async () => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
   });
   await room.ada.run(room.slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
-  await send("record-finding", { stream: "prometheus", text: "broker-1 waits longest: E-1", evidence: "E-1" });
+  await send("record-finding-with-meaning", { stream: "prometheus", text: "broker-1 waits longest: E-1", evidence: "E-1" });
   await send("add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "broker-1 stalls", evidence: "E-1" });
   await send("add-moment", { at: "2026-09-10 13:06", precision: "minute", text: "a dump is taken", evidence: "E-1" });
   ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/post-mortem`));
@@ -62,8 +62,8 @@ test("code, screenshots and pasted texts reach the preview and the internal expo
   const image = await page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 20 } });
   const headers = { cookie: room.ada.cookie, origin: room.address, "content-type": "image/png" };
   await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image });
-  await send("add-paste", { stream: "prometheus", title: "Stack trace", text: "NullPointerException\n\tat Cart.<init>" });
-  await send("write-part", { part: "what_happened", text: "It crashed (E-3).\n```sh\nundo <now>\n```\n![Dashboard](E-2)" });
+  await send("add-paste-dated", { stream: "prometheus", title: "Stack trace", text: "NullPointerException\n\tat Cart.<init>" });
+  await send("save-report-section", { section: "background", text: "It crashed (E-3).\n```sh\nundo <now>\n```\n![Dashboard](E-2)" });
   await sheet.getByText("at Cart.<init>").waitFor();
   await sheet.getByRole("img", { name: "Dashboard" }).evaluate((element) => element.decode());
   const html = await download("post-mortem.html");

@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startIdleServer, upload } from "../support/load.mjs";
 import { openFromPalette } from "../support/navigation.mjs";
 import { findBarriers, launchBrowser, startServer } from "./support.mjs";
@@ -125,7 +126,7 @@ test("a redaction finds text inside a gzipped UTF-16 dump and removes its analys
   const evidence = await upload(inquest, "dump.gz", gzipSync(Buffer.from('"opensesame" #1 prio=5 runnable\n\tat a.B.c(B.java:1)\n', "utf16le")));
   const isShown = async () => JSON.stringify(await query("thread-dumps")).includes("opensesame");
   assert.ok(await isShown());
-  await inquest.ada.send("redact", { slug: inquest.slug, text: "opensesame", evidence: "", why: "A password" });
+  await confirmRedaction(inquest.ada.send, { slug: inquest.slug, text: "opensesame", evidence: "", why: "A password" });
   assert.ok(!(await isShown()));
   for (const name of ["file-report", "file-links", "file-text"]) await assert.rejects(query(name, { evidence }), /404/);
 });
@@ -160,7 +161,7 @@ test("a dump is matched with the frames that were predicted before it", async ()
 
 test("a pasted partition listing and a request log show their analysis", async () => {
   const paste = async (name) => {
-    await inquest.ada.send("add-paste", { slug: inquest.slug, stream: "prometheus", title: "Output", text: String(await load(name)) });
+    await inquest.ada.send("add-paste-dated", { slug: inquest.slug, stream: "prometheus", title: "Output", text: String(await load(name)) });
     return `E-${Object.keys((await readState()).evidence).length}`;
   };
   const readPage = async (id) => (await inquest.ada.get(`/i/${inquest.slug}/${id}`)).text();

@@ -91,7 +91,8 @@ test("with a hypothesis, the alert stays on top and the leads move to the end", 
 test("long texts, pinned charts and pending decisions leave the alert, the decisions and the questions on the first screen", async () => {
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
   const long = "Quotes take several seconds in every region, and some customers give up before they see a price. ".repeat(3);
-  for (const endpoint of ["write-impact", "write-stand", "set-next-step", "propose-action", "propose-action"]) await send(endpoint, { text: long });
+  for (const endpoint of ["write-impact", "write-stand", "set-next-step"]) await send(endpoint, { text: long });
+  for (let count = 0; count < 2; count += 1) await send("add-action", { status: "proposed", text: long });
   for (const text of ["The database is overloaded", "A carrier's API is slow"]) await send("propose-hypothesis", { text, observation: long, stream: METRICS });
   for (const evidence of ["E-2", "E-3"]) await send("pin-chart", { evidence, pinned: "true" });
   await page.reload();

@@ -41,8 +41,8 @@ test("a decision is announced on any page, and stays until it is read", async ()
   const strip = reader.page.getByRole("region", { name: "For you" });
   const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
   const text = "Restart broker-b, then wait for its replicas, and only then move the leaders back.";
-  const { ids: [action] } = await coordinator.send("propose-action", { slug, text });
-  await coordinator.send("decide-action", { slug, action, approve: "false", why: "Too risky." });
+  const { ids: [action] } = await coordinator.send("add-action", { status: "proposed", slug, text });
+  await coordinator.send("review-action", { slug, action, approve: "false", why: "Too risky." });
   const news = strip.locator(".inbox-message", { hasText: text });
   await news.getByText("Declined by").waitFor();
   assert.match(await reader.page.title(), /^\(\d+\) .* · Timeline · /);
@@ -62,8 +62,8 @@ for (const width of [1440, 390]) {
     await reader.page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
     const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
     const text = `Add ${width} partitions.`;
-    const { ids: [action] } = await coordinator.send("propose-action", { slug, text });
-    await coordinator.send("decide-action", { slug, action, approve: "false", why: "Too many." });
+    const { ids: [action] } = await coordinator.send("add-action", { status: "proposed", slug, text });
+    await coordinator.send("review-action", { slug, action, approve: "false", why: "Too many." });
     const strip = reader.page.getByRole("region", { name: "For you" });
     await strip.getByText(text).waitFor();
     const { y, height } = await strip.boundingBox();

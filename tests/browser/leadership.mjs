@@ -14,7 +14,7 @@ export async function startInquest(context, source, settings = "") {
 
 /** Opens an incident. `take` records a reading and returns the page; `show` returns the page for a selection. */
 export async function openIncident({ ada }, source = "prometheus") {
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: `Leaders ${crypto.randomUUID()}`, severity: "2", onset: "", description: "", labels: "", "sources[0]": source, streams: "", solo: "on",
   });
   async function show(ask = {}) {

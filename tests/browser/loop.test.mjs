@@ -100,7 +100,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   assert.deepEqual(await findBarriers(page), []);
 
   // Another user's evidence does not replace the result in use.
-  await room.ben.send("add-paste", { slug, stream: "prometheus", title: "Pod list", text: "kafka-0" });
+  await room.ben.send("add-paste-dated", { slug, stream: "prometheus", title: "Pod list", text: "kafka-0" });
   await page.getByRole("link", { name: "Pod list" }).waitFor();
   await verdict.check();
   await result.getByRole("button", { name: "Record finding" }).click();

@@ -8,16 +8,17 @@ import { ALL_APPENDICES } from "./desk.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
 import { openDialog } from "./ui.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 /** Breaks out of attributes, comments and raw-text elements. */
 const MARKUP = `"'--></title></textarea></script></style><x-y>&lt;`;
 const INJECTED = "x-y, parsererror";
 const TEXT_FIELDS = new Set([
-  "about", "alias", "answer", "believed", "by", "component", "could_not_check", "description", "expects", "fell", "how", "labels", "metric",
+  "about", "alias", "answer", "believed", "by", "component", "could_not_check", "description", "expects", "fell", "form[owner]", "how", "labels", "metric",
   "name", "next", "observation", "owner", "path", "reasoning", "repository", "ruled_out", "series", "text", "ticket", "title", "url", "who", "why",
 ]);
 /** Fields with one of those names that hold a choice, an ID or a text to look for. */
-const NOT_TEXT = new Set(["amend-finding why", "close-question how", "own-stream owner", "look-for-text text", "redact text"]);
+const NOT_TEXT = new Set(["amend-finding why", "close-question how", "own-stream owner", "look-for-text text", "confirm-redaction text"]);
 const PROMQL = `up{pod=${JSON.stringify(MARKUP)}}`;
 
 let source, server, browser, parser, steps, cookies;
@@ -48,6 +49,7 @@ function addMarkup(rpc, name, value) {
 async function submit({ rpc, method = "POST", as = "ada", fields, save = {} }) {
   const body = new URLSearchParams({ command_id: randomUUID() });
   for (const [name, value] of Object.entries(fields)) body.set(name, addMarkup(rpc, name, value.replace(/\$(\w+)/g, (_, key) => saved[key])));
+  if (rpc === "confirm-redaction") return confirmRedaction(server.ada.send, Object.fromEntries(body));
   const headers = { cookie: cookies[as] ?? "", accept: "application/json", "sec-fetch-site": "same-origin" };
   const url = `${server.address}/rpc/${rpc}`;
   const response = await (method === "GET" ? fetch(`${url}?${body}`, { headers }) : fetch(url, { method, headers, body }));

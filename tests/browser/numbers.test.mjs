@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { inquest } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -157,7 +158,7 @@ test("only the internal export lists unmatched numbers", () => {
 });
 
 test("redacted evidence is no longer searched", async () => {
-  await server.ada.send("redact", { slug: server.slug, text: "hunter2", why: "A secret." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, text: "hunter2", why: "A secret." });
   assert.deepEqual((await api.call("/items/F-1")).numbers.at(-1).elsewhere, []);
   const { status, reason, unsearched } = (await api.call("/items/N-1")).numbers.at(-1);
   assert.deepEqual([status, reason, unsearched], ["not_found", "unsearched", ["E-2"]]);

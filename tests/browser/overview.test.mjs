@@ -126,7 +126,7 @@ test("a decision is in the banner until it is made, and then becomes a task", as
   await submitDialog(dialog(page, "Review A-1"), "Save decision");
   await (await showWork(page)).getByText("Fetch stock levels in one batch").waitFor();
   assert.equal(await page.getByRole("region", { name: "Decisions" }).getByRole("listitem").count(), 1);
-  const { hint } = await ada.send("resolve-incident", { slug: slugs["slow-tenant"], summary: "The tenant switched back." });
+  const { hint } = await ada.send("resolve-with-fixes", { slug: slugs["slow-tenant"], summary: "The tenant switched back." });
   assert.equal(hint, "A-1 is not done yet. A-2 still awaits a decision.");
 });
 
@@ -163,7 +163,7 @@ test("written steps show their proof or say that they have none, and every pinne
   const steps = page.locator(".chain > li");
   assert.match(await steps.first().innerText(), /Customers retry.*No evidence yet/s);
   assert.ok(await steps.locator(".proof svg").count());
-  await ada.send("retract-claim", { slug, claim: "F-13", killed_by: "E-16", why: "It was another commit." });
+  await ada.send("retract-and-rule-out", { slug, claim: "F-13", killed_by: "E-16", why: "It was another commit." });
   await steps.filter({ hasText: "b70c870" }).locator(".status", { hasText: /^Retracted$/ }).waitFor();
   assert.deepEqual([...(await findBarriers(page)), ...complaints], []);
 });

@@ -44,8 +44,6 @@ test("a stream's record is paginated without losing an unsent query", async () =
   assert.deepEqual(await entries(), countDown("F-", 31, 12));
   assert.equal(await page.getByRole("textbox", { name: "Query text" }).innerText(), "up == 0");
   assert.deepEqual(complaints, []);
-  const { view } = await (await server.ada.get(`/rpc/stream?slug=${server.slug}&stream=prometheus`)).json();
-  assert.equal(view.findings.length, 31);
 });
 
 test("incidents are paginated with the open ones first", async () => {

@@ -114,10 +114,10 @@ test("an agent connects with the configuration shown, until its token is revoked
 test("the incident list marks a retracted citation and stops the clock of a resolved incident", async () => {
   const slug = await openIncident(server.ben, "Disks");
   const send = (endpoint, fields) => server.ben.send(endpoint, { slug, ...fields });
-  for (const text of ["slow", "fast"]) await send("add-paste", { stream: "files", title: text, text });
-  await send("record-finding", { stream: "files", text: "The disks are slow.", evidence: "E-1" });
+  for (const text of ["slow", "fast"]) await send("add-paste-dated", { stream: "files", title: text, text });
+  await send("record-finding-with-meaning", { stream: "files", text: "The disks are slow.", evidence: "E-1" });
   await send("write-stand", { text: "The cause is F-1." });
-  await send("retract-claim", { claim: "F-1", killed_by: "E-2", why: "Measured again." });
+  await send("retract-and-rule-out", { claim: "F-1", killed_by: "E-2", why: "Measured again." });
   await send("change-state", { state: "resolved", why: "" });
   await visit("/");
   const ended = page.getByRole("region", { name: "Resolved or closed" });
@@ -199,7 +199,7 @@ test("a user changes their password, stays signed in and manages a personal toke
   for (const field of await page.getByLabel("new password").all()) await field.fill("a better password");
   await page.getByRole("button", { name: "Change password" }).click();
   await page.locator(".toast").waitFor();
-  await assert.rejects(server.ada.get("/rpc/incidents"), /401/);
+  await assert.rejects(server.ada.get("/rpc/incident-listing"), /401/);
   await signIn(server.address, "Ada", "a better password");
 
   await page.getByRole("button", { name: "New token" }).click();

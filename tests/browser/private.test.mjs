@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { desk, post, until } from "./desk.mjs";
+import { confirmRedaction, createJoinLink } from "../support/forms.mjs";
 import { inquest, openIncident, upload } from "../support/operator.mjs";
 import { addOutsiders, describeResponse } from "../support/outsiders.mjs";
 import { sample, startRoom, startSource } from "./stub.mjs";
@@ -36,7 +37,7 @@ after(async () => {
 const openPrivate = async (title) => (await api.Ada.call("/incidents", { title, private: true, solo: true })).slug;
 const setPrivate = (slug, value) => server.ada.send("set-visibility", { slug, private: value });
 const canRead = (client, slug) => client.get(`/i/${slug}/state`).then(() => true, ({ message }) => (assert.match(message, /: 404 /), false));
-const invite = async (slug) => (await server.ada.send("join-link", { slug, role: "reader", hours: "1" })).address.split("/").pop();
+const invite = async (slug) => (await createJoinLink(server.ada.send, { slug, role: "reader", hours: "1" })).address.split("/").pop();
 
 /** Every page, route and reading server function, addressed to the public incident where it takes one. */
 async function listPaths() {
@@ -95,7 +96,7 @@ test("a private incident changes no list, count, search result or admin page of 
   await send("set-role", { member: ids.Ben, role: "reader" });
   const { info } = await send("connect-agent", { name: "Zebra agent", role: "reader", hours: "1", query_budget: "1" });
   await send("revoke-token", { id: info.id });
-  await send("redact", { text: "payroll 4-89", why: "Zebra." });
+  await confirmRedaction(send, { text: "payroll 4-89", why: "Zebra." });
   assert.ok((await post(server.address, undefined, "join", { secret: await invite(slug), name: "Zebra guest" })).ok);
   await (await server.ada.get(`/i/${slug}/post-mortem.md`)).text();
   assert.deepEqual(await observe(), earlier);
@@ -113,7 +114,7 @@ test("a private incident changes no list, count, search result or admin page of 
   assert.match(live, /Ada/);
   assert.doesNotMatch(live, /zebra/i);
   const seenByMember = await findTraces(server.ben);
-  for (const path of ["/", "/search", "/rpc/incidents", "/rpc/source-restriction"]) assert.ok(seenByMember.includes(path), path);
+  for (const path of ["/", "/search", "/rpc/incident-listing", "/rpc/source-restriction"]) assert.ok(seenByMember.includes(path), path);
   await root.send("lift-restrictions", { source: "metrics" });
   assert.equal(await canRead(root, slug), false);
   assert.equal(await openIncident(otto, "Zebra payroll"), "zebra-payroll");
@@ -142,7 +143,7 @@ test("live streams end with the loss of access and deliver nothing after it", as
   for await (const text of member.body.pipeThrough(new TextDecoderStream())) {
     received += text;
     if (removal || !received.includes("For members")) continue;
-    removal = await server.ada.send("remove-member", { slug, member: ids.Ben });
+    removal = await server.ada.send("remove-member-with-streams", { slug, member: ids.Ben });
     await server.ada.send("write-paragraph", { slug, text: "Without Ben." });
   }
   assert.ok(removal);
@@ -167,7 +168,7 @@ test("guests who joined stay, earlier links and outsiders' tokens stop, and a ne
   await follow(late, otto.cookie);
   assert.ok(await canRead(otto, slug));
   await assert.rejects(otto.send("write-paragraph", { slug, text: "Hello." }), /403/);
-  await server.ada.send("remove-member", { slug, member: ids.Otto });
+  await server.ada.send("remove-member-with-streams", { slug, member: ids.Otto });
   await follow(late, otto.cookie);
   assert.equal(await canRead(otto, slug), false);
 });

@@ -71,7 +71,7 @@ export async function openFromAlert(incident, sources) {
 /** Scans `streams` in a new solo incident of the server. `windows` has `from`, `to` and any other fields of a scan. Returns its `slug`, its `rest` client and the data of its `page`. */
 export async function scanStreams(server, streams, windows) {
   const sources = Object.fromEntries(streams.map((stream, index) => [`sources[${index}]`, stream]));
-  const slug = await server.ada.send("open-incident", { title: "Recorded", severity: "2", onset: windows.from, description: "", labels: "", streams: "", solo: "on", ...sources });
+  const slug = await server.ada.send("start-incident", { title: "Recorded", severity: "2", onset: windows.from, description: "", labels: "", streams: "", solo: "on", ...sources });
   const rest = restClient(server.address, createToken(server.data, slug, { user: "Ada" }), `/incidents/${slug}`);
   for (const stream of streams) await rest.call("/analyses/queries", { analysis: "changes", stream, ...windows });
   await until("the end of the scans", async () => !(await rest.call("/analyses/changes")).pending, 120_000);

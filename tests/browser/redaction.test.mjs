@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { ALL_APPENDICES } from "./desk.mjs";
+import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 import { databaseContains } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
@@ -91,14 +92,14 @@ test("a text that nothing holds, one that is too short, and a reason that repeat
     [{ text: "The password", why: "The password was in it." }, "repeats"],
     [{ text: "", why: "A name." }, "no text or evidence"],
   ]) {
-    await assert.rejects(room.ada.send("redact", { slug: room.slug, ...fields }), (error) => error.message.includes("422") && error.message.includes(words));
+    await assert.rejects(confirmRedaction(room.ada.send, { slug: room.slug, ...fields }), (error) => error.message.includes("422") && error.message.includes(words));
   }
 });
 
 test("the dialog of one result lists what it erases without being asked", async (t) => {
   const { slug, ada } = room;
   await ada.run(slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
-  await ada.send("publish", { slug, profile: "internal" });
+  await ada.send("publish-version", { slug, profile: "internal", appendices: DEFAULT_APPENDICES });
   const { context, page } = await room.open(browser, ada, `/i/${slug}/E-2?dialog=redact&item=E-2`);
   t.after(() => context.close());
   const form = dialog(page, "Redact");

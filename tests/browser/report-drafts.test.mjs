@@ -8,6 +8,7 @@ import { hydrated } from "./demo.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog } from "./ui.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const SEED = process.env.INQUEST_DRAFT_SEED ?? "1";
 /** Enough for every kind of step to meet the others, within half a minute. */
@@ -162,7 +163,7 @@ test("an added sentence survives an unrelated redaction and a colleague's rewrit
   await textField(page).fill(`${base} ${added}`);
   // Away from its form, the draft stays as the redaction leaves it.
   await page.goto("about:blank");
-  await send("redact", { text: "hunter22", why: "A password." });
+  await confirmRedaction(send, { text: "hunter22", why: "A password." });
   await page.goto(server.address + path.replace("post-mortem", "people"));
   await page.waitForFunction(() => JSON.stringify(localStorage).includes("checksums"));
   await edit({ write: { section: "summary", text: "Orders stalled." } });
@@ -177,7 +178,7 @@ test("a section that is open during a redaction loses the text, and is saved onl
   const page = await open(server.ben);
   await link(page, "Edit Summary").click();
   await textField(page).fill("We used the password Zq9_xv*Lm4_K7pw to log in twice.");
-  await Promise.all([page.waitForEvent("load"), send("redact", { text: "Zq9_xv*Lm4_K7pw", why: "A password." })]);
+  await Promise.all([page.waitForEvent("load"), confirmRedaction(send, { text: "Zq9_xv*Lm4_K7pw", why: "A password." })]);
   const check = page.getByLabel("My draft has nothing that was redacted");
   await check.waitFor();
   await reload(page);
@@ -197,7 +198,7 @@ test("a new note that was typed before a redaction is not posted unchecked, howe
   await hydrated(page);
   await page.getByLabel("New note").fill("Rotate hunter22.");
   await page.goto("about:blank");
-  await send("redact", { text: "hunter22", why: "A password." });
+  await confirmRedaction(send, { text: "hunter22", why: "A password." });
   await page.goto(overview);
   const check = page.getByLabel("My draft has nothing that was redacted");
   await check.waitFor();
@@ -232,15 +233,6 @@ for (const [name, isOpenedLate, isClosed] of [["is still open", false, false], [
     await waitForText(reader, "Orders failed.\n\nFrom the second tab.\n\nFrom the first tab.");
   });
 }
-
-test("an old link to the dialog of a section opens that section in the editor", async (t) => {
-  const { open, path } = await openIncident(t, "Orders failed.");
-  const page = await open(server.ada);
-  await page.goto(`${server.address}${path}?dialog=edit-section&section=hypotheses`);
-  await waitForEditor(page);
-  await textField(page.locator("#draft-root-cause")).waitFor();
-  assert.equal(await page.getByRole("dialog").count(), 0);
-});
 
 test("two people and an agent type, save, suggest, accept, reload and go offline in random order, and no sentence is lost", async (t) => {
   const SECTIONS = [{ key: "summary", name: "Summary" }, { key: "impact", name: "Impact" }];

@@ -17,7 +17,7 @@ const path = `/i/${slug}/post-mortem`;
 const send = (endpoint, fields, sender = server.ada) => sender.send(endpoint, { slug, ...fields });
 
 await server.ada.run(slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
-for (const text of ["The queue was empty.", "The disks were idle."]) await send("record-finding", { stream: "prometheus", text, evidence: "E-1" });
+for (const text of ["The queue was empty.", "The disks were idle."]) await send("record-finding-with-meaning", { stream: "prometheus", text, evidence: "E-1" });
 await send("add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "A dump was taken", evidence: "E-1" });
 await send("write-impact", { text: "Orders were late." });
 const sessions = [await server.open(browser, server.ada, path), await server.open(browser, server.ben, path)];
@@ -178,7 +178,7 @@ test("a suggested draft is accepted and published in three actions", async () =>
 
 test("a later retraction marks the version", async () => {
   await ada.locator(".page-header .badge.success").waitFor();
-  await send("retract-claim", { claim: "F-1", killed_by: "E-1", why: "That gauge is always zero." });
+  await send("retract-and-rule-out", { claim: "F-1", killed_by: "E-1", why: "That gauge is always zero." });
   await link(ada.getByRole("region", { name: "Versions" }), "F-1").waitFor();
   await ada.locator(".page-header .badge.warning").waitFor();
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { loadAnalysis } from "../support/forms.mjs";
 import { openKafkaTab } from "../support/navigation.mjs";
 import { hydrated } from "./demo.mjs";
 import { openQuery } from "./leadership.mjs";
@@ -41,7 +42,7 @@ after(async () => {
 async function compareWith(baseline, { streams = "" } = {}) {
   const { ada } = server;
   const fields = { severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams, solo: "on" };
-  const slug = await ada.send("open-incident", { title: `Comparison ${crypto.randomUUID()}`, ...fields });
+  const slug = await ada.send("start-incident", { title: `Comparison ${crypto.randomUUID()}`, ...fields });
   async function take([start, end]) {
     const { of } = await ada.send("take-queue-map", { slug, stream: "prometheus", from: iso(start), to: iso(end) });
     const scrapes = `E-${Number(of.slice(2)) + 1}`;
@@ -50,8 +51,7 @@ async function compareWith(baseline, { streams = "" } = {}) {
   }
   const healthy = await take(baseline);
   return async (window, shown = "") => {
-    const query = new URLSearchParams({ slug, "ask[of]": await take(window), "ask[healthy]": healthy, "ask[broker]": shown });
-    return (await (await ada.get(`/rpc/queue-map?${query}`)).json()).view;
+    return loadAnalysis(ada, slug, "request_path", { of: await take(window), healthy, broker: shown });
   };
 }
 
@@ -141,7 +141,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   const browser = await launchBrowser();
   context.after(() => browser.close());
   const slug = await openIncident(server.ada, "Slow telemetry writes", { onset: "2026-12-24 23:44", "sources[0]": "prometheus", solo: "on" });
-  await server.ada.send("resolve-incident", { slug, summary: "The load ended.", at: "2026-12-24 23:49" });
+  await server.ada.send("resolve-with-fixes", { slug, summary: "The load ended.", at: "2026-12-24 23:49" });
   const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
   const count = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker^="broker-24"]');

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startRelatedSite } from "../support/related.mjs";
 import { hydrated } from "./demo.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
@@ -70,7 +71,7 @@ test("two authors' steps are both kept, each with its own role", async () => {
 test("a draft survives a colleague's save and a reload", async () => {
   await reopenSection("Summary");
   await field("text").fill("By Ben.");
-  await saveAsAda("write-section", { part: "summary", text: "By Ada." });
+  await saveAsAda("save-report-section", { section: "summary", text: "By Ada." });
   await reopenSection("Summary");
   await waitForValue("text", "By Ada.\n\nBy Ben.");
   await page.getByRole("button", { name: "Discard draft" }).click();
@@ -78,14 +79,14 @@ test("a draft survives a colleague's save and a reload", async () => {
 
 test("a redaction removes its word from every draft, and leaves the author's additions", async () => {
   const text = "Orders of quillfeather failed.";
-  await ada.send("write-section", { slug, part: "impact", text });
+  await ada.send("save-report-section", { slug, section: "impact", text });
   await ben.send("write-paragraph", { slug, text });
   const editors = [() => reopenSection("Impact"), () => reopen("edit-note", { item: "N-1" })];
   for (const openEditor of editors) {
     await openEditor();
     await field("text").fill(`${text} Refunds are due.`);
   }
-  await Promise.all([page.waitForEvent("load"), ada.send("redact", { slug, text: "quillfeather", why: "A customer's name" })]);
+  await Promise.all([page.waitForEvent("load"), confirmRedaction(ada.send, { slug, text: "quillfeather", why: "A customer's name" })]);
   await page.waitForFunction(() => !JSON.stringify(localStorage).includes("quillfeather"));
   for (const openEditor of editors) {
     await openEditor();

@@ -58,7 +58,7 @@ test("an ID in any case leads to its item", async () => {
 
 test("a claim of another incident is copied as a hypothesis", async () => {
   const form = { command_id: "search-test", title: "Again", severity: 2, onset: "", description: "", labels: "" };
-  await page.request.post(`${demo.address}/rpc/create-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
+  await page.request.post(`${demo.address}/rpc/start-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
   await visit("/search?q=F-21&into=again");
   await page.getByRole("button", { name: "Add as a hypothesis" }).first().click();
   await page.getByText("H-1 saved").waitFor();

@@ -145,7 +145,7 @@ test("a pause survives a restart and ends when its incident is resolved", async 
   const query = { slug: server.slug, stream, language: "promql", text: "up", step: "", ...window };
   assert.equal((await ada.send("run-query", query)).reason.code, "paused");
   assert.deepEqual(requests, []);
-  await ada.send("resolve-incident", { slug: server.slug, summary: "Fixed." });
+  await ada.send("resolve-with-fixes", { slug: server.slug, summary: "Fixed." });
   await ada.run(server.slug, query);
   assert.ok(requests.includes("up"));
 });

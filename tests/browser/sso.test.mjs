@@ -9,6 +9,7 @@ import { restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { desk, post, signIn, until } from "./desk.mjs";
 import { clientSecret, startIdentityProvider } from "./identity-provider.mjs";
+import { confirmRedaction, createJoinLink, loadSite } from "../support/forms.mjs";
 import { inquest, openIncident } from "../support/operator.mjs";
 import { sample, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
@@ -117,6 +118,7 @@ async function assertAccessible() {
 }
 
 const read = async (client, endpoint) => (await client.get(`/rpc/${endpoint}`)).json();
+const readName = async (client) => (await loadSite(client)).me.name.name;
 const readAlert = () => page.getByRole("alert").textContent();
 const openSolo = (client, title) => openIncident(client, title, { "sources[0]": "metrics", solo: "on" });
 
@@ -146,7 +148,7 @@ test("the server starts without its provider, and signs in once that is back", a
 test("a refused user sees the reason and gets no session", async () => {
   const dan = await signInAs("dan");
   runCommand("user", "disable", "Dan");
-  await assert.rejects(read(dan, "incidents"), /401/);
+  await assert.rejects(loadSite(dan), /401/);
   for (const [subject, reason] of [["dan", /disabled in Inquest/], ["visitor", /not in a group/], ["removed", /provider refused/]]) {
     await signInWithBrowser(subject);
     assert.match(await readAlert(), reason);
@@ -220,11 +222,11 @@ test("leaving a group ends source access for the user and their tokens, agents a
   const personal = restClient(server.address, (await sam.send("create-personal-token", newToken)).secret, `/incidents/${slug}`);
   const agent = restClient(server.address, (await sam.send("connect-agent", { slug: shared, ...newToken, role: "stream:metrics" })).secret, `/incidents/${shared}`);
   const lasting = restClient(server.address, (await sam.send("create-agent-credential", { hours: "1" })).secret, `/incidents/${slug}`);
-  const { address } = await sam.send("join-link", { slug: shared, role: "investigator", hours: "1" });
+  const { address } = await createJoinLink(sam.send, { slug: shared, role: "investigator", hours: "1" });
   const joined = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: "Gus" });
   const guest = desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]);
   await sam.send("open-stream", { slug: shared, name: "second", source: "metrics" });
-  await sam.send("own-stream", { slug: shared, stream: "second", owner: (await read(guest, "incidents")).me.actor.id });
+  await sam.send("own-stream", { slug: shared, stream: "second", owner: (await loadSite(guest)).me.actor.id });
   const body = { stream: "metrics", query: "up", from: query.from, to: query.to };
   const delegated = [() => personal.call("/queries", body), () => agent.call("/queries", body), () => lasting.call("/queries", body), () => guest.run(shared, { ...query, stream: "second" })];
   for (const request of delegated) await request();
@@ -253,7 +255,7 @@ test("leaving a group ends source access for the user and their tokens, agents a
 
   users.sam = user("Sam");
   assert.match(await follow(await authorize("sam")), /error=not-allowed/);
-  for (const client of [sam, guest]) await assert.rejects(read(client, "incidents"), /401/);
+  for (const client of [sam, guest]) await assert.rejects(loadSite(client), /401/);
   for (const client of [personal, agent, lasting]) assert.equal((await client.send("")).status, 401);
 });
 
@@ -268,14 +270,14 @@ test("neither a query, a link nor a handover gives a restricted stream to someon
   const joined = await post(server.address, undefined, "join", { secret: links[0].link.address.split("/").pop(), name: "Hal" });
   const guest = desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]);
   assert.match(await (await guest.get(joined.headers.get("location"))).text(), /you have no access to its source/);
-  const handover = { slug: alone, to: (await read(guest, "incidents")).me.actor.id, "owners[0]": `metrics:${incident.coordinator}` };
+  const handover = { slug: alone, to: (await loadSite(guest)).me.actor.id, "owners[0]": `metrics:${incident.coordinator}` };
   await assert.rejects(dan.send("hand-over-with-streams", handover), /has no access to the source/);
   assert.equal((await loadState(alone)).streams[0].owner, null);
 });
 
 test("a password account is linked by its owner, never by its name, and can end its other sign-ins", async () => {
   runCommand("user", "add", "Pat");
-  assert.equal(await read(await signInAs("namesake"), "account-name"), "pat@example.test");
+  assert.equal(await readName(await signInAs("namesake")), "pat@example.test");
   const withPassword = await signIn(server.address, "Pat", password);
   assert.match((await withPassword.get("/sign-in/sso?link=guessed")).url, /error=stale-session/);
   await page.context().clearCookies();
@@ -288,20 +290,20 @@ test("a password account is linked by its owner, never by its name, and can end 
   const [other, dan] = [await signInAs("pat"), await signInAs("dan")];
   const { id } = (await read(other, "account-access")).sessions.find((session) => session.is_current);
   await dan.send("end-sessions", { id });
-  assert.equal(await read(other, "account-name"), "Pat");
+  assert.equal(await readName(other), "Pat");
   const live = await other.get(`/i/${await openIncident(other, "Live")}/live`);
   const third = await signInAs("pat");
   await page.reload();
   await assertAccessible();
   await page.getByRole("button", { name: /Sign out Chrome on/ }).last().click();
   await live.text();
-  await assert.rejects(read(other, "incidents"), /401/);
-  assert.equal(await read(third, "account-name"), "Pat");
+  await assert.rejects(loadSite(other), /401/);
+  assert.equal(await readName(third), "Pat");
   const endAll = page.getByRole("button", { name: "Sign out all others" });
   await endAll.click();
   await endAll.waitFor({ state: "detached" });
-  await assert.rejects(read(third, "incidents"), /401/);
-  assert.equal(await read(await clientOf(page.context()), "account-name"), "Pat");
+  await assert.rejects(loadSite(third), /401/);
+  assert.equal(await readName(await clientOf(page.context())), "Pat");
 });
 
 test("an operator can move an identity to an existing account", async () => {
@@ -309,8 +311,8 @@ test("an operator can move an identity to an existing account", async () => {
   runCommand("user", "add", "Patrick");
   runCommand("user", "unlink", "pat@example.test");
   runCommand("user", "link", "Patrick", "--issuer", provider.issuer, "--subject", "namesake");
-  await assert.rejects(read(duplicate, "incidents"), /401/);
-  assert.equal(await read(await signInAs("namesake"), "account-name"), "Patrick");
+  await assert.rejects(loadSite(duplicate), /401/);
+  assert.equal(await readName(await signInAs("namesake")), "Patrick");
 });
 
 test("the audit log covers the browser, REST and the command line, without redacted or private data", async () => {
@@ -323,7 +325,7 @@ test("the audit log covers the browser, REST and the command line, without redac
   await restClient(server.address, secret).call(`/incidents/${slug}/exports/note`);
   runCommand("export", slug, "--format", "json");
   runCommand("token", "revoke", info.id);
-  await dan.send("redact", { slug, text: "swordfish", why: "A password." });
+  await confirmRedaction(dan.send, { slug, text: "swordfish", why: "A password." });
   const everything = await read(ada, "audit-log");
   assert.doesNotMatch(JSON.stringify(everything), /swordfish/);
   const { incident } = everything.entries[0];
@@ -351,7 +353,7 @@ test("the audit log is paged, and filtered by user and day", async () => {
   await assertAccessible();
   const ada = await clientOf(page.context());
   for (let count = 0; count < 51; count++) await ada.send("create-personal-token", newToken);
-  const filter = { action: "token.created", user: (await read(ada, "incidents")).me.actor.id, until: new Date().toISOString().slice(0, 10) };
+  const filter = { action: "token.created", user: (await loadSite(ada)).me.actor.id, until: new Date().toISOString().slice(0, 10) };
   await page.goto(`/admin/audit?${new URLSearchParams(filter)}`);
   await hydrated(page);
   assert.equal(await page.locator("tbody tr").count(), 50);
@@ -369,7 +371,7 @@ test("a second server finishes the sign-in, and with passwords off offers no oth
   inquest(["user", "add", "Pat", "--data", strict.data], password);
   const ada = await signInAs("ada", strict.address);
   const account = (await read(ada, "accounts")).find(({ name }) => name === "Pat").id;
-  const link = await ada.send("join-link", { slug: await openIncident(ada, "Strict"), role: "reader", hours: "1" });
+  const link = await createJoinLink(ada.send, { slug: await openIncident(ada, "Strict"), role: "reader", hours: "1" });
   const secret = link.address.split("/").pop();
   const nobody = desk(strict.address, "");
   const fields = { name: "Pat", password, current: password, confirmation: password, account, secret };

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { until } from "./desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { databaseContains, inquest, openIncident, scratchFolder } from "../support/operator.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
@@ -22,11 +23,11 @@ after(async () => {
   await server?.stop();
 });
 
-const redact = (slug, text) => server.ada.send("redact", { slug, text, why: "A password." });
+const redact = (slug, text) => confirmRedaction(server.ada.send, { slug, text, why: "A password." });
 
 async function leak(secret) {
   const slug = await openIncident(server.ada, "Storage");
-  await server.ada.send("add-paste", { slug, stream: "files", title: `About ${secret}`, text: secret });
+  await server.ada.send("add-paste-dated", { slug, stream: "files", title: `About ${secret}`, text: secret });
   return slug;
 }
 
@@ -73,7 +74,7 @@ test("a backup that a redaction interrupts is complete and free of the secret", 
 test("redacting a title removes the text from the slug", async () => {
   for (const expected of ["leak-of-redacted", "leak-of-redacted-2"]) {
     await redact(await openIncident(server.ada, "Leak of Hunter2Pass"), "Hunter2Pass");
-    for (const path of ["/rpc/incidents", `/i/${expected}/post-mortem.json`]) {
+    for (const path of ["/rpc/incident-listing", `/i/${expected}/post-mortem.json`]) {
       assert.doesNotMatch(await (await server.ada.get(path)).text(), /hunter2pass/i);
     }
     assert.equal(await databaseContains(server.data, "hunter2pass"), false);

@@ -45,7 +45,7 @@ export async function startRoom(sources, source, env) {
   let server = await startServer(["serve", "--config", config], { data, env });
   const ada = await signIn(server.address, "Ada", password);
   const ben = await signIn(server.address, "Ben", password);
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Under test", severity: "2", onset: "2026-09-10 13:00", description: "", labels: "", "sources[0]": source, streams: "", solo: "on",
   });
   /** Gives a browser context somebody's session. */

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { readRows } from "../matrix/traces.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startIdleServer, upload } from "../support/load.mjs";
 import { sample } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -67,7 +68,7 @@ test("the keyboard leads from a row of the comparison to a span", async () => {
 });
 
 test("a redaction reaches the spans", async () => {
-  await server.ada.send("redact", { slug: server.slug, evidence: single, why: "Personal data." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, evidence: single, why: "Personal data." });
   assert.equal((await script.send(`/analyses/trace?evidence=${single}&row=1`)).status, 404);
   assert.doesNotMatch(JSON.stringify(await script.call("/exports/post-mortem")), /storefront GET \/api\/events\/:id: 4\.0 s/);
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { toTime } from "../support/alerts.mjs";
+import { startSolo } from "../support/forms.mjs";
 import { listNotifications, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 import { assertBecomes, assertFits, countRows, readLeaderCounts } from "../support/wall.mjs";
@@ -22,7 +23,7 @@ const countTo = (length) => Array.from({ length }, (_, index) => index + 1);
 const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 
 async function pinChart(incident, client, query) {
-  await client.send("start-solo", { slug: incident.slug() });
+  await startSolo(client, incident.slug());
   const { id } = await incident.call("/queries", { stream: "metrics", query, from: toTime(FAULT - HOUR), to: toTime(FAULT + 1200) });
   await client.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
 }
@@ -60,8 +61,8 @@ test("thirty brokers", async (context) => {
   });
 
   await context.test("on the third day, what is left out is counted, and an old retraction stays", async () => {
-    await send("record-finding", { stream: "metrics", text: "The broker is serving again.", evidence: "E-1" });
-    await send("retract-claim", { claim: "F-1", killed_by: "E-2", why: "Only its exporter was up." });
+    await send("record-finding-with-meaning", { stream: "metrics", text: "The broker is serving again.", evidence: "E-1" });
+    await send("retract-and-rule-out", { claim: "F-1", killed_by: "E-2", why: "Only its exporter was up." });
     await page.close();
     await replay.playUntil(THIRD_DAY);
     // The jump of the clock has ended the idle session.

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { loadSite } from "../support/forms.mjs";
 import { assertFits } from "../support/wall.mjs";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
@@ -31,7 +32,7 @@ test("right after an alert it shows the chart and the leads", async () => {
 });
 
 test("it follows the status, and says when that is out of date", async () => {
-  const { me } = await (await server.ben.get("/rpc/incidents")).json();
+  const { me } = await loadSite(server.ben);
   await server.ben.send("write-paragraph", { slug: server.slug, text: "I am here." });
   await send("set-role", { member: me.actor.id, role: "reader" });
   await panel("Running note").getByText("I am here.").waitFor();
@@ -42,7 +43,7 @@ test("it follows the status, and says when that is out of date", async () => {
   const fontSize = await page.evaluate(() => parseFloat(getComputedStyle(document.querySelector(".wall-status p")).fontSize));
   assert.ok(fontSize >= 32, `${fontSize} px`);
 
-  await send("rule-out", { hypothesis: "H-1", question: "Q-1", text: "Its CPU is at 12%.", evidence: "E-2" });
+  await send("look-for", { question: "Q-1", observed: "yes", text: "Its CPU is at 12%.", evidence: "E-2" });
   await panel("Status").getByText(/Out of date: “The database is overloaded” was ruled out/).waitFor();
   await panel("Hypotheses").filter({ hasText: /Ruled out\s*The database is overloaded/ }).waitFor();
   await assertFits(page);
@@ -50,7 +51,7 @@ test("it follows the status, and says when that is out of date", async () => {
 
 test("an action is whole, and a long text shows that it was shortened", async () => {
   await send("write-impact", { text: "Customers wait for quotes in every region. ".repeat(20) });
-  await send("log-action", { text: ROLLBACK, outcome: "improved" });
+  await send("record-action", { text: ROLLBACK, outcome: "improved" });
   await panel("Last action").getByText(ROLLBACK).waitFor();
   assert.match(await panel("Status").textContent(), /Impact.*Customers wait.*…$/);
   await assertFits(page);

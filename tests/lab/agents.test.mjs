@@ -119,7 +119,7 @@ test("a coordinator and four investigators run one investigation", { timeout: 24
     await lead.call("end_pass", { conclusion: "It is not the producer alone." });
     await lead.call("write_note", { section: "summary", text: `Broker A is overloaded; ${id} awaits approval.` });
     await appears("awaits approval");
-    await server.ada.send("decide-action", { slug, action: id, approve: "true" });
+    await server.ada.send("review-action", { slug, action: id, approve: "true" });
     assert.equal((await lead.call("get_item", { id })).status, "approved");
   });
 

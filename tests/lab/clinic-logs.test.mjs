@@ -7,6 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { describeMetrics, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
 import { sample } from "../browser/stub.mjs";
 import { serveDocuments } from "./log-scan.mjs";
+import { startSolo } from "../support/forms.mjs";
 
 const CUTOFFS = ["2026-12-30T20:25:26.000Z", "2026-12-30T20:31:16.000Z"];
 const REPOSITORY = fileURLToPath(new URL("../samples/clinic/repo.bundle", import.meta.url));
@@ -24,7 +25,7 @@ test("a clinic's logs", async (context) => {
     const webhook = JSON.parse(await sample(`clinic/alert-${number}.json`));
     const server = await openFromAlert({ blind_cutoff: CUTOFFS[number - 1], webhook }, sources);
     context.after(() => server.stop());
-    await server.ada.send("start-solo", { slug: server.slug });
+    await startSolo(server.ada, server.slug);
     const { leads: html } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
     return { rest: server.rest, html, text: html.replaceAll(/<[^>]+>/g, ""), chat: JSON.stringify(server.alert) };
   }

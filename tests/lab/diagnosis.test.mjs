@@ -11,6 +11,7 @@ import { startRoom } from "../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../browser/support.mjs";
 import { chooseFromMenu, dialog, failWithPage, replaceQuery, submitDialog } from "../browser/ui.mjs";
 import { WINDOW, at, callSearch, checkCase, createIndices, listSearchCases, metricCases, openMetrics } from "./diagnosis-cases.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
 const cases = { metrics: metricCases, logs: listSearchCases(index) };
@@ -18,7 +19,7 @@ let prometheus, server, token, rest, slug;
 
 async function openIncident(title) {
   const fields = { severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", "sources[1]": "logs", streams: "", solo: "on" };
-  slug = await server.ada.send("open-incident", { title, ...fields });
+  slug = await server.ada.send("start-incident", { title, ...fields });
   rest = restClient(server.address, token, `/incidents/${slug}`);
 }
 
@@ -77,7 +78,7 @@ test("a repeated command runs no further probes, and redaction reaches the diagn
   const diagnose = () => server.ada.send("diagnose-empty", { slug, evidence, command_id: "the-same-command" }).then(readState);
   assert.deepEqual(await diagnose(), await diagnose());
   assert.match((await rest.call(`/evidence/${evidence}`)).diagnosis.explanation, /hunter2/);
-  await server.ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await confirmRedaction(server.ada.send, { slug, text: "hunter2", why: "A password." });
   assert.doesNotMatch(JSON.stringify(await readState()), /hunter2/);
 });
 

@@ -8,7 +8,7 @@ const toTime = (micros) => new Date(micros / 1000).toISOString();
 
 /** Opens an incident. `explore(task, fields)` carries out a task as the page does, and `summarize` as an agent does. */
 export async function openExplorer(server, stream, onset) {
-  const slug = await server.ada.send("open-incident", { title: `Logs at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title: `Logs at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
   const rest = restClient(server.address, createToken(server.data, slug, { user: "Ada" }), `/incidents/${slug}`);
   async function explore(task, { filters = [], ...fields }) {
     const started = await server.ada.send("explore", { slug, stream, task: JSON.stringify(task), filters: JSON.stringify(filters), ...fields });

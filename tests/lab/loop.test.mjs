@@ -53,7 +53,7 @@ async function room(context, config) {
 /** From an empty server to a finding in the note. Throws where a source does not say what it must. */
 async function investigate(address) {
   const ada = await signIn(address, "Ada", password);
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Publisher batches fail at their time budget", severity: "1", onset: "2026-09-02 17:46", description: "", labels: "",
     "sources[0]": "prometheus-main", "sources[1]": "app-logs", streams: "", solo: "on",
   });
@@ -77,7 +77,7 @@ async function investigate(address) {
     "every batch of the tail fails at exactly 240 s",
   );
   const finding = "On broker A exactly one listener is starved: its processors are idle 0.00.";
-  const recorded = await ada.send("record-finding", { slug, stream: "prometheus-main", text: finding, evidence: starved.id, question });
+  const recorded = await ada.send("record-finding-with-meaning", { slug, stream: "prometheus-main", text: finding, evidence: starved.id, question });
   await ada.send("write-paragraph", { slug, text: `The stall follows leadership: ${uneven.id} reads 1.35. See ${recorded.ids[0]}.` });
   return { ada, slug, finding, id: recorded.ids[0], killer: uneven.id };
 }
@@ -98,7 +98,7 @@ test("an investigation of the lock convoy on real sources", { timeout: 240_000 }
   await ada.send("write-paragraph", { slug, text: late });
   await second.page.getByText(late).first().waitFor();
   const why = "Read again: the client listener of broker A was at 0.2 before.";
-  await ada.send("retract-claim", { slug, claim: id, killed_by: killer, why });
+  await ada.send("retract-and-rule-out", { slug, claim: id, killed_by: killer, why });
   await second.page.getByText(why).first().waitFor();
   await second.page.locator("s", { hasText: finding }).first().waitFor();
   assert.deepEqual(second.complaints, []);
@@ -156,7 +156,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   const here = await room(context, process.env.INQUEST_CONFIG);
   const server = await here.start();
   const ada = await signIn(server.address, "Ada", password);
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Who leads most?", severity: "1", onset: "2026-09-02 17:46", description: "", labels: "", "sources[0]": "prometheus-main", streams: "", solo: "on",
   });
   /** Takes a reading and waits for its answer. */
@@ -206,7 +206,7 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
   const here = await room(context, process.env.INQUEST_CONFIG);
   const server = await here.start();
   const ada = await signIn(server.address, "Ada", password);
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Where do requests wait?", severity: "1", onset: "2026-09-02 17:46", description: "", labels: "", "sources[0]": "prometheus-main", streams: "", solo: "on",
   });
   const take = async (window, against) => {

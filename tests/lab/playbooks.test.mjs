@@ -9,6 +9,7 @@ import { until } from "../browser/desk.mjs";
 import { serveArchive } from "../browser/prometheus.mjs";
 import { sample, startRoom } from "../browser/stub.mjs";
 import { describeSource } from "../support/connected.mjs";
+import { loadFrame } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { callSearch } from "./diagnosis-cases.mjs";
 
@@ -90,7 +91,7 @@ test("playbooks on recorded faults", async (context) => {
 
   await context.test("in a team, only the owner of the log stream searches it", async () => {
     const team = await openIncident(server.ada, "Team", STREAMS);
-    const owner = (await (await server.ben.get(`/rpc/frame?slug=${team}`)).json()).me.actor.id;
+    const owner = (await loadFrame(server.ben, team)).me.actor.id;
     for (const [stream, expected] of [["main", null], ["logs", 32]]) {
       await server.ben.send("own-stream", { slug: team, stream, owner });
       const result = await runChecks(server.ben, { slug: team, playbook: "rebalance-storm", ...STORM });

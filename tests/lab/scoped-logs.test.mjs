@@ -9,6 +9,7 @@ import { startSource } from "../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../browser/support.mjs";
 import { buildGroup, startAlertServer } from "../support/alerts.mjs";
 import { connect, describeSource } from "../support/connected.mjs";
+import { startSolo } from "../support/forms.mjs";
 import { SECOND, imitateJaeger } from "../support/jaeger.mjs";
 import { at } from "./diagnosis-cases.mjs";
 import { line, repeat, serveDocuments } from "./log-scan.mjs";
@@ -203,7 +204,7 @@ test("traces are compared within the scope, which gains the callee that only the
   assert.deepEqual(signals.filter(({ family, shift }) => family === "Traces" && shift.score > 0), []);
   assert.match(view.scans[0].matchers, /namespace=~"cache\|shop"/);
   assert.equal((await site.listRuns(slug)).filter(({ source }) => source === "other").length, 2);
-  await site.ada.send("start-solo", { slug });
+  await startSolo(site.ada, slug);
   await checkUnscopedScan(call);
 });
 

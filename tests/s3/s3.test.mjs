@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { PASSWORD, retry } from "../support/cluster.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { assertReleasedHeads, succeed, unpackFixture } from "../support/released.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
@@ -34,7 +35,7 @@ test("an upload goes to the bucket, downloads intact, and is deleted by a redact
   assert.equal(psql(env.INQUEST_DATABASE, "select count(*) from blob_chunks"), "0");
   assert.ok((await (await request(`/i/${slug}/E-1/raw`)).text()) === content);
 
-  await ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." });
   assert.equal(await s3.measure("upload"), before);
   assert.equal((await request(`/i/${slug}/E-1/raw`)).status, 404);
   assert.ok((await runCommand(["verify", slug], env)).ok);
@@ -67,8 +68,8 @@ test("an outage of the bucket affects only evidence, and a redaction finishes af
   assert.ok((await runCommand(["reindex"], env)).ok);
   const { output } = await runCommand(["verify", slug], env);
   assert.ok(output.includes("could not check") && !output.includes("not whole"), output);
-  await assert.rejects(ada.send("redact", { slug, text: "hunter2", why: "A password." }), /503/);
-  await assert.rejects(ada.send("redact", { slug, text: "", evidence: "E-1", why: "A password." }), /recorded, but/);
+  await assert.rejects(confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." }), /503/);
+  await assert.rejects(confirmRedaction(ada.send, { slug, text: "", evidence: "E-1", why: "A password." }), /recorded, but/);
   relay.down = false;
   await retry("the deletion", async () => (await s3.measure("outage")) === before);
 });

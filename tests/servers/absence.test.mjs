@@ -6,6 +6,7 @@ import { startOnCallServer } from "../support/absence.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { buildGroup, FAULT, toTime } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
+import { createJoinLink, loadFrame } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { desk, post } from "../browser/desk.mjs";
 
@@ -31,7 +32,7 @@ const passMinutes = (minutes) => clock.shift(`+${(elapsedMinutes += minutes)}m`)
 const openFromAlert = () => server.notify(buildGroup(`Backlog${++serial}`));
 const openByHand = () => openIncident(server.ada, `Manual ${++serial}`, { "sources[0]": "metrics" });
 const connectRest = (slug, token = personalToken) => restClient(server.address, token, `/incidents/${slug}`);
-const identify = async (person, slug) => (await (await person.get(`/rpc/frame?slug=${slug}`)).json()).me.actor.id;
+const identify = async (person, slug) => (await loadFrame(person, slug)).me.actor.id;
 const takeOver = async (person, slug) => person.send("hand-over-with-streams", { slug, to: await identify(person, slug) });
 const writeStatus = (person, slug) => person.send("write-stand", { slug, text });
 const listNews = async (person, slug) => (await (await person.get(`/rpc/navigation?slug=${slug}`)).json()).messages.map(({ kind }) => kind);
@@ -51,7 +52,7 @@ test("a member takes over however much the webhook has written, and the token's 
   await connectRest(slug).call("/takeover", {});
   assert.equal((await server.loadState(slug)).incident.coordinator, await identify(server.ben, slug));
   await assert.rejects(takeOver(server.cy, slug), FORBIDDEN);
-  await server.ben.send("resolve-incident", { slug, summary: text });
+  await server.ben.send("resolve-with-fixes", { slug, summary: text });
   assert.ok((await listNews(server.ada, slug)).includes("Handover"));
 });
 
@@ -126,9 +127,9 @@ test("a stand-in gains no other right", async () => {
     "accept-drafts": { status: text, next_step: text },
     "change-severity": { severity: "1", why: "" },
     "close-incident": { why: text },
-    "join-link": { role: "reader", hours: "1" },
+    "invite": { role: "reader", hours: "1" },
     "set-role": { member: await identify(server.cy, slug), role: "reader" },
-    "hand-over": { to: await identify(server.ben, slug) },
+    "hand-over-with-streams": { to: await identify(server.ben, slug) },
   };
   for (const [endpoint, fields] of Object.entries(writes)) await assert.rejects(server.ben.send(endpoint, { slug, ...fields }), FORBIDDEN, endpoint);
 });
@@ -137,7 +138,7 @@ test("the 30 minutes start again with the coordinator's write or a handover, but
   const group = buildGroup("Attended", { labels: { severity: "warning" } });
   const slug = await server.notify(group);
   await server.cy.send("write-paragraph", { slug, text });
-  const writes = { "write-paragraph": { text }, "edit-incident": { title: "Mail is slow" }, "hand-over": { to: await identify(server.cy, slug) } };
+  const writes = { "write-paragraph": { text }, "edit-incident": { title: "Mail is slow" }, "hand-over-with-streams": { to: await identify(server.cy, slug) } };
   for (const [endpoint, fields] of Object.entries(writes)) {
     await server.ada.send(endpoint, { slug, ...fields });
     await assert.rejects(writeStatus(server.ben, slug), FORBIDDEN, endpoint);
@@ -150,7 +151,7 @@ test("the 30 minutes start again with the coordinator's write or a handover, but
 test("guests, readers, removed members and agents neither take over nor stand in", async (context) => {
   for (const [open, fillIn] of [[openFromAlert, takeOver], [openByHand, writeStatus]]) {
     const slug = await open();
-    const { address } = await root.send("join-link", { slug, role: "investigator", hours: "2" });
+    const { address } = await createJoinLink(root.send, { slug, role: "investigator", hours: "2" });
     const joined = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: `Guest ${++serial}` });
     const guest = desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]);
     await passMinutes(30);

@@ -7,6 +7,7 @@ import {
   PASSWORD, describeSource, loadState, openSoloIncident, queryFields, readCookie, readUntil, retry, startCluster, startCountingSource, uploadText,
 } from "../support/cluster.mjs";
 import { desk, post, signIn } from "../browser/desk.mjs";
+import { confirmRedaction, createJoinLink, listJoinLinks } from "../support/forms.mjs";
 import { succeed } from "../support/released.mjs";
 
 /** With this many, some writes are still under way when the first is acknowledged. */
@@ -39,9 +40,9 @@ test("a query waits while the other server uses a stressed source's only permit"
 test("signing out or revoking a link ends the live stream on the other server", async () => {
   const slug = await openSoloIncident(a.ada, "Revocation", "metrics");
   const user = await signIn(a.address, "Ada", PASSWORD);
-  const secret = (await a.ada.send("join-link", { slug, role: "reader", hours: "1" })).address.split("/").pop();
+  const secret = (await createJoinLink(a.ada.send, { slug, role: "reader", hours: "1" })).address.split("/").pop();
   const guest = readCookie(await post(b.address, undefined, "join", { secret, name: "Gus" }));
-  const [{ id: link }] = await a.ada.send("list-join-links", { slug });
+  const [{ id: link }] = await listJoinLinks(a.ada, slug);
   const cases = [["User", user.cookie, () => user.send("sign-out")], ["Guest", guest, () => a.ada.send("revoke-join-link", { slug, link })]];
   for (const [name, cookie, revoke] of cases) {
     const stream = await desk(b.address, cookie).get(`/i/${slug}/live`);
@@ -69,7 +70,7 @@ test("redacted text is not served by a server that missed the notification", asy
   try {
     await cluster.postgres.restart();
     await retry("the first server", async () => (await a.readiness()) === 200);
-    await a.ada.send("redact", { slug, text: "hunter2", why: "A password." });
+    await confirmRedaction(a.ada.send, { slug, text: "hunter2", why: "A password." });
   } finally {
     b.process.kill("SIGCONT");
   }

@@ -120,7 +120,7 @@ test("with a configuration, the drill and real incidents share no source, chat o
   assert.deepEqual(state.streams.map((stream) => stream.source).filter((name) => name && !name.startsWith("ticketshop")), ["real"]);
   assert.doesNotMatch(await readRpc(drill, `related-incidents?slug=${slug}`), /drill/i);
   assert.ok(!(await readRpc(drill, `related-incidents?slug=${drill.slug}`)).includes(slug));
-  assert.doesNotMatch(await readRpc(drill, "firing-alerts"), /drill/);
+  assert.doesNotMatch(await readRpc(drill, "past-alerts"), /drill/);
   await assert.rejects(drill.write("merge-incident", { other: slug }), /is a drill/);
 
   // Even an incident whose opener has chosen simulated sources gets no first look at them.

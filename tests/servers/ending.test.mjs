@@ -9,6 +9,7 @@ import { answerAsQueue, describeSource, startWatchedSource, toTime } from "../su
 import { createClock } from "../support/clock.mjs";
 import { loadState, PASSWORD, startCluster } from "../support/cluster.mjs";
 import { ACTION as START, HOUR } from "../support/episode-cases.mjs";
+import { listSlugs } from "../support/forms.mjs";
 import { waitForIdle, waitForTask } from "../support/idle.mjs";
 import { inquest } from "../support/operator.mjs";
 import { listNotifications, listStatuses, RENEWAL_SECS, startReplay } from "../support/replay.mjs";
@@ -171,14 +172,14 @@ test("two servers delete each incident once", async (context) => {
   const slugs = [];
   for (let index = 0; index < 6; index += 1) slugs.push(await sendBlip(webhook, `Blip${index}`, Math.floor(Date.now() / 1000)));
   for (const slug of slugs) {
-    await until(`${slug} to close`, async () => (await cluster.ada.get("/rpc/incidents"), await loadState(cluster.ada, slug)).incident.closed, WAIT_MS);
+    await until(`${slug} to close`, async () => (await cluster.ada.get("/rpc/incident-listing"), await loadState(cluster.ada, slug)).incident.closed, WAIT_MS);
   }
 
   await Promise.all(cluster.servers.map((server) => server.kill("SIGTERM")));
   await clock.shift("+25h");
   await Promise.all(cluster.servers.map((server) => server.start()));
   const ada = await signIn(cluster.servers[0].address, "Ada", PASSWORD);
-  await until("the deletions", async () => (await (await ada.get("/rpc/incidents")).json()).rows.length === 0, WAIT_MS);
+  await until("the deletions", async () => (await listSlugs(ada)).length === 0, WAIT_MS);
   for (const server of cluster.servers) await waitForTask(server, "retention");
   assert.equal((await listDeletions(ada)).length, slugs.length);
 });

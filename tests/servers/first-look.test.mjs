@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { FAULT, buildGroup, describeSource, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
+import { confirmRedaction, startSolo } from "../support/forms.mjs";
 import { inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { RECORDINGS, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
@@ -173,7 +174,7 @@ test("a dismissed answer leaves the overview and the briefing", async (context) 
 
 test("a later scan outdates the leads", async (context) => {
   const { server, slug } = await runPass(context);
-  await server.ada.send("start-solo", { slug });
+  await startSolo(server.ada, slug);
   await server.ada.send("own-stream", { slug, stream: "metrics", owner: (await server.loadState(slug)).incident.coordinator });
   await server.api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics" });
   const { headline, leads } = await server.loadAlert(slug);
@@ -182,7 +183,7 @@ test("a later scan outdates the leads", async (context) => {
 
 test("redacting a scan erases the leads that came from it", async (context) => {
   const { server, slug, alert, scan } = await runPass(context);
-  await server.ada.send("redact", { slug, evidence: scan, why: "Confidential." });
+  await confirmRedaction(server.ada.send, { slug, evidence: scan, why: "Confidential." });
   const { leads, order } = await server.loadAlert(slug);
   assert.deepEqual([leads, order], [[], []]);
   const state = JSON.stringify(await server.loadState(slug));

@@ -21,7 +21,7 @@ async function investigate(t, server, [onset = "", resolved] = []) {
   const slug = await openIncident(server.ada, `Kafka ${crypto.randomUUID()}`, { onset, "sources[0]": "prometheus", solo: "on" });
   const agent = await connectHttp(server.address, createToken(server.data, `Agent ${slug.slice(-8)}`, { incident: slug, stream: "prometheus" }));
   t.after(() => agent.client.close());
-  if (resolved) await server.ada.send("resolve-incident", { slug, summary: "It ended.", at: resolved });
+  if (resolved) await server.ada.send("resolve-with-fixes", { slug, summary: "It ended.", at: resolved });
   const collect = (analysis, args) => agent.call("run_analysis_queries", { analysis, ...args });
   async function run(analysis, args) {
     await collect(analysis, args);

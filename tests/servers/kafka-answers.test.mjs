@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { describeMetrics, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 import { INCIDENTS, at, checkFirstScreen, openIncident } from "../support/kafka-answers.mjs";
 import { assertNear, toSecs } from "../support/replay.mjs";
 
@@ -32,14 +33,14 @@ test("a cluster with three faults", async (context) => {
   await context.test("a slow follower is named, although the others have alerted", async (context) => {
     const server = await openIncident(context, INCIDENTS.stall, sources);
     await checkFirstScreen(server, INCIDENTS.stall);
-    assert.ok((await load(server, "consumer-groups")).view.snapshot, "a page without a line is filled too");
+    assert.ok((await loadAnalysis(server.ada, server.slug, "consumer_groups")).snapshot, "a page without a line is filled too");
   });
 
   await context.test("another alert starts no Kafka analysis", async (context) => {
     const alert = { status: "firing", startsAt: at("06:30:00"), labels: { alertname: "CheckoutErrors", job: "checkout" } };
     const server = await openFromAlert({ blind_cutoff: at("06:32:00"), webhook: { groupKey: "checkout", alerts: [alert] } }, sources);
     context.after(() => server.stop());
-    assert.deepEqual((await load(server, "consumer-groups")).view.choices, []);
+    assert.deepEqual((await loadAnalysis(server.ada, server.slug, "consumer_groups")).choices, []);
   });
 });
 

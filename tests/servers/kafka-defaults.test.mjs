@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { openIncident } from "../browser/leadership.mjs";
 import { serveArchive } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
 
 const time = (clock) => `2027-01-01T${clock}Z`;
@@ -39,7 +40,7 @@ async function readFields({ ada }, path) {
 async function compare({ ada, slug }, fields) {
   const { of, healthy } = await ada.send("take-queue-map", { slug, stream: "metrics", ...fields });
   for (const id of [of, healthy]) await ada.answered(slug, id);
-  return (await (await ada.get(`/rpc/queue-map?slug=${slug}`)).json()).view.map;
+  return (await loadAnalysis(ada, slug, "request_path")).map;
 }
 
 function toWindows(...clocks) {
@@ -86,7 +87,7 @@ test("a cluster with a slow follower", async (context) => {
 
   await context.test("another system's broker does not bring up the Kafka pages", async () => {
     for (const [title, isShown] of [["A broker is down", true], ["A RabbitMQ broker is down", false]]) {
-      const opened = await ada.send("open-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "", solo: "on" });
+      const opened = await ada.send("start-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "", solo: "on" });
       assert.equal((await (await ada.get(`/i/${opened}`)).text()).includes(`/i/${opened}/leadership`), isShown, title);
     }
   });

@@ -7,6 +7,7 @@ import { until } from "../browser/desk.mjs";
 import { serveArchive } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
 import { toTime } from "../support/alerts.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
@@ -26,6 +27,7 @@ function watch(replay, slug) {
   return {
     slug,
     load,
+    loadLeadership: () => loadAnalysis(replay.server.ada, slug, "leadership"),
     call: (path, body) => replay.api.call(`/incidents/${slug}${path}`, body),
     loadWall: async () => (await load("wall-screen?")).view.html,
     async readAt(time, analysis = "leadership") {
@@ -40,7 +42,7 @@ function watch(replay, slug) {
 
 async function openIncident(replay, onset) {
   const fields = { title: "Kafka fails", severity: "2", onset: toTime(onset), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" };
-  return watch(replay, await replay.server.ada.send("open-incident", fields));
+  return watch(replay, await replay.server.ada.send("start-incident", fields));
 }
 
 test("four recorded faults", async (context) => {
@@ -72,7 +74,7 @@ test("four recorded faults", async (context) => {
     await replay.server.ada.send("change-state", { slug: disk.slug, state: "resolved", why: "" });
     await waitForIdle(replay.server);
     assert.deepEqual(listCounts(await disk.loadWall()), [9, 9, 9]);
-    const { times, page } = (await disk.load("leadership-dashboard?")).view;
+    const { times, page } = (await disk.loadLeadership()).dashboard;
     assert.match(page.said, /is even/);
     assert.ok(times[0] < at("17:55:40") * 1e6 && times.at(-1) > at("18:01:00") * 1e6);
   });

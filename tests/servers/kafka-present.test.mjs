@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { post, until } from "../browser/desk.mjs";
 import { serveArchive } from "../browser/prometheus.mjs";
 import { toTime } from "../support/alerts.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
 import { readLeadership } from "../support/wall.mjs";
@@ -21,7 +22,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
   context.after(() => Promise.all([relay.close(), metrics.stop()]));
   const replay = await startReplay(context, relay.address, at("07:02:00"));
   const { ada, ben } = replay.server;
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Kafka refuses writes", severity: "2", onset: toTime(at("07:00:05")), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });
   const load = async (path, viewer = ada) => (await viewer.get(`/rpc/${path}&slug=${slug}`)).json();
@@ -103,7 +104,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
   await context.test("an unrelated redaction leaves the stored brokers live", async () => {
     await replay.api.call(`/incidents/${slug}/timeline`, { text: "Quillfeather has called", at: "now" });
     await replay.playUntil(at("07:26:20"));
-    await ada.send("redact", { slug, text: "Quillfeather", why: "A customer." });
+    await confirmRedaction(ada.send, { slug, text: "Quillfeather", why: "A customer." });
     assert.match((await readAt("07:26:40")).headline, /14 of 42/);
   });
 
@@ -117,7 +118,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
 
   await context.test("a redacted broker ends the live figures, and the page says why", async () => {
     relay.isBroken = false;
-    await ada.send("redact", { slug, text: "kafka-3", why: "A host." });
+    await confirmRedaction(ada.send, { slug, text: "kafka-3", why: "A host." });
     const page = await until("the reason", () => loadPage("leadership").then((found) => found?.problem?.includes("redacted") && found));
     assert.equal(page.reading, null);
   });

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { toTime } from "../support/alerts.mjs";
 import { ACTION, HOUR, MINUTE } from "../support/episode-cases.mjs";
+import { startSolo } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { assertNear, describeAlert, listNotifications, saysRecovered, startReplay } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
@@ -98,7 +99,7 @@ test("an alert that clears into a fault of Kafka", async (context) => {
   await context.test("does not let an action recover by a metric of its own", async () => {
     const expected_effect = { stream: "metrics", query: `sum(${UNDER_REPLICATED}{cluster="own"})`, direction: "down" };
     await incidents.own.read();
-    await replay.server.ada.send("start-solo", { slug: incidents.own.slug() });
+    await startSolo(replay.server.ada, incidents.own.slug());
     await incidents.own.call("/actions", { text: "An action", done_at: toTime(ACTION), expected_effect });
     const { effect } = await look("own");
     assert.deepEqual([effect.outcome, effect.verdict.doubt], ["inconclusive", "partitions_offline"]);

@@ -7,6 +7,7 @@ import { serveSamples } from "../browser/prometheus.mjs";
 import { METRICS, describeMetrics, scanStreams } from "../browser/recordings.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { checkFigures } from "../support/figures.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 
 const WINDOWS = { from: "2026-12-29T01:00:00Z", to: "2026-12-29T01:10:00Z", healthy_from: "2026-12-29T00:48:00Z", healthy_to: "2026-12-29T00:58:00Z" };
 const ONSET = Date.parse(WINDOWS.from) / 1000;
@@ -143,7 +144,7 @@ for (const [job, { offset }] of Object.entries(EXPORTERS)) {
 
     await server.ada.send("query-consumer-groups", { slug, stream: METRICS, from: WINDOWS.healthy_from, to: WINDOWS.to, only: `cluster="${job}"` });
     const summary = await until("the groups", async () => {
-      const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
+      const view = await loadAnalysis(server.ada, slug, "consumer_groups");
       const text = view.snapshot?.summary;
       return (!offset || text?.includes("where billing lags")) && text;
     });

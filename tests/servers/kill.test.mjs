@@ -64,7 +64,7 @@ test(`${ROUNDS} kills lose no acknowledged write and no query that was sent`, { 
     };
     const writes = [
       async (text) => texts.push([(await ada.send("write-paragraph", { slug, text })).ids[0], text]),
-      async (text) => texts.push([(await ada.send("add-paste", { slug, stream: "metrics", title: text, text: text.repeat(200) })).ids[0], text]),
+      async (text) => texts.push([(await ada.send("add-paste-dated", { slug, stream: "metrics", title: text, text: text.repeat(200) })).ids[0], text]),
       async (query) => {
         const { id, outcome } = await api.call("/queries", { stream: "metrics", query });
         assert.equal(outcome, "value");

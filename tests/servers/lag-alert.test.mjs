@@ -6,6 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { describeMetrics, openFromAlert } from "../browser/recordings.mjs";
 import { sample } from "../browser/stub.mjs";
+import { loadAnalysis } from "../support/forms.mjs";
 
 const START = Date.UTC(2026, 9, 1, 10) / 1000;
 const ONSET_MINUTE = 52;
@@ -46,7 +47,7 @@ async function look(context, incident, metrics) {
   context.after(() => server.stop());
   const { leads } = await server.rest.call("/briefing");
   const overview = (await (await server.ada.get(`/i/${server.slug}`)).text()).match(/<main.*<\/main>/s)[0].replaceAll(/<[^>]+>/g, "");
-  const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${server.slug}`)).json();
+  const view = await loadAnalysis(server.ada, server.slug, "consumer_groups");
   return { line: leads.order.failing.find(({ page }) => page?.startsWith("consumer-groups")), overview, summary: view.snapshot.summary };
 }
 

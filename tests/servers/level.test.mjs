@@ -19,7 +19,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   await store.scrape('wait_seconds{job="mail"}', { start: ACTION - 40 * HOUR, end: ACTION + 3 * HOUR, step: MINUTE }, (at) => findStall(at)?.secs ?? 0.1);
   const replay = await startReplay(context, store.url, ACTION - 10 * MINUTE);
   const { ada } = replay.server;
-  const slug = await ada.send("open-incident", { title: "Slow mail", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" });
+  const slug = await ada.send("start-incident", { title: "Slow mail", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" });
   const call = (path, body) => replay.api.call(`/incidents/${slug}${path}`, body);
   const loadScreen = async () => (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
   const { id: evidence } = await ada.run(slug, { stream: "metrics", language: "promql", text: "wait_seconds # of all jobs", from: "now-2h", to: "now", step: "60" });
@@ -62,7 +62,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   assert.match((await loadScreen()).history, /2 episodes since/);
   assert.match(await loadVerdict(), /^Recovered \(/);
 
-  await ada.send("retract-claim", { slug, claim: evidence, killed_by: "", why: "It is another queue." });
+  await ada.send("retract-and-rule-out", { slug, claim: evidence, killed_by: "", why: "It is another queue." });
   const { rule_count, now } = (await call("/briefing")).alert;
   assert.ok(!rule_count && !now, "a level whose result is retracted is still read");
 });

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { retry } from "../support/cluster.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
@@ -35,7 +36,7 @@ test("an unprivileged role connects with TLS, and failures do not show its passw
   const { ada, slug, upload } = await startInstallation(t, { INQUEST_DATABASE: url(`sslmode=verify-full&sslrootcert=${ca}`) });
   assert.equal(administer("select bool_and(ssl) from pg_stat_ssl join pg_stat_activity using (pid) where usename = 'app'"), "t");
   assert.ok((await upload("a secret")).ok);
-  await ada.send("redact", { slug, text: "secret", why: "A key." });
+  await confirmRedaction(ada.send, { slug, text: "secret", why: "A key." });
   assert.equal(psql(`${postgres.url}/secure`, "select count(*) from blob_chunks"), "0");
 
   for (const [database, cause] of [
@@ -108,7 +109,7 @@ test("a failing database", async (t) => {
       await retry("a page", () => ada.get(`/i/${slug}`));
       let isReset = false;
       const reset = administerMeanwhile("alter database failing reset default_transaction_read_only").finally(() => (isReset = true));
-      while (!isReset) await (await request("/rpc/incidents")).text();
+      while (!isReset) await (await request("/rpc/incident-listing")).text();
       await reset;
       await retry("readiness", async () => (await request("/readyz")).ok);
       await openIncident(ada, `Recovered ${round}`);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { serveSamples } from "../browser/prometheus.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { listNotifications, listStatuses, saysRecovered, startReplay, toSecs } from "../support/replay.mjs";
 
@@ -33,7 +34,7 @@ for (const { expr, labels } of RULES) {
     const [before] = (await incident.read()).rules;
     assert.ok(before.as_of);
 
-    await replay.server.ada.send("redact", { slug: incident.slug(), text: NAME, why: "A customer." });
+    await confirmRedaction(replay.server.ada.send, { slug: incident.slug(), text: NAME, why: "A customer." });
     await replay.playUntil(FAULT + 600);
     const during = await incident.read();
     assert.match(during.now, /^No current value.*redacted/);

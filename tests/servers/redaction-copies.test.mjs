@@ -8,6 +8,7 @@ import { test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { onPostgres } from "../support/database.mjs";
 import { ALL_APPENDICES, until } from "../browser/desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { databaseContains, inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { startPrometheusRoom, startRoom, startSource } from "../browser/stub.mjs";
 
@@ -80,7 +81,7 @@ test("no part of a redacted marker remains, in any letter case", async (t) => {
   assert.ok((await read()).every(hasPart));
   assert.ok((await read())[0].includes(ADDRESS.replace("z", "Z")), "a probe changed the letter case");
 
-  for (const text of [TOKEN, ADDRESS, NAME]) await ada.send("redact", { slug, text, why: "Personal data." });
+  for (const text of [TOKEN, ADDRESS, NAME]) await confirmRedaction(ada.send, { slug, text, why: "Personal data." });
 
   for (const text of await read()) assert.ok(!hasPart(text), text.match(/.{0,200}(zqxjkv|wvbnmq).{0,50}/i)?.[0]);
   // Blobs are compressed on disk, so read them through the bundle. Only the four empty results remain.
@@ -106,7 +107,7 @@ test("a text that is only in an archive is not said to be absent, and goes with 
   await fetch(`${address}/i/${slug}/s/logs/upload?name=logs.tar.gz`, { method: "PUT", headers: { cookie: ada.cookie }, body });
   assert.equal((await api.call("/exports/bundle")).bodies.length, 1);
 
-  const redact = (fields) => ada.send("redact", { slug, why: "Personal data.", ...fields });
+  const redact = (fields) => confirmRedaction(ada.send, { slug, why: "Personal data.", ...fields });
   await assert.rejects(redact({ text: ADDRESS }), /or text file of this incident.*cannot search archives, images or PDFs, so redact such a file whole/);
   await redact({ text: "", evidence: "E-1" });
   assert.deepEqual((await api.call("/exports/bundle")).bodies, []);
@@ -126,7 +127,7 @@ test("a redaction erases a small response, and spares the others", async (t) => 
   const { salt } = bodies.find(({ bytes }) => hasPart(atob(bytes)));
   assert.ok(await databaseContains(data, salt));
 
-  await ada.send("redact", { slug, text: PARTS[0], why: "Personal data." });
+  await confirmRedaction(ada.send, { slug, text: PARTS[0], why: "Personal data." });
 
   for (const text of [salt, PARTS[0]]) assert.equal(await databaseContains(data, text), false, text);
   assert.deepEqual((await api.call("/exports/bundle")).bodies, bodies.filter((body) => body.salt !== salt));
@@ -188,7 +189,7 @@ test("the phrases that a pattern keeps of a secret are removed with it", async (
   await api.call("/findings", { stream: "logs", text: `New: \`${template}\``, evidence: [id] });
   await ada.send("dismiss-lead", { slug, key: `pattern ${template}` });
 
-  await ada.send("redact", { slug, text: secret, why: "A passphrase." });
+  await confirmRedaction(ada.send, { slug, text: secret, why: "A passphrase." });
 
   await assertGone(server, ["velvet otter", "marble canyon"]);
   assert.match(await (await ada.get(`/i/${slug}/state`)).text(), /New: `login retry with passphrase \[redacted\]/);
@@ -201,7 +202,7 @@ test("a redacted result takes along the requests that quote it", async (t) => {
   assert.ok((await (await ada.get(`/i/${slug}/state`)).text()).includes(NAME));
   await ada.send("dismiss-lead", { slug, key: `pattern notify customer ${NAME} about order <*>` });
 
-  const { evidence } = await ada.send("redact", { slug, evidence: id, why: "A name." });
+  const { evidence } = await confirmRedaction(ada.send, { slug, evidence: id, why: "A name." });
 
   assert.deepEqual(evidence, Object.keys((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence));
   await assertGone(server, [NAME]);
@@ -217,7 +218,7 @@ test("a sample that was too large takes along the smaller one that replaced it",
   const { id: smaller } = await server.api.call("/logs", { stream: "logs", show: "patterns", ...WINDOW });
   assert.notEqual(smaller, "E-1");
 
-  const { evidence } = await server.ada.send("redact", { slug: server.slug, evidence: "E-1", why: "A name." });
+  const { evidence } = await confirmRedaction(server.ada.send, { slug: server.slug, evidence: "E-1", why: "A name." });
 
   assert.ok(evidence.includes(smaller), evidence.join());
   await assertGone(server, [NAME]);
@@ -235,7 +236,7 @@ test("a redacted file takes along the headlines and timeline entries made from i
   await api.call("/timeline", { at: WINDOW.from, text: "Our own words about E-1:1" });
   assert.ok(await databaseContains(server.data, card));
 
-  await ada.send("redact", { slug, evidence: "E-1", why: "Card numbers." });
+  await confirmRedaction(ada.send, { slug, evidence: "E-1", why: "Card numbers." });
 
   await assertGone(server, [card, NAME]);
   assert.match(await (await ada.get(`/i/${slug}/state`)).text(), /Our own words/);
@@ -250,7 +251,7 @@ test("a redacted result loses the labels in its summary", async (t) => {
   const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const { id } = await api.call("/queries", { stream: "prometheus", query: "logins" });
   assert.ok(await databaseContains(server.data, PARTS[0]));
-  await server.ada.send("redact", { slug: server.slug, evidence: id, why: "Names." });
+  await confirmRedaction(server.ada.send, { slug: server.slug, evidence: id, why: "Names." });
   await assertGone({ ...server, api }, PARTS);
 });
 
@@ -261,9 +262,9 @@ test("a copy that no event refers to is deleted, unless its content differs", { 
   // As if a write had failed between storing the file and recording it.
   for (const path of await listBlobs()) await copyFile(path, path.replace(/\.\w+$/, "-stray$&"));
   const before = await listBlobs();
-  await ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." });
   assert.deepEqual(await listBlobs(), before.slice(4));
-  await ada.send("redact", { slug, evidence: "E-2", why: "Private." });
+  await confirmRedaction(ada.send, { slug, evidence: "E-2", why: "Private." });
   assert.deepEqual(await listBlobs(), before.slice(8));
   assert.equal(inquest(["verify", slug, "--data", data]).status, 0);
 });
@@ -275,7 +276,7 @@ test("a redaction whose file cannot be deleted says so, and completes later", { 
   // Not even root can unlink a folder.
   await rename(path, `${path}.moved`);
   await mkdir(path);
-  await assert.rejects(ada.send("redact", { slug, evidence: "E-1", why: "A password." }), /409.*still on disk/);
+  await assert.rejects(confirmRedaction(ada.send, { slug, evidence: "E-1", why: "A password." }), /409.*still on disk/);
   await rmdir(path);
   await until("the retry", async () => (await listFiles(join(data, "bodies"))).length === 1);
   assert.equal(await countBlobs(), 0);

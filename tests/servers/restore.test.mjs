@@ -7,6 +7,7 @@ import { desk, post, signIn } from "../browser/desk.mjs";
 import { sample } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { createJoinLink } from "../support/forms.mjs";
 import { openIncident, runSql } from "../support/operator.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { INCIDENTS, PASSWORD, assertFails, assertReleasedContent, assertReleasedHeads, succeed, unpackFixture } from "../support/released.mjs";
@@ -23,7 +24,7 @@ test("released data keeps every row, hash and credential through migration, back
   const ada = await signIn(old.address, "Ada", PASSWORD);
   const slug = await openIncident(ada, "Größe");
   await ada.send("upload-token", { slug, stream: "files" });
-  const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
+  const link = await createJoinLink(ada.send, { slug, role: "reader", hours: "1" });
   const token = createToken(data, "Script", { user: "Ada" });
   const credential = createToken(data, "Laptop", { user: "Ada", agent: true });
   const [alertToken] = (await ada.send("create-alert-token", { name: "Alertmanager" })).steps.match(/inq_alerts_\w+/);

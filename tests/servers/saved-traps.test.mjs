@@ -5,6 +5,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { inquest } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
@@ -78,7 +79,7 @@ test("a private incident's traps stay inside it", async () => {
 test("a redaction reaches the warnings of every incident", async () => {
   const readWarning = async ({ agent }, id) => (await agent.call("get_evidence", { id })).traps[0].warning;
   assert.equal(await readWarning(other, "E-2"), trap.warning);
-  await home.send("redact", { text: "Zanzibar", why: "A customer's name." });
+  await confirmRedaction(home.send, { text: "Zanzibar", why: "A customer's name." });
   for (const [incident, id] of [[home, "E-3"], [other, "E-2"]]) {
     assert.equal(await readWarning(incident, id), "Always 0 for tenant [redacted].");
     assert.doesNotMatch(await (await server.ada.get(`/i/${incident.slug}/state`)).text(), /Zanzibar/);

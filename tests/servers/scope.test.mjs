@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { FAULT, createGate, toTime } from "../support/alerts.mjs";
+import { confirmRedaction, loadFrame } from "../support/forms.mjs";
 import { runWithConfig } from "../support/metrics-stub.mjs";
 import { startSharedSite } from "../support/scope.mjs";
 
@@ -46,7 +47,7 @@ test("viewers share the counts, and a reader gets none", async () => {
   const before = countListings();
   assert.deepEqual(await settle(slug, ada), await settle(slug, ben));
   assert.equal(countListings(), before + 1);
-  const { frame } = await (await ben.get(`/rpc/overview?slug=${slug}`)).json();
+  const frame = await loadFrame(ben, slug);
   await ben.send("record-follow-up", { slug, text: "Bound the queue." });
   await ada.send("set-role", { slug, member: frame.me.actor.id, role: "reader" });
   const { controls, elsewhere } = await settle(slug, ben);
@@ -89,7 +90,7 @@ test("a change during the first look is recorded under its author, and scanned",
   await ben.send("change-scope", { slug, "members[]": select("billing") });
   const { author } = await loadScope(slug);
   gate.resolve();
-  assert.equal(author, (await (await ben.get(`/rpc/overview?slug=${slug}`)).json()).frame.me.actor.id);
+  assert.equal(author, (await loadFrame(ben, slug)).me.actor.id);
   await until("a scan of billing", () => mentions(slug, "invoicing"), 60_000);
   assert.deepEqual((await loadScope(slug)).names, ["billing"]);
 });
@@ -119,7 +120,7 @@ test("a remembered scope precedes a configured one, only for its own team and en
 test("a remembered scope ends with its redaction, and with the deletion of its incident", async () => {
   const first = await open("Removed");
   await change(ada, first, { labels: 'job!="secret-project"', remember: true });
-  await ada.send("redact", { slug: first, text: "secret-project", why: "It is a code name." });
+  await confirmRedaction(ada.send, { slug: first, text: "secret-project", why: "It is a code name." });
   const second = await open("Removed");
   assert.equal((await loadScope(second)).origin, "alert");
 
@@ -136,7 +137,7 @@ for (const [part, text, remaining] of [
   test(`a redacted ${part} is neither sent nor stored again, and a change of the scope drops it`, async () => {
     const opened = await open("Hidden");
     await change(ada, opened, { "members[]": select("billing") });
-    await ada.send("redact", { slug: opened, text, why: "It is a code name." });
+    await confirmRedaction(ada.send, { slug: opened, text, why: "It is a code name." });
     // The title names the place, so its redaction also changes the incident's address.
     const slug = part === "place" ? "hidden-namespace-shop-env-redacted" : opened;
     const form = await (await ada.get(`/rpc/scope-form?slug=${slug}`)).text();
@@ -159,7 +160,7 @@ for (const [part, text, remaining] of [
 
 test("an incident that was opened by hand asks first, and a scan without the scope is not shown as one with it", async () => {
   const fields = { title: "By hand", severity: "2", onset: toTime(FAULT), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" };
-  const slug = await ada.send("open-incident", fields);
+  const slug = await ada.send("start-incident", fields);
   const scan = (options) => api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics", ...options });
   await assert.rejects(scan({ scope: "incident" }), /nobody has chosen/);
   assert.deepEqual([(await loadScope(slug)).extent, await site.listRuns(slug)], ["undecided", []]);

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { describeSource, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../support/cluster.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";
@@ -57,7 +58,7 @@ test("redaction and deletion work on a database that publishes all its tables", 
   psql(database, "create publication everything for all tables");
   await ada.send("write-paragraph", { slug, text: "The password is hunter2." });
   assert.ok((await upload("a file")).ok);
-  await ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." });
   assert.equal(psql(database, "select count(*) from docs where text like '%hunter2%'"), "0");
   await ada.send("delete-incident", { slug, confirmation: slug });
   assert.equal(psql(database, "select count(*) from blob_chunks"), "0");
@@ -75,7 +76,7 @@ test("a deletion empties the bucket, at once or after its outage", async (t) => 
   assert.ok((await runCommand(["incident", "delete", slug, "--confirm", slug], env)).ok);
   assert.deepEqual([...bucket.objects.keys()], marker);
 
-  assert.equal(await ada.send("open-incident", { title: "Storage fails", severity: "2", onset: "", description: "", labels: "", streams: "files" }), slug);
+  assert.equal(await ada.send("start-incident", { title: "Storage fails", severity: "2", onset: "", description: "", labels: "", streams: "files" }), slug);
   assert.ok((await upload("another file")).ok);
   bucket.failure = [503, "ServiceUnavailable"];
   await assert.rejects(ada.send("delete-incident", { slug, confirmation: slug }), /409.*is deleted, but/);
@@ -112,7 +113,7 @@ test("a redaction deletes what a failed upload left in the bucket", async (t) =>
   assert.equal(bucket.objects.size, marker.length + 2);
   bucket.cutAt = undefined;
   assert.ok((await upload(LARGE_LOG)).ok);
-  await ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." });
   assert.deepEqual([...bucket.objects.keys()], marker);
 });
 
@@ -127,7 +128,7 @@ test("a redaction deletes an upload that never finished, and its sender is told"
   try {
     await retry("the first chunks", () => countChunks() === 2);
     assert.ok((await upload(LARGE_LOG)).ok);
-    await ada.send("redact", { slug, text: "hunter2", why: "A password." });
+    await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." });
     assert.equal(countChunks(), 0);
   } finally {
     await sender.close();
@@ -145,9 +146,9 @@ for (const [outage, begin] of [["refuses requests", { failure: [503, "ServiceUna
     await writeFile(config, describeSource("metrics", source));
     const { bucket, env, ada, slug, request, upload } = await startBucket(t, ["--config", config], { "sources[0]": "metrics" });
     const read = async (path) => (await ada.get(path)).text();
-    const readCard = async () => JSON.parse(await read(`/rpc/overview?slug=${slug}`)).view.charts.cards[0];
+    const readCard = async () => JSON.parse(await read(`/rpc/overview-screen?slug=${slug}`)).view.dashboard.charts.cards[0];
     assert.ok((await upload("2026-09-10T13:00:00Z the request was slow\n")).ok);
-    await ada.send("record-finding", { slug, stream: "files", text: "It was slow, see E-1:1." });
+    await ada.send("record-finding-with-meaning", { slug, stream: "files", text: "It was slow, see E-1:1." });
     await ada.run(slug, queryFields("metrics", "up"));
     await ada.send("pin-chart", { slug, evidence: "E-2", pinned: "true" });
 

@@ -9,6 +9,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { PASSWORD, retry } from "../support/cluster.mjs";
 import { signIn } from "../browser/desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { databaseContains, inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { runCommand } from "../browser/storage.mjs";
 import { startServer } from "../browser/support.mjs";
@@ -48,7 +49,7 @@ test("an administrator deletes an incident on a full disk, and writing resumes",
 
 test("a redaction of a title and a file works on a full disk", async (t) => {
   const { data, ada, slug, write } = await startFull(t);
-  assert.deepEqual((await ada.send("redact", { slug, text: "hunter2", why: "A password." })).evidence, ["E-1"]);
+  assert.deepEqual((await confirmRedaction(ada.send, { slug, text: "hunter2", why: "A password." })).evidence, ["E-1"]);
   assert.equal(await databaseContains(data, "hunter2"), false);
   assert.equal(runSql(data, "select count(*) from audit_log where action = 'data.redacted'"), "1");
   await write();

@@ -14,6 +14,7 @@ import { serveSamples } from "../browser/prometheus.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
+import { measureAction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startService } from "./service.mjs";
@@ -152,7 +153,7 @@ test("Inquest stores no result of a restricted source until somebody with access
   await site.ben.send("scan-again", { slug });
   await site.waitForEnd(slug);
   await site.ben.send("record-action", { slug, text: "Restarted", at: "now-15m" });
-  await assert.rejects(site.ben.send("measure-action", { slug, action: "A-1" }), /restricted to these groups/);
+  await assert.rejects(measureAction(site.ben, slug, "A-1"), /restricted to these groups/);
   await insider.send("change-state", { slug, state: "mitigated", why: "" });
   await waitForIdle(site);
   assert.deepEqual(await site.listRuns(slug), []);
@@ -199,15 +200,15 @@ test("the opener's access to a source is lent only for the incident's period", a
   const countOldQueries = () => source.requests.filter(({ form }) => form.has("start") && form.get("start") < dayAgo).length;
   const isMeasured = async (action) => Boolean((await site.loadState(slug)).actions[action].measured);
   await site.ben.send("record-action", { slug, text: "Long ago", at: "now-9d" });
-  await assert.rejects(site.ben.send("measure-action", { slug, action: "A-1" }), /restricted to these groups/);
+  await assert.rejects(measureAction(site.ben, slug, "A-1"), /restricted to these groups/);
   await site.ben.send("record-action", { slug, text: "Just before the alert", at: "now-15m" });
   // Inquest measures the actions of an incident in order.
   await until("the second verdict", () => isMeasured("A-2"));
-  const { hint } = await site.ben.send("choose-metric", { slug, action: "A-2", metric: "depth", stream: "metrics", direction: "down", before_mins: "1440" });
+  const { hint } = await site.ben.send("choose-chart", { slug, action: "A-2", chart: "query", metric: "depth", stream: "metrics", direction: "down", before_mins: "1440" });
   assert.match(hint, /A-2 was not measured.*restricted to these groups/);
   assert.equal(countOldQueries(), 0);
 
-  await desk(site.address, member).send("measure-action", { slug, action: "A-1" });
+  await measureAction(desk(site.address, member), slug, "A-1");
   assert.ok(await isMeasured("A-1"));
 });
 
@@ -218,9 +219,9 @@ test("lent access ends an hour after the resolution", async (context) => {
   const end = Date.now() / 1000 + 3_600;
   await clock.shift("+2h");
   await site.ben.send("record-action", { slug, text: "Much later", at: "now-15m" });
-  await assert.rejects(site.ben.send("measure-action", { slug, action: "A-1" }), /restricted to these groups/);
+  await assert.rejects(measureAction(site.ben, slug, "A-1"), /restricted to these groups/);
   assert.deepEqual(source.requests.filter(({ form }) => form.get("end") > end), []);
-  await desk(site.address, member).send("measure-action", { slug, action: "A-1" });
+  await measureAction(desk(site.address, member), slug, "A-1");
 });
 
 /** Each way to end an incident and to carry on two hours later. `send` posts a form as its coordinator. */
@@ -235,7 +236,7 @@ const RENEWALS = {
   },
   "resolving the incident again": {
     end: (send) => send("change-state", { state: "resolved", why: "" }),
-    resume: (send) => send("resolve-incident", { summary: "It took longer.", at: "now-1m" }),
+    resume: (send) => send("resolve-with-fixes", { summary: "It took longer.", at: "now-1m" }),
   },
 };
 
@@ -250,7 +251,7 @@ for (const [name, { end, resume }] of Object.entries(RENEWALS)) {
     await clock.shift("+2h");
     await resume(sendAsOutsider);
     await sendAsOutsider("record-action", { text: "Much later", at: "now-15m" });
-    const measure = () => sendAsOutsider("measure-action", { action: "A-1" });
+    const measure = () => measureAction(site.ben, slug, "A-1");
     await assert.rejects(measure(), /restricted to these groups/);
     await sendAsOutsider("change-state", { state: "mitigated", why: "" });
     await waitForIdle(site);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { until } from "../browser/desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { recordFindings, startIdleServer, upload } from "../support/load.mjs";
 import { databaseContains, runSql } from "../support/operator.mjs";
 
@@ -19,7 +20,7 @@ after(() => server?.stop());
 
 const read = async (path) => (await ada.get(`/rpc/${path}`)).json();
 const search = async (text) => (await read(`search?text=${text}`)).hits;
-const readAll = async () => [(await read("incident-page")).incidents, await search("reading"), await search("F-2")];
+const readAll = async () => [(await read("incident-listing")).page.incidents, await search("reading"), await search("F-2")];
 
 /** A server saves outdated summaries when it starts. */
 async function restart() {
@@ -53,12 +54,12 @@ test("a new event shows at once in the previews of older items", async () => {
   assert.equal((await search("F-3"))[0].chip.cited_by, 0);
   await recordFindings({ ...server, ada }, 4, 4);
   assert.equal((await search("F-3"))[0].chip.cited_by, 1);
-  assert.equal((await read("incident-page")).incidents[0].row.findings_live, 4);
+  assert.equal((await read("incident-listing")).page.incidents[0].row.findings_live, 4);
 });
 
 test("a redaction erases the stored summary and previews", async () => {
   for (const query of ["select summary from summaries", "select preview from previews"]) assert.match(runSql(server.data, query), /swordfish/);
-  await ada.send("redact", { slug: server.slug, text: "swordfish", why: "A key." });
+  await confirmRedaction(ada.send, { slug: server.slug, text: "swordfish", why: "A key." });
   assert.equal(await databaseContains(server.data, "swordfish"), false);
   assert.doesNotMatch(JSON.stringify(await readAll()), /swordfish/);
 });

@@ -10,6 +10,7 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { queryFields } from "../support/cluster.mjs";
 import { signIn, until } from "../browser/desk.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import {
@@ -100,11 +101,11 @@ test("a backup of a running PostgreSQL installation restores to a folder, with p
   await cp(TRAPS, join(data, "traps"), { recursive: true });
   const ada = await signIn((await serve(t, ["--database", database], data)).address, "Ada", PASSWORD);
   const slug = await openIncident(ada, "Leak");
-  await ada.send("add-paste", { slug, stream: "files", title: "About swordfish", text: "swordfish" });
+  await ada.send("add-paste-dated", { slug, stream: "files", title: "About swordfish", text: "swordfish" });
 
   const [archive, restored] = [join(data, "backup.tar"), join(data, "new", "restored")];
   const { finished, resume } = await pauseAt(t, database, "uploads", ["backup", archive, "--data", data, "--database", database]);
-  const redacted = ada.send("redact", { slug, text: "swordfish", why: "A key." }).catch((error) => assert.match(error.message, /still on disk/));
+  const redacted = confirmRedaction(ada.send, { slug, text: "swordfish", why: "A key." }).catch((error) => assert.match(error.message, /still on disk/));
   await until("the redaction", async () => !(await (await ada.get(`/i/${slug}/state`)).text()).includes("swordfish"));
   await resume();
   await redacted;
@@ -207,8 +208,8 @@ test("an unfinished import neither spoils a backup nor pauses a source, and can 
   t.after(() => instance.stop());
   const { slug } = instance;
   await instance.ada.send("set-source-mode", { slug, source: "prometheus", mode: "paused", why: "Slow." });
-  await instance.ada.send("add-paste", { slug, stream: "prometheus", title: "About swordfish", text: "swordfish" });
-  await instance.ada.send("redact", { slug, text: "swordfish", why: "A key." });
+  await instance.ada.send("add-paste-dated", { slug, stream: "prometheus", title: "About swordfish", text: "swordfish" });
+  await confirmRedaction(instance.ada.send, { slug, text: "swordfish", why: "A key." });
   const bundle = join(work, "bundle.json");
   succeed(["export", slug, "--format", "json", "--out", bundle, "--data", instance.data]);
   async function loadSourcesPage(folder, flags) {

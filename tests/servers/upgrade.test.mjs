@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { signIn } from "../browser/desk.mjs";
 import { startServer } from "../browser/support.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { databaseContains, runSql, scratchFolder } from "../support/operator.mjs";
 import { PASSWORD, assertFails, assertReleasedHeads, succeed, unpackFixture } from "../support/released.mjs";
 
@@ -51,7 +52,7 @@ test("a migration keeps a copy, which outlasts a restart but not a redaction", a
   assert.equal(readSchema(back), "3");
   assertReleasedHeads(["--data", back]);
 
-  await ada.send("redact", { slug: "small-incident", text: "zeppelin", why: "A name." });
+  await confirmRedaction(ada.send, { slug: "small-incident", text: "zeppelin", why: "A name." });
   assert.deepEqual(await listCopies(data), []);
   assert.equal(await databaseContains(data, "zeppelin"), false);
 });

@@ -111,9 +111,9 @@ test("without an expression the onset is the alert's start, and a script is no r
   assert.doesNotMatch(await read("/i/managed"), /href="javascript/);
 });
 
-test("a person who picks a firing alert gets the same pass", async () => {
-  const [[name, alert]] = JSON.parse(await read("/rpc/firing-alerts"));
-  assert.deepEqual([name, JSON.parse(alert)[0].startsAt], ["Backlog (metrics)", "2024-03-01T10:00:00Z"]);
+test("a person who pastes a firing alert gets the same pass", async () => {
+  const generatorURL = `${chat.address}/graph?g0.expr=${encodeURIComponent("depth > 100")}&g0.tab=1`;
+  const alert = JSON.stringify([{ labels: firing.labels, annotations: firing.annotations, startsAt: "2024-03-01T10:00:00Z", generatorURL }]);
   const slug = await server.ada.send("start-incident", { title: "Picked", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", private: "false", alert });
   assert.match(await findReport(slug), /Impact began 09:55:00 UTC/);
 });

@@ -91,29 +91,3 @@ test("four searches whose responses have too many values are refused", TIMEOUT, 
   const results = await searchFourTimes(t, { vector: Array(1_500).fill(0) });
   for (const { error } of results) assert.match(error.cause, /more than 2,500,000 values/);
 });
-
-test("four lists of 60,000 firing alerts share one fetch", TIMEOUT, async (t) => {
-  const buildAlert = (alert) => ({
-    labels: { alertname: "PodDown", namespace: "shop", pod: `checkout-${alert}`, node: `node-${alert % 500}`, job: "kubelet", severity: "page" },
-    annotations: { summary: `The pod checkout-${alert} has not been ready for five minutes.`, description: "It serves no requests. ".repeat(6) },
-    state: "firing",
-    activeAt: "2026-09-10T13:00:00Z",
-    value: "1e+00",
-  });
-  const rules = list(60, (rule) => ({ type: "alerting", name: `Rule${rule}`, query: "up == 0", duration: 300, labels: {}, alerts: list(1_000, buildAlert) }));
-  const body = JSON.stringify({ status: "success", data: { groups: [{ name: "pods", rules }] } });
-  let fetches = 0;
-  const server = await startPrometheusRoom((request, response) => {
-    if (!request.url.startsWith("/api/v1/rules")) return response.writeHead(404).end();
-    fetches += 1;
-    return sendJson(response, body);
-  });
-  t.after(server.stop);
-  async function listAlerts() {
-    const listed = await (await server.ada.get("/rpc/firing-alerts")).json();
-    const { labels, annotations } = buildAlert(0);
-    assert.deepEqual([listed.length, JSON.parse(listed[0][1])[0]], [60, { labels, annotations, startsAt: "2026-09-10T13:05:00Z" }]);
-  }
-  await measure(t, server, runConcurrently(4, listAlerts));
-  assert.equal(fetches, 1);
-});

@@ -6,6 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
+import { confirmRedaction } from "../support/forms.mjs";
 import { runConcurrently } from "../support/load.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { startRoom } from "../browser/stub.mjs";
@@ -55,7 +56,7 @@ test("the heaviest work stays within 1 GiB and fails no write in another inciden
   t.after(() => server.stop());
   const token = createToken(server.data, "Script", { user: "Ada" });
   async function openIncident(title) {
-    const slug = await server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: FILES, solo: "on" });
+    const slug = await server.ada.send("start-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: FILES, solo: "on" });
     const rest = restClient(server.address, token, `/incidents/${slug}`);
     return { ...rest, slug, upload: async (name, text) => (await rest.call(`/streams/${FILES}/files?name=${name}`, text)).id };
   }
@@ -103,7 +104,7 @@ test("the heaviest work stays within 1 GiB and fails no write in another inciden
       await other.call("/note", { text: `Round ${round} began.` });
       const id = await other.upload(`round-${round}.txt`, `Round ${round} has the password secret-${round}-word.\n`);
       await other.call("/findings", { stream: FILES, text: `Round ${round} has a file.`, evidence: [id] });
-      await server.ada.send("redact", { slug: other.slug, text: `secret-${round}-word`, why: "A password." });
+      await confirmRedaction(server.ada.send, { slug: other.slug, text: `secret-${round}-word`, why: "A password." });
     }
   }
   const peak = await watchMemory(server.pid, Promise.all([searches, otherWork, writeMeanwhile()]));

@@ -5,6 +5,7 @@ import { Buffer } from "node:buffer";
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
+import { confirmRedaction } from "../support/forms.mjs";
 import { MAX_FILE_BYTES, buildFile, download, readPeakMemory, runConcurrently, startIdleServer, upload } from "../support/load.mjs";
 
 const MEMORY_LIMIT_MIB = 320;
@@ -76,7 +77,7 @@ test("a redaction removes a cached result, chart and list row", async () => {
     Promise.all(["/", `/i/${slug}/E-1`].map(async (path) => (await (await server.ada.get(path)).text()).includes("hunter2pass")));
   assert.deepEqual(await showsSecret(), [true, true]);
   await read("E-1/chart.json");
-  await server.ada.send("redact", { slug, text: "hunter2pass", evidence: "", why: "A password" });
+  await confirmRedaction(server.ada.send, { slug, text: "hunter2pass", evidence: "", why: "A password" });
   assert.deepEqual(await showsSecret(), [false, false]);
   await assert.rejects(read("E-1/chart.json"), /404/);
 });

@@ -122,7 +122,7 @@ after(async () => {
 });
 
 async function openIncident(title, name) {
-  const slug = await server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": name, streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": name, streams: "", solo: "on" });
   return { slug, rest: restClient(server.address, token, `/incidents/${slug}`) };
 }
 
@@ -166,7 +166,8 @@ for (const [shape, text] of Object.entries(NOTES)) {
   test(`note, ${shape}: pages and exports stay in proportion`, async () => {
     const { slug, rest } = await openIncident(`Note ${shape}`, "metrics");
     const [markdown, ...otherExports] = ["md", "html", "tar"].map((format) => `/i/${slug}/post-mortem.${format}?${ALL_APPENDICES}`);
-    const preview = `/rpc/post-mortem-preview?slug=${slug}&${ALL_APPENDICES}`;
+    await server.ada.send("edit-report", { slug, edit: JSON.stringify({ include: { section: "appendix-note", is_included: true } }) });
+    const preview = `/rpc/report-screen?slug=${slug}&is_preview=true`;
     const paths = [`/i/${slug}`, `/i/${slug}/post-mortem`, preview, markdown, ...otherExports];
     const measure = () => Promise.all(paths.map((path) => download(server, path)));
     const empty = await measure();

@@ -50,3 +50,19 @@ export function replaceBlob(bundle, record, findReference, change) {
   Object.assign(reference, { digest: hash(fromHex(blob.salt), content), size_bytes: content.length });
   record.body = JSON.stringify(event);
 }
+
+/** Imports a copy of an incident that ends with an event which no page writes. Returns the copy's slug. */
+export function importWithEvent(server, slug, kind, event) {
+  const command = randomUUID();
+  return importCopy(server, slug, ({ head, records }, record) => {
+    if (record.seq !== head.seq || record.command === command) return;
+    head.seq += 1;
+    records.push({ ...record, seq: head.seq, command, kind, version: 1, body: JSON.stringify(event) });
+  });
+}
+
+/** The same, for the stored text of a whole part of the post-mortem. */
+export function importWithPart(server, slug, part, text) {
+  const cites = [...new Set(text.match(/\b[A-Z]-\d+/g))].map((id) => ({ id, how: "rests_on" }));
+  return importWithEvent(server, slug, "part.written", { part, text, cites });
+}

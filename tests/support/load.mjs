@@ -98,7 +98,7 @@ export const runConcurrently = (count, task) => Promise.all(Array.from({ length:
  * @returns {Promise<string>} the incident's slug
  */
 export const openIncident = (server, title) =>
-  server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+  server.ada.send("start-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
 
 /**
  * Uploads a file to the server's stream.
@@ -125,7 +125,7 @@ export async function upload(server, name, body) {
 export async function recordFindings(server, first, last) {
   for (let number = first; number <= last; number += 1) {
     const text = number % 5 === 1 ? `Reading ${number} is high.` : `Reading ${number} agrees with F-${number - 1}.`;
-    await server.ada.send("record-finding", { slug: server.slug, stream: "prometheus", text, evidence: "E-1", question: "", severity: "", observed: "" });
+    await server.ada.send("record-finding-with-meaning", { slug: server.slug, stream: "prometheus", text, evidence: "E-1", question: "", severity: "", observed: "" });
   }
 }
 

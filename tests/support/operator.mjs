@@ -37,7 +37,7 @@ export async function scratchFolder(t) {
 
 /** Opens an incident with a stream called "files" and returns its slug. */
 export const openIncident = (client, title, fields = {}) =>
-  client.send("open-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "files", ...fields });
+  client.send("start-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "files", ...fields });
 
 /** Uploads a file to the stream "files" and returns the HTTP status. */
 export async function upload(address, slug, headers) {

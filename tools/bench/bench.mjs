@@ -141,7 +141,7 @@ note("idle memory: mapped binary and other files", idleMemory.mapped, "MiB");
 
 // A large incident.
 const ada = await signIn(server.captured, "Ada", password);
-const slug = await ada.send("open-incident", {
+const slug = await ada.send("start-incident", {
   title: "Large", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on",
 });
 let seq = 0;
@@ -164,7 +164,7 @@ for (let round = 0; round < 30; round += 1) {
 note("war room of 10,000 events, first byte, median of 30", quantile(bytes, 0.5), "ms", GOALS.overviewMs);
 
 // The timeline of an incident with 5,000 moments: its first paint, while no other browser has anything open.
-const many = await ada.send("open-incident", { title: "Many moments", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+const many = await ada.send("start-incident", { title: "Many moments", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
 for (let day = 1; day <= 10; day += 1) {
   // One every two minutes and 48 seconds: 500 a day.
   const clock = (n) => new Date(n * 168_000).toISOString().slice(11, 19);
@@ -333,7 +333,7 @@ note("sent to visible in 200 readers, p99", quantile(late, 0.99), "ms");
 await Promise.all(readers.map(({ stream }) => stream.close()));
 
 // A query through Inquest beside the same query straight to the source.
-const small = await ada.send("open-incident", {
+const small = await ada.send("start-incident", {
   title: "Small", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on",
 });
 const answered = new Map();

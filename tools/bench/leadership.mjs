@@ -58,7 +58,7 @@ function generateSamples(election) {
  * @returns {Promise<void>}
  */
 async function watchElection({ ada }, requests, election, report) {
-  const slug = await ada.send("open-incident", {
+  const slug = await ada.send("start-incident", {
     title: "Kafka is skewed", severity: "2", onset: "now-40m", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });
   const shows = async (/** @type {string} */ text) => (await (await ada.get(`/rpc/wall-screen?slug=${slug}`)).text()).includes(text);

@@ -6,6 +6,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startRoom } from "../../browser/stub.mjs";
 import { createToken, restClient } from "../../support/agents.mjs";
+import { loadFrame } from "../../support/forms.mjs";
 import { waitForIdle } from "../../support/idle.mjs";
 
 /** @typedef {{ id: string, stream: string, source: string, name: string, lines: string[] }} Form */
@@ -39,7 +40,7 @@ const server = await startRoom(config.replace('kind = "prometheus"', `$&\npolicy
 try {
   const [, onset] = /** @type {string[]} */ (/ open .*onset (\S+)/.exec(await readStory("coordinator")));
   const streams = Object.fromEntries(SOURCES.map((name, index) => [`sources[${index}]`, name]));
-  const slug = await server.ada.send("open-incident", { title: "Recording", severity: "1", onset, description: "", labels: "", streams: "", ...streams });
+  const slug = await server.ada.send("start-incident", { title: "Recording", severity: "1", onset, description: "", labels: "", streams: "", ...streams });
   const forms = parseForms(await readStory("analyses"));
   /** The ID that each query of this server gets in the demo. */
   const demoIds = new Map();
@@ -95,7 +96,7 @@ async function submit(slug, { name, source, lines }, demoIds) {
  * @param {string} stream
  */
 async function takeStream(slug, stream) {
-  const { me } = await (await server.ben.get(`/rpc/frame?slug=${slug}`)).json();
+  const { me } = await loadFrame(server.ben, slug);
   await server.ben.send("own-stream", { slug, stream, owner: me.actor.id });
 }
 

@@ -15,7 +15,7 @@ const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
 let server, browser, slug, page, complaints;
 
 const openIncident = (title) =>
-  server.ada.send("open-incident", { title, severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "" });
+  server.ada.send("start-incident", { title, severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "" });
 
 before(async () => {
   [server, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS), launchBrowser()]);

@@ -35,7 +35,7 @@ after(async () => {
 });
 
 async function openIncident(onset) {
-  const slug = await server.ada.send("open-incident", { title: "Shop", severity: "1", onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title: "Shop", severity: "1", onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "", solo: "on" });
   const rest = restClient(server.address, token, `/incidents/${slug}`);
   const readUntil = async (isReady) => {
     for (; ; await sleep(50)) {

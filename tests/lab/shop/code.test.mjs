@@ -11,6 +11,7 @@ import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
 import { chooseFromMenu, failWithPage, replaceQuery } from "../../browser/ui.mjs";
+import { confirmRedaction } from "../../support/forms.mjs";
 
 const [METRICS, LOGS, CODE] = ["prometheus-main", "shop-logs", "shop-code"];
 const [CULPRIT, CHECKOUT] = ["b70c8706710265803a847c1bdd27c770f0b9e4fd", "services/checkout/index.js"];
@@ -23,7 +24,7 @@ before(async () => {
   // The data folder is the server's home. Git would fail if it read this file.
   await writeFile(join(server.data, ".gitconfig"), "[unclosed");
   const sources = { "sources[0]": METRICS, "sources[1]": LOGS, "sources[2]": CODE };
-  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", ...sources, streams: "", solo: "on" });
+  slug = await server.ada.send("start-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", ...sources, streams: "", solo: "on" });
   ({ page, complaints } = await server.open(browser, server.ada, `/i/${slug}/changes`));
   // Patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
@@ -105,7 +106,7 @@ step("the fields write a query, and a range is cited with Shift", async () => {
 });
 
 test("an agent reads code and code references, and redaction removes a result", async () => {
-  const incident = await server.ada.send("open-incident", { title: "Review", severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: "" });
+  const incident = await server.ada.send("start-incident", { title: "Review", severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: "" });
   const token = createToken(server.data, "Reviewer", { incident, stream: CODE });
   const rest = restClient(server.address, token, `/incidents/${incident}`);
   assert.ok((await rest.call("/source")).names.includes("checkout-v1.3.0"));
@@ -125,7 +126,7 @@ test("an agent reads code and code references, and redaction removes a result", 
   assert.doesNotMatch(await listHints("grep redemptions checkout-v1.2.0"), /unverified/);
   assert.match(await listHints("log --grep absent"), /unverified/);
 
-  await server.ada.send("redact", { slug: incident, text: "INSERT INTO redemptions", why: "Private." });
+  await confirmRedaction(server.ada.send, { slug: incident, text: "INSERT INTO redemptions", why: "Private." });
   assert.doesNotMatch(JSON.stringify(await rest.call("/evidence/E-1")), /INSERT INTO/);
   const reader = restClient(server.address, createToken(server.data, "Ben's", { user: "Ben" }), `/incidents/${incident}`);
   assert.ok(!(await reader.call(`/evidence/${id}`)).data);

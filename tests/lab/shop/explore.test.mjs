@@ -37,7 +37,7 @@ before(async () => {
   proxy = await startSource(relay);
   const config = await readFile(process.env.INQUEST_CONFIG, "utf8");
   server = await startRoom(config.replace(`"${process.env.LAB_SEARCH}"`, `"${proxy.address}"`), STREAM);
-  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  slug = await server.ada.send("start-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   search = await explore("lines", incident);
 });
 after(async () => {
@@ -145,7 +145,7 @@ test("the leak's error is the first new pattern, within the request limit", asyn
 
   const isListed = async () => JSON.stringify((await get(`/rpc/workspace?slug=${slug}&stream=${STREAM}`)).view).includes(`"${evidence}"`);
   assert.equal(await isListed(), false);
-  await server.ada.send("record-finding", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
+  await server.ada.send("record-finding-with-meaning", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
   assert.equal(await isListed(), true);
 });
 

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../support/agents.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
+import { loadFrame } from "../../support/forms.mjs";
 
 const { incidents: [truth], log_count } = JSON.parse(await sample("shop/truth.json"));
 const ERROR_RATIO = 'sum(rate(http_requests_total{job="gateway",status=~"5.."}[1m])) / sum(rate(http_requests_total{job="gateway"}[1m]))';
@@ -47,7 +48,7 @@ test("an alert leads to the cause, a measured rollback and a post-mortem", { tim
     const { data, ...result } = await logs.call("/queries", { query: "* OR log.levle:warn", language: "lucene", from: "2026-12-25", to: "2026-12-26" });
     assert.equal(data.hits, log_count);
     assert.match(JSON.stringify(result), /has no field log\.levle/);
-    const { sources } = await (await server.ada.get(`/rpc/frame?slug=${slug}`)).json();
+    const { sources } = await loadFrame(server.ada, slug);
     assert.deepEqual(sources.find(({ name }) => name === LOGS).policy.at(-1), ["unsupported", "ES|QL"]);
   });
 

@@ -20,7 +20,7 @@ let server, browser, slug, page, complaints;
 
 before(async () => {
   [server, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM), launchBrowser()]);
-  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  slug = await server.ada.send("start-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   ({ page, complaints } = await server.open(browser, server.ada, `/i/${slug}/s/${STREAM}`));
 });
 after(() => Promise.all([browser?.close(), server?.stop()]));

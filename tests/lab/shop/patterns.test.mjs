@@ -26,7 +26,7 @@ after(async () => {
 
 /** Opens the stream of a new incident. `act` presses a control by keyboard, and counts the action. */
 async function openStream({ onset, blind_cutoff }) {
-  const slug = await server.ada.send("open-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  const slug = await server.ada.send("start-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   const { page, context, complaints } = await openPage(browser, { viewport: { width: 1440, height: 900 } });
   // Patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);

@@ -110,9 +110,8 @@ test("both servers answer alike whatever Inquest asks in a drill", async (contex
     });
   });
 
-  await step("completion and the lists of alerts", async () => {
+  await step("completion and the list of alerts", async () => {
     for (const route of ["metric-names", "metadata", "label-names?metric=up", "label-values?label=pod&metric=up"]) await load(`/i/${slug}/s/${METRICS}/help/${route}`);
-    await load("/rpc/firing-alerts");
     await load("/rpc/past-alerts");
   });
 });
