@@ -9,7 +9,8 @@ use crate::ui::item::retraction::render_reaffirm_link;
 use crate::ui::list::CollectView;
 use crate::ui::markdown::render_one_line;
 use crate::ui::page::PageContext;
-use ledger::rules::action_status::{ActionStatus, ActionSummary};
+use ledger::rules::action_status::ActionStatus;
+use ledger::view::action_summary::ActionSummary;
 use leptos::prelude::*;
 
 const MAX_ROWS: usize = 2;

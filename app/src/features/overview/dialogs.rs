@@ -17,7 +17,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::{short_time, time_ago, use_clock};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
-use ledger::model::transfers::find_movable_alert;
+use ledger::decide::transfers::find_movable_alert;
 use ledger::text::{Prose as Text, one_line};
 use ledger::view::investigation::WrittenView;
 use ledger::view::item_title::describe_stale_summary;

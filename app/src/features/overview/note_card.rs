@@ -10,7 +10,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::tabs::{TabPanel, Tabs};
 use crate::ui::time::short_time;
-use ledger::rules::action_status::ActionSummary;
+use ledger::view::action_summary::ActionSummary;
 use ledger::view::activity::Activity;
 use ledger::view::overview::Overview;
 use ledger::view::reversal::Reversals;

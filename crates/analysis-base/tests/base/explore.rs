@@ -1,6 +1,5 @@
 //! The log explorer's requests, and its choice of windows and patterns.
 
-use analysis_base::compat::to_log_line;
 use analysis_base::log_explorer::{
     Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes,
 };
@@ -8,7 +7,9 @@ use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Seve
 use evidence::query::Query;
 use evidence::query::dsl::build_search;
 use evidence::reading::Line;
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
+use file_readers::logs::record::read_line;
 use ledger::id::EvidenceId;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -136,7 +137,11 @@ fn the_automatic_baseline_ends_before_the_onset() {
 fn line(message: &str, fields: &[(&str, &str)]) -> LogLine {
     let fields = fields.iter().map(|&(name, value)| (name.to_owned(), value.to_owned())).collect();
     let (message, origin) = (message.to_owned(), Default::default());
-    to_log_line(EvidenceId(1), Line { index: 1, at: None, message, fields, origin })
+    read_line(
+        EvidenceId(1),
+        Line { index: 1, at: None, message, fields, origin },
+        &Roles::default(),
+    )
 }
 
 #[test]

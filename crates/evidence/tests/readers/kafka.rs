@@ -3,8 +3,8 @@
 
 use crate::support::load;
 use evidence::kafka::{
-    Leadership, LoggedRequest, Partition, describe_requests, leadership, logged_requests,
-    partitions, rpk_leadership, stages_table,
+    Distribution, Leadership, LoggedRequest, Partition, describe_requests, leadership,
+    logged_requests, partitions, rpk_leadership, stages_table,
 };
 use evidence::reading::Cell;
 
@@ -38,7 +38,7 @@ fn partitions_led_are_those_that_awk_counts() {
 
 #[test]
 fn a_broker_that_is_down_is_named_and_leads_zero() {
-    let table = read("topics-describe-1-broker2-down").table();
+    let table = Distribution::from_counts(read("topics-describe-1-broker2-down")).table();
     let row = table
         .rows
         .iter()
@@ -55,7 +55,8 @@ fn a_broker_that_is_up_and_leads_nothing_has_a_zero() {
 
 #[test]
 fn the_balanced_number_is_over_all_brokers_that_hold_replicas() {
-    let balanced = read("topics-describe-1-broker2-down").balanced().expect("brokers");
+    let distribution = Distribution::from_counts(read("topics-describe-1-broker2-down"));
+    let balanced = distribution.totals().expect("a total").even_share();
     assert!((balanced - 295.0 / 3.0).abs() < 1e-9, "{balanced}");
 }
 
@@ -67,12 +68,13 @@ fn case_32_every_spelling_of_no_leader_is_recognised() {
         \tTopic: t\tPartition: 2\tLeader: \tReplicas: 4,5,0\tIsr:\n\
         \tTopic: t\tPartition: 3\tLeader: 4\tReplicas: 4,5,0\tIsr: 4,5";
     let found = leadership(&partitions(text));
+    let distribution = Distribution::from_counts(found.clone());
     assert_eq!(
-        (found.no_leader, found.led(), led(&found)),
+        (found.no_leader, distribution.totals().expect("a total").led(), led(&found)),
         (Some(3), 1, vec![("0", None), ("4", Some(1)), ("5", Some(0))])
     );
     assert_eq!(
-        found.table().rows.last().expect("rows")[..2],
+        distribution.table().rows.last().expect("rows")[..2],
         [Cell::Text("no leader".into()), Cell::Number(evidence::values::number::Number::count(3))]
     );
 }
@@ -149,7 +151,10 @@ fn another_text_has_no_partitions() {
 fn the_summary_has_total_even_share_extremes_and_unavailable_brokers() {
     let expected = "Not in any ISR: broker 2. 295 of 295 partitions have a leader; the 2 brokers that report lead 148 on average. \
         Most: broker 1 (154). Fewest: broker 3 (141).";
-    assert_eq!(read("topics-describe-1-broker2-down").sentence(), expected);
+    assert_eq!(
+        Distribution::from_counts(read("topics-describe-1-broker2-down")).describe(),
+        expected
+    );
 }
 
 /// Case 31: the older text format. Missing fields are unknown.

@@ -2,9 +2,9 @@
 //! report.
 
 use evidence::kafka::{
-    Judgement, KnownBrokers, Leadership, LeadershipMetric, LeadershipSeries, Move, Origin,
-    QueryFilter, Signal, Unavailability, describe_scrapes, moved, origin_of, partitions, query_for,
-    rank, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
+    Distribution, Judgement, KnownBrokers, Leadership, LeadershipMetric, LeadershipSeries, Move,
+    Origin, QueryFilter, Signal, Unavailability, describe_scrapes, moved, origin_of, partitions,
+    query_for, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
 };
 use evidence::query::{Query, QuerySpec, promql};
 use evidence::reading::{Cell, Data, Headline, Outcome, Point, Reading, Series};
@@ -58,15 +58,26 @@ fn known() -> KnownBrokers {
     KnownBrokers::read(&(0..10).map(one).collect::<Vec<_>>())
 }
 
+/// Takes a broker without a count to lead nothing, so that the total is known.
+fn complete(counts: &Leadership) -> Distribution {
+    let mut counts = counts.clone();
+    for broker in &mut counts.brokers {
+        broker.led.get_or_insert(0);
+    }
+    Distribution::from_counts(counts)
+}
+
 const COUNTED: &str = r#"sort_desc(count_values("broker", kafka_topic_partition_leader))"#;
 
 #[test]
 fn the_even_share_includes_all_ten_brokers() {
     let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts");
     let found = led.at(AT, &known());
-    assert_eq!((found.led(), found.brokers.len()), (4_742, 10));
-    assert_eq!(found.balanced().map(|balanced| balanced.round()), Some(474.0));
-    assert_eq!(found.ratio(864).as_deref(), Some("1.82"));
+    let distribution = complete(&found);
+    let totals = distribution.totals().expect("a total");
+    assert_eq!((totals.led(), found.brokers.len()), (4_742, 10));
+    assert_eq!(totals.even_share().round(), 474.0);
+    assert_eq!(totals.ratio(864).map(|ratio| format!("{ratio:.2}")).as_deref(), Some("1.82"));
     let out: Vec<_> = found
         .brokers
         .iter()
@@ -83,7 +94,7 @@ fn the_order_of_leadership_is_the_order_of_the_stall_eight_of_eight() {
         r#"histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m]))"#,
     );
     let (_, values) = worst_per_broker(&signal, &stalls(), AT).expect("brokers");
-    let ranking = rank(&found, &signal, &values, &known());
+    let ranking = complete(&found).totals().expect("a total").rank(&signal, &values, &known());
     assert_eq!((ranking.rows.len(), ranking.same_order, ranking.apart.len()), (8, true, 0));
     assert!((ranking.spearman.expect("eight") - 1.0).abs() < 1e-12);
     let sentence = ranking.sentence(&signal);
@@ -133,7 +144,12 @@ fn joined(address: fn(u64) -> String, label: &str, name: fn(u64) -> String) -> u
         (1..=8).map(|id| series(&[(label, &name(id))], &[(AT, "1")])).collect();
     let (_, values) = worst_per_broker(&Signal::RequestQueue, &signal, AT).expect("brokers");
     let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts").at(AT, &known);
-    rank(&led, &Signal::RequestQueue, &values, &known).rows.len()
+    complete(&led)
+        .totals()
+        .expect("a total")
+        .rank(&Signal::RequestQueue, &values, &known)
+        .rows
+        .len()
 }
 
 #[test]
@@ -178,7 +194,11 @@ fn names_that_nothing_joins_are_not_guessed() {
         .expect("counts")
         .at(AT, &KnownBrokers::default());
     let (_, values) = worst_per_broker(&Signal::FollowerLocalTime, &stalls(), AT).expect("brokers");
-    let ranking = rank(&found, &Signal::FollowerLocalTime, &values, &KnownBrokers::default());
+    let ranking = complete(&found).totals().expect("a total").rank(
+        &Signal::FollowerLocalTime,
+        &values,
+        &KnownBrokers::default(),
+    );
     assert_eq!((ranking.rows.len(), ranking.apart.len(), ranking.spearman), (0, 16, None));
     assert!(ranking.sentence(&Signal::FollowerLocalTime).contains("kafka_broker_info"));
 }
@@ -191,7 +211,12 @@ fn pods_that_end_with_the_id_are_joined_without_help() {
     let values: Vec<_> =
         (1..=8).map(|id| (format!("prod-kafka-{id}"), Number::count(100 - id))).collect();
     assert_eq!(
-        rank(&found, &Signal::Other("m".into()), &values, &KnownBrokers::default()).rows.len(),
+        complete(&found)
+            .totals()
+            .expect("a total")
+            .rank(&Signal::Other("m".into()), &values, &KnownBrokers::default())
+            .rows
+            .len(),
         8
     );
 }
@@ -347,7 +372,9 @@ fn counts_alone_stay_as_the_source_has_them() {
 fn a_response_with_only_leaders_is_flagged() {
     let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts");
     let says = |known: &KnownBrokers| {
-        led.at(AT, known).sentence().contains("brokers that lead nothing are not in this metric")
+        Distribution::from_counts(led.at(AT, known))
+            .describe()
+            .contains("brokers that lead nothing are not in this metric")
     };
     assert!(says(&KnownBrokers::default()) && !says(&known()));
 }
@@ -763,7 +790,7 @@ fn racks_come_from_labels_or_user_input() {
         .expect("counts")
         .at(AT, &KnownBrokers::default());
     let rows = |leadership: &Leadership| -> Vec<Vec<String>> {
-        let table = leadership.groups().expect("racks");
+        let table = complete(leadership).totals().expect("a total").group_table().expect("racks");
         let text = |cell: &Cell| match cell {
             Cell::Text(text) => text.clone(),
             Cell::Number(number) => number.text().to_owned(),
@@ -776,7 +803,10 @@ fn racks_come_from_labels_or_user_input() {
     let (moved, strange) = led.grouped("one: kafka-0; two: kafka-1, kafka-2, kafka-9");
     assert_eq!(rows(&moved), [["one", "1", "0", "300", "1.50"], ["two", "2", "0", "300", "0.75"]]);
     assert_eq!(strange, ["kafka-9"]);
-    assert_eq!(moved.heaviest_group(), Some(("one".to_owned(), 300, "150%".to_owned())));
+    assert_eq!(
+        complete(&moved).totals().expect("a total").heaviest_group(),
+        Some(("one".to_owned(), 300, "150%".to_owned()))
+    );
 }
 
 /// Brokers A and I share a node, and I is offline. The even share of two brokers is 948 of 4,742.
@@ -786,10 +816,13 @@ fn the_summary_and_the_table_agree_on_node_load() {
         .expect("counts")
         .at(AT, &known())
         .grouped("n1: broker-a, broker-i");
-    let table = found.groups().expect("nodes");
+    let table = complete(&found).totals().expect("a total").group_table().expect("nodes");
     assert_eq!(
         table.rows.last().expect("n1").last(),
         Some(&Cell::Number(Number::parse("0.91").expect("a number")))
     );
-    assert_eq!(found.heaviest_group(), Some(("n1".to_owned(), 864, "91%".to_owned())));
+    assert_eq!(
+        complete(&found).totals().expect("a total").heaviest_group(),
+        Some(("n1".to_owned(), 864, "91%".to_owned()))
+    );
 }

@@ -20,7 +20,6 @@ mod document;
 mod members;
 
 pub use document::Document;
-use evidence::telemetry::is_shipper_metadata;
 
 use crate::logs::significance::{SIGNIFICANT, compare_shares};
 use api::explore::{self, Filter};

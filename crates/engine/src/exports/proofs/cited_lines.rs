@@ -8,6 +8,7 @@ use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response,
 };
 use crate::result_views::{self, View};
+use analysis_base::framework::views::summarize_line;
 use analysis_base::framework::excerpts::{ClaimTerms, Selection, repeats_field};
 use evidence::display::{format_count, shorten};
 use evidence::reading::{Data, Line};
@@ -112,7 +113,7 @@ async fn read_hits(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>
         mask_data(&mut reading.data);
         let Data::Lines { lines, .. } = reading.data else { return None };
         let cited = lines.into_iter().filter(|line| numbers.contains(&line.index));
-        Some(cited.map(|line| views::summarize_line(record, line, true)).collect::<Vec<_>>())
+        Some(cited.map(|line| summarize_line(record, line, true)).collect::<Vec<_>>())
     });
     // Without hits the caller falls back on the proof, which reports an unreadable response.
     hits.await.unwrap_or_default()

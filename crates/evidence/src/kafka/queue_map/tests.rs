@@ -907,15 +907,6 @@ fn a_reading_selects_real_samples_by_exact_name() {
             ))
             .join(" or ")
     );
-    assert_eq!(
-        super::super::request_metrics_query(
-            &[local, "up", idle].map(str::to_owned),
-            &["Produce"],
-            ""
-        )
-        .unwrap(),
-        format!(r#"{{__name__=~"{local}|{idle}",request=~"Produce|"}}"#)
-    );
 }
 
 #[test]

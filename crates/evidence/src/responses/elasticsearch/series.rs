@@ -12,7 +12,6 @@ use crate::time::{Micros, Window};
 use crate::values::number::Number;
 use serde_json::{Value, json};
 
-use crate::telemetry::unit_of_field;
 
 pub(crate) const AGGREGATION: &str = "inquest_series";
 /// The percentiles that are requested.
