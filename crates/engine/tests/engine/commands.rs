@@ -530,7 +530,7 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
             .unwrap();
 
         let engine = start_engine_with(&fixture.data, settings).await;
-        tokio::spawn(engine.clone().keep_watching());
+        let _loops = engine.start_loops(None);
         let find_reason = |state: &State| state.watch.as_ref()?.readings.last()?.reason.clone();
         let has_failed = |state: &State| find_reason(state).is_some();
         let state =
