@@ -3,7 +3,6 @@
 pub(crate) mod file_table;
 mod inputs;
 mod lane;
-mod legacy;
 mod tally;
 
 pub(crate) use lane::LanePermit;
@@ -36,7 +35,7 @@ use ledger::model::event::Event;
 use ledger::model::state::State;
 use ledger::rules::evidence_title::title_evidence;
 use numbers::calculation::{
-    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
+    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, build_catalog,
     build_comparison, has_workers,
 };
 use std::time::Duration;
@@ -212,7 +211,6 @@ impl Engine {
         // If the client leaves, this future is dropped, but a blocking thread is not.
         let _process = database.guard_process();
         let (mut next, mut windows) = (None::<InputTable>, Vec::new());
-        let mut restored = Vec::new();
         let result = loop {
             let (statement, table) = (sql.to_owned(), next.take());
             let attempt = permit.run_blocking(move || {
@@ -224,24 +222,6 @@ impl Engine {
             let (returned, span, result) = attempt.await?;
             database = returned;
             windows.extend(span);
-            if let Err(error) = &result
-                && let Some(column) = UnknownColumn::find(error, sql)
-            {
-                let is_large = |id| legacy::has_large_blob(state, id);
-                if lane == Lane::Small && database.list_inputs().into_iter().any(is_large) {
-                    return Ok(None);
-                }
-                let restored_before = restored.len();
-                let restoring =
-                    self.restore_tables((ledger, state), database, &column, &mut restored, &permit);
-                database = match restoring.await? {
-                    Err(CalculationError::Memory) if lane == Lane::Small => return Ok(None),
-                    loaded => loaded.map_err(|error| explain(&error, ""))?,
-                };
-                if restored.len() > restored_before {
-                    continue;
-                }
-            }
             let Err(CalculationError::MissingTable(id)) = result else { break result };
             if lane == Lane::Small && self.choose_lane(ledger, state, &[id]).await == Lane::Large {
                 return Ok(None);

@@ -8,7 +8,6 @@
 //! | `delimited`, `kubernetes`, `loki`, `nested`, `rows`, `series` | The lines, the table or the series |
 //! | `status` | Whether the reply itself says that it failed or is partial |
 //! | `notes` | How everything beside the data is reported |
-//! | `legacy` | Which rows release 0.4.0 read, for SQL that names their columns |
 //!
 //! For example, the text `Results:` above `{"rows": [{"pod": "a", "restarts": 3}], "truncated": true}`
 //! is a table of one row, marked as truncated, with the note "Beside the data: Results:".
@@ -20,7 +19,6 @@ mod delimited;
 mod document;
 mod envelope;
 mod kubernetes;
-mod legacy;
 mod loki;
 mod names;
 mod nested;
@@ -36,7 +34,6 @@ mod wrapper;
 
 pub use crate::formats::json::replace_lone_surrogates;
 pub use kubernetes::{KubernetesOutput, KubernetesReader};
-pub use legacy::read_legacy_rows;
 pub use window::fit_query;
 
 use crate::formats::json::{self, Json, ParseError};
@@ -45,7 +42,6 @@ use crate::query::mcp::ToolCall;
 use crate::reading::{Data, Headline, Outcome, Reading, Remark};
 use crate::responses::prometheus::apply_query_context;
 use crate::time::Micros;
-use delimited::HeaderRule;
 use document::Document;
 use envelope::Content;
 
@@ -169,7 +165,7 @@ impl Reader {
         if document.list_values().next().is_some() {
             return self.list_parts(document);
         }
-        if let Some(table) = delimited::read(document.text, HeaderRule::Certain) {
+        if let Some(table) = delimited::read(document.text) {
             let mut reading = self.read_records(table.records.list());
             notes::add_prose(&mut reading, table.prose.into_iter());
             return reading;

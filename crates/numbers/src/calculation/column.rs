@@ -64,7 +64,7 @@ const PLACEHOLDERS: &[&str] = &[
     "-∞",
 ];
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Column {
     pub name: String,
     pub kind: ColumnType,

@@ -75,14 +75,12 @@ impl Database {
         }
     }
 
-    /// Replaces any table of the same evidence.
+    /// Adds the table of evidence that is not loaded yet.
     ///
     /// # Errors
     /// If the tables become too many or too large.
     pub fn load(&mut self, table: InputTable) -> Result<(), CalculationError> {
         let id = table.evidence;
-        self.tables.retain(|loaded| loaded.schema.evidence != id);
-        self.columns.retain(|column| column.evidence != id);
         let size_bytes = table.size_bytes();
         let loaded_bytes: usize = self.tables.iter().map(|loaded| loaded.size_bytes).sum();
         if loaded_bytes + size_bytes > MAX_BYTES || self.tables.len() == MAX_TABLES {

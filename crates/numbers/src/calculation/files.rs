@@ -71,27 +71,6 @@ pub fn read_file(
     Ok(if layout.is_some() { table.map(InputTable::with_likely_measure) } else { table })
 }
 
-/// Reads an aligned table as lines of text, as release 0.4.0 did. Returns `None` for other files.
-///
-/// # Errors
-/// If `source` cannot be read.
-pub fn read_legacy_file(
-    id: EvidenceId,
-    analysis: &FileAnalysis,
-    source: &mut dyn Read,
-    options: &Options,
-) -> io::Result<Option<InputTable>> {
-    let mut input = Input::open(source, options)?;
-    if analysis.reader != kubectl::READER
-        && delimited::Layout::find_aligned(&input, analysis).is_none()
-    {
-        return Ok(None);
-    }
-    let mut table = list_lines(id, &mut input)?;
-    table.marks.missing.extend(input.describe_losses());
-    Ok(table.finish().ok())
-}
-
 fn list_lines(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTable> {
     let mut table = start_lines(id);
     let is_full = Cell::new(false);

@@ -8,7 +8,7 @@ use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
 use evidence::responses::elasticsearch::sample::{self, Slice};
-use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
+use evidence::responses::tool_reply::MAY_BE_INCOMPLETE;
 use evidence::telemetry::Roles;
 use file_readers::files::report::row;
 use file_readers::logs::record::{read_document, read_line};
@@ -50,20 +50,6 @@ pub fn read_response(
     table.marks.missing.extend(summary.missing.iter().cloned());
     table.marks.truncated.extend(summary.truncated.clone());
     table.finish()
-}
-
-/// Reads the raw reply of an MCP tool as release 0.4.0 did. Returns `None` if that gives no table.
-pub fn read_legacy_reply(
-    id: EvidenceId,
-    query: &Query,
-    summary: &Summary,
-    body: &[u8],
-) -> Option<InputTable> {
-    let reading = read_legacy_rows(body, query.window.end)?;
-    let mut table = read_response(id, (query, summary), reading.data, body).ok()?;
-    table.marks.truncated.extend(reading.truncated);
-    table.marks.truncated.dedup();
-    Some(table)
 }
 
 fn list_samples(id: EvidenceId, series: &[Series]) -> InputTable {

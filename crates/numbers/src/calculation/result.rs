@@ -2,7 +2,6 @@
 
 use super::comparison::SUMMARY_COLUMNS;
 use super::functions::EXTRACTED_LOOKALIKE;
-use super::legacy::mark_visible;
 use super::table::{LINE, Marks};
 use super::{CalculationError, times};
 use evidence::display::format_count;
@@ -31,18 +30,13 @@ pub(super) struct Rows {
 }
 
 pub(super) fn collect(statement: &mut Statement<'_>) -> Result<Rows, CalculationError> {
-    let all_names: Vec<&str> = statement.column_names().collect();
-    let visible = mark_visible(all_names.iter().copied());
-    let shown =
-        all_names.into_iter().enumerate().zip(visible).filter(|(_, is_visible)| *is_visible);
-    let (indexes, names): (Vec<usize>, Vec<String>) =
-        shown.map(|((index, name), _)| (index, copy_field(name))).unzip();
+    let names: Vec<String> = statement.column_names().map(copy_field).collect();
     let mut found = statement.query([])?;
     let mut rows = Vec::new();
     let mut bytes = 0;
     while let Some(row) = found.next()? {
         let mut cells = Vec::with_capacity(names.len());
-        for &index in &indexes {
+        for index in 0..names.len() {
             let value = row.get_ref(index)?;
             bytes += CELL_BYTES + value.as_bytes().map_or(0, <[u8]>::len);
             if rows.len() == MAX_ROWS || bytes > MAX_BYTES {

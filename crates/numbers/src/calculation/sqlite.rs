@@ -82,7 +82,6 @@ impl Sqlite {
         self.0.progress_handler(0, None::<fn() -> bool>)?;
         self.0.set_limit(Limit::SQLITE_LIMIT_LENGTH, i32::MAX)?;
         let transaction = self.0.transaction()?;
-        transaction.execute_batch(&format!("DROP TABLE IF EXISTS {name}"))?;
         transaction.execute_batch(&format!("CREATE TABLE {name} ({})", columns.join(", ")))?;
         let slots = vec!["?"; columns.len()].join(", ");
         let mut statement = transaction.prepare(&format!("INSERT INTO {name} VALUES ({slots})"))?;

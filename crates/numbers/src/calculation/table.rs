@@ -1,7 +1,6 @@
 //! The rows of one piece of evidence, with columns that are discovered as rows are added.
 
 use super::column::Column;
-use super::legacy::mark_visible;
 use super::{CalculationError, format_name, name_table, times};
 use api::calculations::{ColumnType, TableSchema};
 use evidence::reading::Cell;
@@ -206,11 +205,6 @@ impl InputTable {
         self.columns.get(self.find_column(name)?)
     }
 
-    /// The column of a field, which has another name if the field's own was taken.
-    pub(super) fn get_field(&self, name: &str) -> Option<&Column> {
-        self.columns.get(*self.fields.get(name)?)
-    }
-
     pub(super) fn find_time(&self) -> Option<&Column> {
         self.columns.iter().find(|column| column.kind == ColumnType::Time)
     }
@@ -240,9 +234,7 @@ impl InputTable {
     }
 
     pub(super) fn describe(&self) -> TableSchema {
-        let visible = mark_visible(self.columns.iter().map(|column| column.name.as_str()));
-        let shown = self.columns.iter().zip(visible).filter(|(_, is_visible)| *is_visible);
-        let columns = shown.map(|(column, _)| (format_name(&column.name), column.kind));
+        let columns = self.columns.iter().map(|column| (format_name(&column.name), column.kind));
         TableSchema {
             evidence: self.evidence,
             name: name_table(self.evidence),

@@ -7,7 +7,7 @@ use crate::parsing::scan_blob;
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
-use numbers::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
+use numbers::calculation::{CalculationError, InputTable, read_file};
 
 impl Engine {
     pub(crate) async fn read_file_table(
@@ -23,24 +23,6 @@ impl Engine {
         scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
             let _permit = permit;
             read_file(id, &analysis, blob, &options)
-        })
-        .await
-    }
-
-    /// Returns the table that release 0.4.0 made of the file, if that may differ from today's.
-    pub(crate) async fn read_legacy_file_table(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        id: EvidenceId,
-        permit: LanePermit,
-    ) -> Result<Option<InputTable>, ApiError> {
-        let file = StoredFile::find(state, id)?;
-        let analysis = self.analyze_file(ledger, state, id).await?;
-        let options = file.build_options(state);
-        scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
-            let _permit = permit;
-            read_legacy_file(id, &analysis, blob, &options)
         })
         .await
     }

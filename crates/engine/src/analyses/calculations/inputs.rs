@@ -18,7 +18,7 @@ use ledger::model::state::{Evidence, State};
 use numbers::calculation::{CalculationError, InputTable, read_response};
 
 /// The table of a body up to this size takes a few MiB at most.
-pub(super) const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
+const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
 /// The share of the largest permitted response to aim for, because later lines may be longer.
 const RESPONSE_PERCENT: u64 = 80;
 

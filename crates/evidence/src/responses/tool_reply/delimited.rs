@@ -18,15 +18,6 @@ const MAX_TITLE_LINES: usize = 4;
 /// Each cell becomes a value in memory. A larger table is read as text.
 pub(super) const MAX_CELLS: usize = 1_000_000;
 
-/// Which first rows are accepted as a header.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum HeaderRule {
-    /// The row cannot be data.
-    Certain,
-    /// Its cells have the form of names, which was enough in release 0.4.0.
-    Possible,
-}
-
 pub(super) struct Delimited<'a> {
     pub records: Records,
     pub prose: Vec<&'a str>,
@@ -53,7 +44,7 @@ impl Records {
     }
 }
 
-pub(super) fn read(text: &str, rule: HeaderRule) -> Option<Delimited<'_>> {
+pub(super) fn read(text: &str) -> Option<Delimited<'_>> {
     let is_prose = |line: &&str| line.contains(char::is_alphanumeric) && !is_fence(line);
     let mut start = 0;
     for line in text.split_inclusive('\n').take(MAX_TITLE_LINES + 1) {
@@ -69,7 +60,7 @@ pub(super) fn read(text: &str, rule: HeaderRule) -> Option<Delimited<'_>> {
         if prose.len() <= 1
             && let Some(alignment) = Alignment::from_header(line)
             && alignment.split(above).is_none()
-            && let Some(records) = read_records(body, &Format::Aligned(alignment), rule)
+            && let Some(records) = read_records(body, &Format::Aligned(alignment))
         {
             return Some(Delimited { records, prose });
         }
@@ -84,7 +75,7 @@ pub(super) fn read(text: &str, rule: HeaderRule) -> Option<Delimited<'_>> {
                 matches!(separator, b',' | b';') && (line.contains(", ") || line.contains("; "));
             if !has_rows_above
                 && !is_sentence
-                && let Some(records) = read_records(body, &Format::Delimited(separator), rule)
+                && let Some(records) = read_records(body, &Format::Delimited(separator))
             {
                 return Some(Delimited { records, prose });
             }
@@ -107,7 +98,7 @@ fn find_gap(text: &str) -> usize {
     end
 }
 
-fn read_records(body: &str, format: &Format, rule: HeaderRule) -> Option<Records> {
+fn read_records(body: &str, format: &Format) -> Option<Records> {
     let mut rows = list_rows(body, format).filter(|row| !row.is_rule()).map(|row| row.cells);
     let header = rows.next()?;
     // Markdown draws a bar at both ends of each row.
@@ -121,7 +112,7 @@ fn read_records(body: &str, format: &Format, rule: HeaderRule) -> Option<Records
     let is_header = are_distinct
         && has_margins
         && names.iter().all(|name| is_name(name))
-        && (rule == HeaderRule::Possible || FirstRow::judge(body, format) == FirstRow::Names);
+        && FirstRow::judge(body, format) == FirstRow::Names;
     if !is_header {
         return None;
     }

@@ -69,7 +69,7 @@ pub(super) fn is_series(item: &Json) -> bool {
     is_native(item) || list_samples(item).is_some()
 }
 
-pub(super) fn is_native(item: &Json) -> bool {
+fn is_native(item: &Json) -> bool {
     item.entries().len() == 2
         && item.get("metric").is_some()
         && item.get("values").or(item.get("value")).is_some()

@@ -9,7 +9,7 @@ use crate::reading::{Data, Outcome, Reading, Remark, Total};
 use crate::responses::elasticsearch;
 
 /// Enough for a string in a wrapper that holds an API's envelope. Each level passes over the data.
-pub(super) const MAX_DEPTH: usize = 6;
+const MAX_DEPTH: usize = 6;
 const SERIES_KEYS: [&str; 2] = ["result", "resultType"];
 /// What the reader of searches takes into account.
 const SEARCH_KEYS: [&str; 9] = [
@@ -108,7 +108,7 @@ fn read_prometheus(object: &Json) -> Option<Reading> {
 
 /// Reads a search response. An exact total is kept only if it exceeds the number of lines, so that
 /// the reply never appears to be complete.
-pub(super) fn read_search(object: &Json) -> Option<Reading> {
+fn read_search(object: &Json) -> Option<Reading> {
     let mut reading = elasticsearch::read_if_response(object)?;
     let is_zero = |total: Total| matches!(total, Total::Exact(0) | Total::AtLeast(0));
     match &mut reading.data {
