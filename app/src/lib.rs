@@ -18,7 +18,6 @@
 #![recursion_limit = "512"] // A page is one nested type; so are the futures that render it.
 
 pub mod api;
-mod compat;
 mod dialogs;
 mod features;
 pub mod format;

@@ -1,8 +1,5 @@
 //! Sessions, join links and user preferences.
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{ListJoinLinks, list_join_links};
-
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{
@@ -48,13 +45,6 @@ pub async fn sign_out() -> Result<(), ApiError> {
     clear_cookies()?;
     leptos_axum::redirect("/sign-in");
     Ok(())
-}
-
-/// The name of the signed-in account; `None` for guests and anonymous visitors.
-#[server(prefix = "/rpc", endpoint = "account-name", input = GetUrl, output = Text)]
-pub async fn account_name() -> Result<Option<String>, ApiError> {
-    let (_, session) = request_context().await?;
-    Ok(session.account().map(|me| me.name.name.clone()))
 }
 
 #[server(prefix = "/rpc", endpoint = "sign-in-methods", input = GetUrl, output = Text)]

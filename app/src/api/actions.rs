@@ -4,12 +4,6 @@
 
 pub(crate) mod forms;
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{
-    ActionDone, ExpectEffect, LogAction, MeasureAction, MeasureEffect, action_done, expect_effect,
-    log_action, measure_action, measure_effect,
-};
-
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
@@ -26,47 +20,11 @@ use super::request::{
 #[cfg(feature = "ssr")]
 use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
 #[cfg(feature = "ssr")]
-use evidence::time::Micros;
-#[cfg(feature = "ssr")]
 use ledger::id::{AnyId, TimelineEntryId};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Attribute, Effect};
-
-/// Proposes an action, with an expected effect if `metric` is given.
-#[server(prefix = "/rpc", endpoint = "propose-action")]
-pub async fn propose_action(
-    slug: Slug,
-    command_id: CommandId,
-    text: String,
-    #[server(default)] how: String,
-    #[server(default)] metric: String,
-    #[server(default)] stream: String,
-    #[server(default)] direction: String,
-    #[server(default)] before_mins: String,
-    #[server(default)] settle_mins: String,
-    #[server(default)] after_mins: String,
-) -> Result<CommandResult, ApiError> {
-    let minutes = [before_mins, settle_mins, after_mins];
-    let effect = match non_blank(metric) {
-        Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
-        None => None,
-    };
-    execute(slug, command_id, Command::Action(ActionCommand::Propose { text, how, effect })).await
-}
-
-/// Approves or declines an action.
-#[server(prefix = "/rpc", endpoint = "decide-action")]
-pub async fn decide_action(
-    slug: Slug,
-    command_id: CommandId,
-    action: ActionId,
-    approve: bool,
-    #[server(default)] why: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Action(ActionCommand::Decide { action, approve, why })).await
-}
 
 /// Corrects the time of an action. The previous time stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-action")]
@@ -135,7 +93,10 @@ pub async fn record_action(
     let (backend, session) = request_context().await?;
     let entry = action.parse::<TimelineEntryId>().ok();
     let proposal = if entry.is_some() { "" } else { action.as_str() };
-    let (command, existing, at) = parse_done(&slug, proposal, text, by, &at, how).await?;
+    let (times, proposal) = (incident_times(&slug).await?, parse_id::<ActionId>(proposal)?);
+    let at = parse_event_time("at", &at, &times)?.unwrap_or(times.now());
+    let command = Command::Action(ActionCommand::Done { action: proposal, text, by, at, how });
+    let existing = proposal.map(AnyId::from);
     let minutes = [before_mins, settle_mins, after_mins];
     let effect = match non_blank(metric) {
         Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
@@ -174,50 +135,8 @@ pub async fn report_outcome(
     execute(slug, command_id, Command::SetAttributes { item: Some(action.into()), values }).await
 }
 
-/// Sets an action's metric. If the action is done, also tries to measure it.
-#[server(prefix = "/rpc", endpoint = "choose-metric")]
-pub async fn choose_metric(
-    slug: Slug,
-    command_id: CommandId,
-    action: ActionId,
-    metric: String,
-    stream: String,
-    #[server(default)] direction: String,
-    #[server(default)] before_mins: String,
-    #[server(default)] settle_mins: String,
-    #[server(default)] after_mins: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let minutes = [before_mins, settle_mins, after_mins];
-    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
-    let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
-    let mut saved = execute(slug.clone(), command_id.clone(), command).await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
-    if state.actions.get(&action).is_some_and(|action| action.done.is_some()) {
-        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
-        steps.measure(action, None, &mut saved).await;
-    }
-    Ok(saved)
-}
-
-/// Returns the command that completes an action, the action if it exists, and when it was done.
 #[cfg(feature = "ssr")]
-pub(crate) async fn parse_done(
-    slug: &Slug,
-    action: &str,
-    text: String,
-    by: String,
-    at: &str,
-    how: String,
-) -> Result<(Command, Option<AnyId>, Micros), ApiError> {
-    let (times, action) = (incident_times(slug).await?, parse_id::<ActionId>(action)?);
-    let at = parse_event_time("at", at, &times)?.unwrap_or(times.now());
-    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
-    Ok((command, action.map(Into::into), at))
-}
-
-#[cfg(feature = "ssr")]
-pub(crate) async fn parse_effect(
+async fn parse_effect(
     slug: &Slug,
     stream: &str,
     metric: String,

@@ -1,12 +1,15 @@
-//! Starting an incident from an alert.
+//! Starting an incident, and what it shows of its alerts.
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
-use super::people::create_incident;
+use super::people::list_colleagues;
 #[cfg(feature = "ssr")]
-use super::request::{execute, invalid, read_base, request_context, stream_name};
+use super::request::{
+    execute, invalid, parse_event_time, parse_labels, read_base, request_context, stream_name,
+    time_context,
+};
 #[cfg(feature = "ssr")]
 use super::scope::add_scope_lines;
 use crate::markup::fragments::{AlertList, AlertScreen};
@@ -15,6 +18,10 @@ use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
+#[cfg(feature = "ssr")]
+use ledger::model::command::{Command, NewIncident, NewStream};
+#[cfg(feature = "ssr")]
+use ledger::model::event::Role;
 use ledger::rules::episodes::Side;
 #[cfg(feature = "ssr")]
 use ledger::rules::episodes::{Lane, SetAside};
@@ -36,7 +43,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
     let (backend, session) = request_context().await?;
     let site = backend.load_site_frame(&session).await?;
     let live = site.sources.into_iter().filter(|source| !source.recording);
-    let streams = live.map(|source| ledger::model::command::NewStream {
+    let streams = live.map(|source| NewStream {
         name: stream_name(&source.name),
         source: Some(source.name),
         owner: Some(site.me.actor.id.clone()),
@@ -99,7 +106,6 @@ pub async fn set_alerts_aside(
     #[server(default)] unrelated: Vec<String>,
     #[server(default)] earlier: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    use ledger::model::command::Command;
     use ledger::model::event::Attribute;
 
     let (mut chosen, earlier) = (group_by_rule(&unrelated)?, group_by_rule(&earlier)?);
@@ -158,14 +164,11 @@ fn group_by_rule(choices: &[String]) -> Result<BTreeMap<TimelineEntryId, Vec<Str
     Ok(rules)
 }
 
-#[server(prefix = "/rpc", endpoint = "firing-alerts", input = GetUrl, output = Text)]
-pub async fn list_firing_alerts() -> Result<Vec<(String, String)>, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.alerts()?.list_firing(&session).await
-}
-
-/// Like `create-incident`. With Alertmanager's JSON in `alert`, it also starts a first look.
-/// An incident that would have no stream gets the one that `default_stream` names, if any.
+/// Opens an incident, adds `members` as investigators and redirects to it. With Alertmanager's JSON in
+/// `alert`, it also starts a first look.
+///
+/// The incident gets one stream for each of `sources`, each of the suggestions in `usual`, and each line
+/// of `streams`. If that is none, it gets the one that `default_stream` names, if any.
 #[server(prefix = "/rpc", endpoint = "start-incident")]
 pub async fn start_incident(
     command_id: CommandId,
@@ -185,18 +188,53 @@ pub async fn start_incident(
 ) -> Result<Slug, ApiError> {
     let has_stream = !(sources.is_empty() && usual.is_empty() && streams.trim().is_empty());
     let streams = if has_stream { streams } else { default_stream };
-    let (id, about) = (command_id, description);
-    let slug = create_incident(
-        id, title, severity, onset, about, labels, sources, usual, streams, solo, members, private,
-    )
-    .await?;
+    let known = list_colleagues().await?;
+    if !members.iter().all(|member| known.iter().any(|account| account.id == *member)) {
+        return Err(invalid("create the incident", "a selected account is unknown or disabled"));
+    }
+    let (backend, session) = request_context().await?;
+    let me = session.me.as_ref().ok_or(ApiError::SignIn)?;
+    // In solo mode the creator owns the source streams; otherwise they start unowned.
+    let owner = solo.is_some().then(|| me.actor.id.clone());
+    let from_sources = sources.into_iter().map(|source| NewStream {
+        name: stream_name(&source),
+        source: Some(source),
+        owner: owner.clone(),
+    });
+    let written =
+        streams.lines().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty());
+    let free =
+        usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
+    let streams = from_sources.chain(free).collect();
+    let onset = parse_event_time("onset", &onset, &time_context(backend.now()))?;
+    let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
+    let command = open(NewIncident {
+        title,
+        severity,
+        onset,
+        description,
+        labels: parse_labels(&labels),
+        streams,
+        solo: solo.is_some(),
+    });
+    let slug = backend.create_incident(&session, command_id.clone(), command).await?;
+    leptos_axum::redirect(&format!("/i/{slug}"));
+    // The accounts are checked above and the creator is skipped, so this is not refused.
+    let others = members.into_iter().filter(|member| *member != me.actor.id);
+    let additions: Vec<Command> = others
+        .map(|member| Command::SetMember { member, role: Some(Role::Investigator) })
+        .collect();
+    if !additions.is_empty() {
+        execute(slug.clone(), CommandId(format!("{:.70}-members", command_id.0)), additions)
+            .await?;
+    }
     if !alert.is_empty() {
-        let (backend, session) = request_context().await?;
         backend.alerts()?.start_from_alert(&session, &slug, alert, true).await?;
     }
     Ok(slug)
 }
 
+/// The alert and its leads as data, where the overview has them as markup.
 #[server(prefix = "/rpc", endpoint = "overview-alert", input = GetUrl, output = Text)]
 pub async fn load_alert(
     slug: Slug,

@@ -1,13 +1,9 @@
 //! Post-mortem edits, follow-ups, fixes, watches and pass summaries. See [`write`](super::write)
 //! for the form conventions.
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{AssignFollowUp, WritePart, assign_follow_up, write_part};
-
 use api::error::ApiError;
 use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
-use ledger::model::event::Profile;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
@@ -105,19 +101,6 @@ pub async fn set_alias(
     #[server(default)] alias: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Document(DocumentCommand::SetAlias { name, alias })).await
-}
-
-/// Publishes a version of the post-mortem with the default appendices.
-#[server(prefix = "/rpc", endpoint = "publish")]
-pub async fn publish(
-    slug: Slug,
-    command_id: CommandId,
-    profile: Profile,
-    #[server(default)] why: String,
-) -> Result<CommandResult, ApiError> {
-    let appendices = ledger::post_mortem::Appendix::defaults();
-    execute(slug, command_id, super::post_mortem::list_publish_commands(profile, why, &appendices))
-        .await
 }
 
 /// Signs off on a published version.

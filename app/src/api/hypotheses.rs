@@ -2,9 +2,6 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{ReadBoard, RuleOut, read_board, rule_out};
-
 #[cfg(feature = "ssr")]
 use super::answer::Answer;
 use super::codec::Text;
@@ -127,18 +124,6 @@ pub async fn demote_hypothesis(
     why: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::DemoteHypothesis { hypothesis, why }).await
-}
-
-/// Proposes a hypothesis as the cause, in the note.
-#[server(prefix = "/rpc", endpoint = "propose-cause")]
-pub async fn propose_cause(
-    slug: Slug,
-    command_id: CommandId,
-    hypothesis: HypothesisId,
-    rival: HypothesisId,
-    text: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ProposeCause { hypothesis, rival, text }).await
 }
 
 /// Rates how well a piece of evidence fits a hypothesis.

@@ -26,18 +26,6 @@ pub async fn edit_incident(
     execute(slug, command_id, Command::EditIncident { title, onset, description, call_link }).await
 }
 
-/// Resolves the incident. An empty `at` means now.
-#[server(prefix = "/rpc", endpoint = "resolve-incident")]
-pub async fn resolve_incident(
-    slug: Slug,
-    command_id: CommandId,
-    summary: String,
-    #[server(default)] at: String,
-) -> Result<CommandResult, ApiError> {
-    let at = parse_event_time("at", &at, &incident_times(&slug).await?)?;
-    execute(slug, command_id, Command::Resolve { summary, at }).await
-}
-
 /// Shows or hides the Kafka pages for all members.
 #[server(prefix = "/rpc", endpoint = "show-kafka-views")]
 pub async fn show_kafka_views(
@@ -136,12 +124,6 @@ pub async fn pin_chart(
     pinned: bool,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::PinChart { pin: Pin { evidence, view }, pinned }).await
-}
-
-/// Lets a coordinator without investigators run queries.
-#[server(prefix = "/rpc", endpoint = "start-solo")]
-pub async fn start_solo(slug: Slug, command_id: CommandId) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::StartSolo).await
 }
 
 /// Keeps the other details. Unlike a command that has only the title, this works once the incident is closed.

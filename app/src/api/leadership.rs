@@ -3,7 +3,6 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::charts::LeadershipDashboard;
 use api::error::ApiError;
 use api::records::{LeadershipPage, LeadershipParams, Page, RunStarted};
 use evidence::time::Micros;
@@ -11,7 +10,7 @@ use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
-/// Compares partition leadership with broker stalls, using the evidence stored as of `at`.
+/// The leadership analysis as of `at`, before the page restates its tables for the chart.
 #[server(name = ReadLeadership, prefix = "/rpc", endpoint = "leadership", input = GetUrl, output = Text)]
 pub async fn leadership(
     slug: Slug,
@@ -21,19 +20,6 @@ pub async fn leadership(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.leadership(&session, &slug, &snapshot.state, ask).await?;
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// Like [`leadership`], with the page's charts.
-#[server(name = ReadLeadershipDashboard, prefix = "/rpc", endpoint = "leadership-dashboard", input = GetUrl, output = Text)]
-pub async fn leadership_dashboard(
-    slug: Slug,
-    #[server(default)] params: LeadershipParams,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<LeadershipDashboard>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view = backend.leadership_dashboard(&session, &slug, &snapshot.state, params).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 

@@ -5,7 +5,7 @@ use api::error::ApiError;
 use api::numbers::{Claim, TracedNumber};
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use ledger::post_mortem::NumberPoints;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -20,17 +20,6 @@ pub async fn check_numbers(
 ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
     let (backend, session) = request_context().await?;
     backend.numbers()?.trace_numbers(&session, &slug, &claims).await
-}
-
-#[server(prefix = "/rpc", endpoint = "unmatched-numbers", input = GetUrl, output = Text)]
-pub async fn read_unmatched_numbers(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let Ok(numbers) = backend.numbers() else { return Ok(Vec::new()) };
-    numbers.list_unmatched_numbers(&session, &slug, &snapshot.state).await
 }
 
 #[server(prefix = "/rpc", endpoint = "number-points", input = GetUrl, output = Text)]

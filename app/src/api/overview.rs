@@ -5,7 +5,6 @@ use super::codec::Text;
 use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
 use crate::markup::overview::leadership_card::draw_leaders_card;
-use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
@@ -15,7 +14,6 @@ use ledger::model::event::Pin;
 use ledger::rules::drafts::Drafts;
 use ledger::view::overview::{HypothesisDetails, Overview};
 use ledger::view::reversal::Reversals;
-use ledger::view::steps::StepsView;
 use ledger::view::work::Work;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -34,19 +32,10 @@ pub struct Dashboard {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct OverviewData {
     pub(crate) dashboard: Dashboard,
-    /// Kept for compatibility with earlier releases. The page uses `hypothesis_details` instead.
-    #[serde(skip_deserializing)]
-    pub(crate) remarks: Vec<(HypothesisId, String)>,
     #[serde(default)]
     pub(crate) hypothesis_details: Vec<(HypothesisId, HypothesisDetails)>,
-    /// Kept for compatibility with earlier releases. The steps are on the Hypotheses page.
-    #[serde(skip_deserializing)]
-    pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
-    /// Kept for compatibility with earlier releases. The page uses `alert_screen` instead.
-    #[serde(skip_deserializing)]
-    pub(crate) alert: Option<AlertView>,
     #[serde(default)]
     pub(crate) alert_screen: Option<AlertScreen>,
     pub(crate) drafts: Drafts,
@@ -73,45 +62,7 @@ pub(crate) async fn load_overview_screen(
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let request = ScreenRequest { notes, at, only_shown };
-    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, request).await;
-    view.alert = None;
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// The overview's data with the fields of earlier releases. No page calls this released route.
-#[server(prefix = "/rpc", endpoint = "overview-page", input = GetUrl, output = Text)]
-pub async fn load_overview_page(
-    slug: Slug,
-    #[server(default)] notes: usize,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<OverviewData>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let request = ScreenRequest { notes, at, only_shown: false };
-    let mut view = build_screen(backend.as_ref(), &session, &slug, &snapshot, request).await;
-    view.remarks = ledger::view::hypothesis_board::hypothesis_remarks(&snapshot.state);
-    view.steps = draw_steps(backend.as_ref(), &session, &slug, &snapshot.state).await;
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// The parameters of [`load_overview_screen`].
-#[cfg(feature = "ssr")]
-struct ScreenRequest {
-    notes: usize,
-    at: Option<Micros>,
-    only_shown: bool,
-}
-
-/// Leaves out the remarks and the steps, whose proofs are slow to draw.
-#[cfg(feature = "ssr")]
-async fn build_screen(
-    backend: &dyn api::services::Services,
-    session: &api::backend::Session,
-    slug: &Slug,
-    snapshot: &api::backend::IncidentSnapshot,
-    ScreenRequest { notes, at, only_shown }: ScreenRequest,
-) -> OverviewData {
+    let (backend, session, slug) = (backend.as_ref(), &session, &slug);
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
     let draw_charts = async {
@@ -125,18 +76,17 @@ async fn build_screen(
         (leaders, backend.draw_chart_cards(session, slug, state).await.unwrap_or_default())
     };
     // The leadership and the alert may each wait a second for a slow source.
-    let ((leaders, charts), alert, related) = futures::future::join3(
+    let ((leaders, charts), alert_screen, related) = futures::future::join3(
         Box::pin(draw_charts),
         Box::pin(load_alert(backend, session, slug, state, at)),
         Box::pin(super::related::draw_related(backend, session, slug, at)),
     )
     .await;
     let pins = charts.cards.iter().map(|card| &card.links.pin);
-    OverviewData {
+    let view = OverviewData {
         leaders,
         related: related.unwrap_or_default(),
-        alert: alert.view,
-        alert_screen: alert.screen,
+        alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::overview::offer_drafts(state),
@@ -145,16 +95,8 @@ async fn build_screen(
         work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
         hypothesis_details: ledger::view::overview::describe_hypotheses(state),
-        remarks: Vec::new(),
-        steps: None,
-    }
-}
-
-/// The alert as earlier releases reported it, and as the page shows it.
-#[cfg(feature = "ssr")]
-struct LoadedAlert {
-    view: Option<AlertView>,
-    screen: Option<AlertScreen>,
+    };
+    Ok(Page { frame: snapshot.frame, view })
 }
 
 #[cfg(feature = "ssr")]
@@ -164,50 +106,15 @@ async fn load_alert(
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,
-) -> LoadedAlert {
+) -> Option<AlertScreen> {
     if let Ok(alerts) = backend.alerts()
         && let Ok(Some(report)) = alerts.report_alert(session, slug, state).await
     {
-        let view = Some(report.view.clone());
         let screen =
             super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;
         let earlier = at.map(|_| state);
         let screen = super::alerts::adapt_to_viewer(backend, session, slug, earlier, screen).await;
-        return LoadedAlert { view, screen: Some(screen) };
+        return Some(screen);
     }
-    let screen = crate::markup::overview::history::draw_without_alert(slug, state);
-    LoadedAlert { view: None, screen }
-}
-
-/// Like [`load_overview_page`], with only the dashboard.
-#[server(name = ReadOverview, prefix = "/rpc", endpoint = "overview", input = GetUrl, output = Text)]
-pub async fn load_overview(
-    slug: Slug,
-    #[server(default)] notes: usize,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<Dashboard>, ApiError> {
-    let Page { frame, view } = load_overview_screen(slug, notes, at, false).await?;
-    Ok(Page { frame, view: view.dashboard })
-}
-
-/// The written steps of the explanation, one line each. No page calls this released route.
-#[server(prefix = "/rpc", endpoint = "overview-steps", input = GetUrl, output = Text)]
-pub async fn load_overview_steps(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Option<StepsView>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    Ok(draw_steps(backend.as_ref(), &session, &slug, &snapshot.state).await)
-}
-
-#[cfg(feature = "ssr")]
-async fn draw_steps(
-    backend: &dyn api::services::Services,
-    session: &api::backend::Session,
-    slug: &Slug,
-    state: &ledger::model::state::State,
-) -> Option<StepsView> {
-    let id = ledger::rules::steps::rows::explanation_with_steps(state)?;
-    backend.draw_steps(session, slug, state, id, api::charts::ProofSize::Line).await.ok()
+    crate::markup::overview::history::draw_without_alert(slug, state)
 }

@@ -2,47 +2,29 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::Page;
-use evidence::time::Micros;
-use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
+use ledger::id::{CommandId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
-use ledger::model::event::{Part, Profile};
-use ledger::post_mortem::pages::{PostMortemEditor, PostMortemPreview};
+use ledger::model::event::Profile;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, invalid, now, parse_due_time, parse_id, read_base, request_context};
+use super::request::{execute, invalid, now, parse_due_time, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::model::authoring::ReportEdit;
+use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Attribute;
 #[cfg(feature = "ssr")]
-use ledger::model::publication::{Appendix, attribute_for, encode_appendices, section_text};
+use ledger::model::publication::{Appendix, encode_appendices};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::SectionTemplate;
-#[cfg(feature = "ssr")]
-use ledger::post_mortem::pages::{PendingPreview, build_post_mortem_editor};
-
-/// `appendices` has their names, separated by commas.
-#[server(prefix = "/rpc", endpoint = "post-mortem-preview", input = GetUrl, output = Text)]
-pub async fn read_preview(
-    slug: Slug,
-    #[server(default)] profile: Profile,
-    #[server(default)] appendices: String,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<PostMortemPreview>, ApiError> {
-    let snapshot = super::load_snapshot(&slug, at).await?;
-    let view = load_preview(&snapshot, profile, parse_appendices(&appendices)?).await?;
-    Ok(Page { frame: snapshot.frame, view })
-}
+use ledger::post_mortem::pages::{PendingPreview, PostMortemPreview};
 
 #[cfg(feature = "ssr")]
 pub(super) async fn load_preview(
@@ -73,53 +55,13 @@ pub async fn publish_version(
     #[server(default)] why: String,
     #[server(default)] appendices: String,
 ) -> Result<CommandResult, ApiError> {
-    let appendices = parse_appendices(&appendices)?;
-    execute(slug, command_id, list_publish_commands(profile, why, &appendices)).await
-}
-
-#[cfg(feature = "ssr")]
-pub(super) fn list_publish_commands(
-    profile: Profile,
-    why: String,
-    appendices: &[Appendix],
-) -> Vec<Command> {
-    vec![
-        Command::set_attribute(None, Attribute::Appendices, encode_appendices(appendices)),
+    let appendices =
+        Appendix::parse_list(&appendices).map_err(|why| invalid("read the appendices", &why))?;
+    let commands = vec![
+        Command::set_attribute(None, Attribute::Appendices, encode_appendices(&appendices)),
         Command::Document(DocumentCommand::Publish { profile, why }),
-    ]
-}
-
-#[cfg(feature = "ssr")]
-fn parse_appendices(names: &str) -> Result<Vec<Appendix>, ApiError> {
-    Appendix::parse_list(names).map_err(|why| invalid("read the appendices", &why))
-}
-
-#[server(prefix = "/rpc", endpoint = "post-mortem-editor", input = GetUrl, output = Text)]
-pub async fn read_editor(
-    slug: Slug,
-    #[server(default)] profile: Profile,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<PostMortemEditor>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let viewer = &snapshot.frame.me.actor.id;
-    let numbers = super::numbers::list_points(&*backend, &session, &slug, &snapshot.state).await?;
-    let view = build_post_mortem_editor(
-        &snapshot.state,
-        &snapshot.names,
-        viewer,
-        profile,
-        &Appendix::defaults(),
-        &numbers,
-    );
-    Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
-}
-
-/// The lines, rows and pasted texts that the internal post-mortem quotes.
-#[server(prefix = "/rpc", endpoint = "post-mortem-excerpts", input = GetUrl, output = Text)]
-pub async fn read_excerpts(slug: Slug) -> Result<Vec<(AnyId, String)>, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.load_post_mortem_excerpts(&session, &slug).await
+    ];
+    execute(slug, command_id, commands).await
 }
 
 /// The configured URL of an issue tracker's form. Provided as context.
@@ -134,44 +76,6 @@ pub async fn read_ticket_template(slug: Slug) -> Result<Option<String>, ApiError
     Ok(template.and_then(|template| template.0))
 }
 
-/// The text of "What happened", with the template's sections that it lacks.
-#[server(prefix = "/rpc", endpoint = "own-sections", input = GetUrl, output = Text)]
-pub async fn read_own_sections(slug: Slug) -> Result<String, ApiError> {
-    let template = use_context::<SectionTemplate>().unwrap_or_default();
-    let snapshot = super::load_snapshot(&slug, None).await?;
-    Ok(template.prefill(section_text(&snapshot.state, Part::WhatHappened).unwrap_or_default()))
-}
-
-/// Sets the text of a section; an empty text leaves only the generated content. The root cause and
-/// the resolution are stored as attributes.
-#[server(prefix = "/rpc", endpoint = "write-section")]
-pub async fn write_section(
-    slug: Slug,
-    command_id: CommandId,
-    part: Part,
-    #[server(default)] text: String,
-) -> Result<CommandResult, ApiError> {
-    let text = match use_context::<SectionTemplate>() {
-        Some(template) if part == Part::WhatHappened => template.keep_answered(&text),
-        _ => text,
-    };
-    let write = |text| Command::Document(DocumentCommand::Write { part, text });
-    let state = super::load_snapshot(&slug, None).await?.state;
-    let mut commands = Vec::new();
-    if let Some(attribute) = attribute_for(part) {
-        commands.push(Command::set_attribute(None, attribute, text));
-        let replaces_part = state.attribute(None, attribute).is_none();
-        commands.extend(replaces_part.then(|| write(String::new())));
-    } else {
-        commands.push(write(text));
-    }
-    let edits = ReportEdit::list_for_part(&state, part, read_base()?);
-    commands.extend(edits.iter().map(ReportEdit::to_command));
-    // While the state is held, the write would have to copy it.
-    drop(state);
-    execute(slug, command_id, commands).await
-}
-
 /// Sets all the words of the version for customers.
 #[server(prefix = "/rpc", endpoint = "accept-for-customers")]
 pub async fn accept_for_customers(
@@ -181,18 +85,6 @@ pub async fn accept_for_customers(
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
     let values = vec![(Attribute::CustomerTitle, title), (Attribute::CustomerText, text)];
-    execute(slug, command_id, Command::SetAttributes { item: None, values }).await
-}
-
-/// `key_figures` has one `value | label` per line.
-#[server(prefix = "/rpc", endpoint = "set-key-figures")]
-pub async fn set_key_figures(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] key_figures: String,
-    #[server(default)] owner: String,
-) -> Result<CommandResult, ApiError> {
-    let values = vec![(Attribute::KeyFigures, key_figures), (Attribute::PostMortemOwner, owner)];
     execute(slug, command_id, Command::SetAttributes { item: None, values }).await
 }
 

@@ -1,9 +1,6 @@
 //! Control waivers, predictions and contradictions. See [`write`](super::write) for the form
 //! conventions.
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{ExplainContradiction, explain_contradiction};
-
 use api::error::ApiError;
 use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;

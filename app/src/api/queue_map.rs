@@ -2,26 +2,10 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
-use super::codec::Text;
 use api::error::ApiError;
-use api::records::{Page, QueueMapPage, QueueMapParams, QueueMapSubmission};
-use evidence::time::Micros;
+use api::records::QueueMapSubmission;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
-use server_fn::codec::GetUrl;
-
-/// Shows where requests spend their time, using the evidence stored as of `at`.
-#[server(name = ReadQueueMap, prefix = "/rpc", endpoint = "queue-map", input = GetUrl, output = Text)]
-pub async fn queue_map(
-    slug: Slug,
-    #[server(default)] ask: QueueMapParams,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<QueueMapPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view = backend.queue_map(&session, &slug, &snapshot.state, ask).await?;
-    Ok(Page { frame: snapshot.frame, view })
-}
 
 /// Queries a stream's source for request metrics in the incident window and a healthy window, using
 /// the metric names that it exposes.

@@ -1,23 +1,13 @@
 //! Read-only endpoints. An `at` argument selects the state at that time instead of the current
 //! state.
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{
-    ListIncidents, ReadFrame, ReadStream, ReadStreamPage, ReadThing, ReadWarRoom, frame, incidents,
-    stream, stream_page, thing, war_room,
-};
-
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{
-    DemoPerson, Hits, Hypotheses, IncidentListing, IncidentPage, Incidents, Page, ParsedPaste,
-    ResultView,
-};
+use api::records::{DemoPerson, Hits, IncidentListing, Incidents, Page, ParsedPaste, ResultView};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
-use ledger::model::event::Profile;
 use ledger::post_mortem::Difference;
-use ledger::post_mortem::pages::{BriefPage, PostMortemPage};
+use ledger::post_mortem::pages::BriefPage;
 use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -30,15 +20,6 @@ use ledger::post_mortem::{build, diff};
 use ledger::view::paging::PageRequest;
 
 /// One page of the list of incidents: open ones first, then the newest.
-#[server(name = ReadIncidentPage, prefix = "/rpc", endpoint = "incident-page", input = GetUrl, output = Text)]
-pub async fn incident_page(
-    #[server(default)] only_open: bool,
-    #[server(default)] page: usize,
-) -> Result<IncidentPage, ApiError> {
-    Ok(incident_listing(only_open, page).await?.page)
-}
-
-/// That page, with the age of each status and the overdue follow-ups.
 #[server(name = ReadIncidentListing, prefix = "/rpc", endpoint = "incident-listing", input = GetUrl, output = Text)]
 pub async fn incident_listing(
     #[server(default)] only_open: bool,
@@ -57,38 +38,7 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
         backend.load_site_frame(&session).await
     }
     #[cfg(not(feature = "ssr"))]
-    Ok(incident_page(true, 1).await?.list)
-}
-
-/// All hypotheses, with the ratings that the caller may see.
-#[server(name = ReadHypotheses, prefix = "/rpc", endpoint = "hypotheses", input = GetUrl, output = Text)]
-pub async fn hypotheses(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<Hypotheses>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let ratings = backend.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
-    let who = &snapshot.frame.me.actor.id;
-    let page = ledger::view::hypothesis::hypotheses_page(&snapshot.state, &snapshot.names, who);
-    let matrix = ledger::view::matrix::matrix(&snapshot.state, &ratings, who);
-    Ok(Page { frame: snapshot.frame, view: Hypotheses { page, matrix } })
-}
-
-#[server(name = ReadPostMortem, prefix = "/rpc", endpoint = "post-mortem", input = GetUrl, output = Text)]
-pub async fn post_mortem(
-    slug: Slug,
-    #[server(default)] profile: Profile,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<PostMortemPage>, ApiError> {
-    let snapshot = super::load_snapshot(&slug, at).await?;
-    let view = ledger::post_mortem::pages::post_mortem_page(
-        &snapshot.state,
-        &snapshot.names,
-        &snapshot.frame.me.actor.id,
-        profile,
-    );
-    Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
+    Ok(incident_listing(true, 1).await?.page.list)
 }
 
 /// Lists the changes to the post-mortem since a published version.

@@ -3,9 +3,6 @@
 #[cfg(feature = "ssr")]
 mod losses;
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{LookForText, Redact, look_for_text, redact};
-
 use api::error::ApiError;
 use api::records::{LinkedRedactions, RedactionScope};
 use ledger::id::{CommandId, EvidenceId, Slug};
@@ -88,8 +85,8 @@ pub async fn preview_redaction(
     })
 }
 
-/// Like [`apply_redaction`], if the dialog has `listed` just what it erases. Otherwise the refusal
-/// lists that.
+/// Redacts `text` from all events and results, and the content of `evidence` if given. The dialog must
+/// have `listed` just what that erases. Otherwise the refusal lists it.
 #[server(prefix = "/rpc", endpoint = "confirm-redaction")]
 pub async fn confirm_redaction(
     slug: Slug,
@@ -105,18 +102,6 @@ pub async fn confirm_redaction(
         let hint = "If that is what you want, send the form again.";
         return Err(Refusal::new(RefusalKind::Conflict, NOT_LISTED, &current, hint).into());
     }
-    apply_redaction(slug, command_id, text, evidence, why).await
-}
-
-/// Redacts `text` from all events and results, and the content of `evidence` if given.
-#[server(prefix = "/rpc", endpoint = "redact")]
-pub async fn apply_redaction(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] text: String,
-    #[server(default)] evidence: String,
-    why: String,
-) -> Result<RedactionReply, ApiError> {
     let (backend, session) = request_context().await?;
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why };
     // These come first, because the redaction can change the slug.

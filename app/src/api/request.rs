@@ -35,7 +35,7 @@ pub(crate) async fn request_context() -> Result<(Arc<dyn Services>, Session), Ap
 }
 
 fn use_backend() -> Result<Arc<dyn Services>, ApiError> {
-    use_context().or_else(crate::compat::use_released_backend).ok_or_else(missing_context)
+    use_context().ok_or_else(missing_context)
 }
 
 fn missing_context() -> ApiError {

@@ -55,7 +55,7 @@ pub struct Ending {
     opens_report: bool,
 }
 
-/// Does what `mark-root-cause`, `write-impact`, `resolve-incident` and `name-fixes` do, in one write.
+/// Resolves the incident, and does what `mark-root-cause`, `write-impact` and `name-fixes` do, in one write.
 /// `summary` may be blank if there is a cause. `trigger` is blank, or a value from `trigger-choices`.
 #[server(prefix = "/rpc", endpoint = "resolve-with-fixes")]
 pub async fn resolve_with_fixes(

@@ -68,8 +68,8 @@ pub async fn list_trigger_choices(
 /// A blank `title` leaves the report with the incident's. `trigger` is blank, or a value from
 /// `trigger-choices`. `trigger_at` and `cause_at` date a Trigger and a Cause step that have no time.
 ///
-/// With a `rival` and a `text` for the note, this does what `propose-cause` does, and needs no
-/// `conclusion`.
+/// With a `rival` and a `text` for the note, this proposes the hypothesis as the cause there, and
+/// needs no `conclusion`.
 #[server(prefix = "/rpc", endpoint = "mark-root-cause")]
 pub async fn mark_root_cause(
     slug: Slug,

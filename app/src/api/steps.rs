@@ -2,7 +2,6 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
@@ -21,62 +20,24 @@ use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::rules::steps::Step;
 #[cfg(feature = "ssr")]
-use ledger::view::steps::{main_hypothesis, steps_view};
+use ledger::{rules::steps::rows::main_hypothesis, view::steps::steps_view};
 
-/// Like [`read_steps`]. An empty `id` stands for the main hypothesis, which may not exist.
+/// The steps with their evidence. An empty `id` stands for the main hypothesis, which may not exist.
 #[server(prefix = "/rpc", endpoint = "steps-of-explanation", input = GetUrl, output = Text)]
 pub async fn load_steps(
     slug: Slug,
     #[server(default)] id: String,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<StepsView>, ApiError> {
-    let state = super::load_snapshot(&slug, at).await?.state;
+    let (backend, session) = request_context().await?;
+    let state = backend.load_snapshot(&session, &slug, at).await?.state;
     let id = if id.is_empty() { main_hypothesis(&state).map(String::from) } else { Some(id) };
     let Some(id) = id else { return Ok(None) };
-    Ok(Some(draw_steps(&slug, &id, at).await?.view))
-}
-
-/// The steps with their evidence. Unless `at` is set, each written step also quotes its cited lines
-/// after its proof. The pages show only the proof.
-#[server(prefix = "/rpc", endpoint = "steps", input = GetUrl, output = Text)]
-pub async fn read_steps(
-    slug: Slug,
-    id: String,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<StepsView>, ApiError> {
-    use ledger::post_mortem::render_excerpt;
-
-    let mut page = draw_steps(&slug, &id, at).await?;
-    if at.is_some() || !page.view.is_written {
-        return Ok(page);
-    }
-    let (backend, session) = request_context().await?;
-    let excerpts = backend.load_post_mortem_excerpts(&session, &slug).await?;
-    for step in &mut page.view.steps {
-        let picked = step.evidence.iter().filter(|(_, lines)| !lines.is_empty());
-        let quoted =
-            picked.filter_map(|(id, _)| excerpts.iter().find(|(item, _)| *item == (*id).into()));
-        step.proof.extend(quoted.map(|(_, text)| render_excerpt(text)));
-    }
-    Ok(page)
-}
-
-#[cfg(feature = "ssr")]
-async fn draw_steps(
-    slug: &Slug,
-    id: &str,
-    at: Option<Micros>,
-) -> Result<Page<StepsView>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, slug, at).await?;
-    let state = &snapshot.state;
     let id: HypothesisId = id.parse().map_err(|_| ApiError::Missing)?;
-    let view = if state.steps(id).is_empty() {
-        steps_view(state, id).ok_or(ApiError::Missing)?
-    } else {
-        backend.draw_steps(&session, slug, state, id, ProofSize::Full).await?
-    };
-    Ok(Page { frame: snapshot.frame, view })
+    if state.steps(id).is_empty() {
+        return steps_view(&state, id).ok_or(ApiError::Missing).map(Some);
+    }
+    backend.draw_steps(&session, &slug, &state, id, ProofSize::Full).await.map(Some)
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -1,7 +1,5 @@
 //! The data of stream pages and item pages. The browser rebuilds it from the live state.
 
-#![expect(clippy::too_many_arguments, reason = "one argument per URL parameter")]
-
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
@@ -30,7 +28,6 @@ use server_fn::codec::GetUrl;
 use super::request::{parse_any_ids, request_context};
 
 const PREVIEW_ROWS: usize = 6;
-const PAGE_ROWS: usize = 25;
 /// An entry has several lines, so more would make the page over three screens tall.
 const PAGE_ENTRIES: usize = 20;
 
@@ -65,9 +62,6 @@ pub(crate) struct StreamSelection {
     pub(crate) filter: RecordFilter,
     /// The page of the record.
     pub(crate) entries: Option<usize>,
-    /// The pages of the workspace's own lists, which otherwise hold their first few rows.
-    pub(crate) findings: Option<usize>,
-    pub(crate) runs: Option<usize>,
     /// The result to expand; the latest by default.
     pub(crate) evidence: Option<EvidenceId>,
 }
@@ -91,13 +85,9 @@ impl StreamData {
         viewer: &ActorId,
         selection: &StreamSelection,
     ) -> Option<Self> {
-        let request = |page: Option<usize>| match page {
-            Some(number) => PageRequest::new(number, PAGE_ROWS),
-            None => PageRequest::new(1, PREVIEW_ROWS),
-        };
-        let (findings, runs) = (request(selection.findings), request(selection.runs));
+        let preview = PageRequest::new(1, PREVIEW_ROWS);
         let mut workspace =
-            build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
+            build_workspace(state, names, viewer, &selection.stream, preview, preview)?;
         for row in &mut workspace.history {
             if let Some(title) = row.id.and_then(|id| state.title(id)) {
                 title.clone_into(&mut row.title);
@@ -177,8 +167,6 @@ pub(crate) fn choose_title(state: &State, id: AnyId) -> String {
 pub async fn read_workspace(
     slug: Slug,
     stream: StreamKey,
-    #[server(default)] findings: Option<usize>,
-    #[server(default)] runs: Option<usize>,
     #[server(default)] list: Option<String>,
     #[server(default)] entries: Option<usize>,
     #[server(default)] evidence: Option<EvidenceId>,
@@ -188,7 +176,7 @@ pub async fn read_workspace(
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let examples = pick_examples(backend.list_recorded_queries(&session, &slug, &stream).await?);
     let filter = list.as_deref().and_then(parse_filter).unwrap_or_default();
-    let selection = StreamSelection { stream, filter, entries, findings, runs, evidence };
+    let selection = StreamSelection { stream, filter, entries, evidence };
     let viewer = &snapshot.frame.me.actor.id;
     // A stream created after `at` is loaded anyway; the page hides it behind a notice.
     let data = [&snapshot.state, &snapshot.now]

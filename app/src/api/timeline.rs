@@ -2,9 +2,6 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
-#[doc(hidden)]
-pub use crate::compat::endpoints::{CorrectMoment, correct_moment};
-
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::{Page, TimestampedEntries};
@@ -12,7 +9,7 @@ use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
-use ledger::view::timeline::{TimelinePage, TimelineParams};
+use ledger::view::timeline::TimelineParams;
 use ledger::view::timeline_list::TimelineView;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -30,24 +27,6 @@ use api::records::TimelineImportForm;
 use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Attribute, Occurred};
-
-/// The timeline as of `at`, or the current one.
-#[server(name = ReadTimeline, prefix = "/rpc", endpoint = "timeline", input = GetUrl, output = Text)]
-pub async fn timeline(
-    slug: Slug,
-    #[server(default)] ask: TimelineParams,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<TimelinePage>, ApiError> {
-    let snapshot = super::load_snapshot(&slug, at).await?;
-    let view = ledger::view::timeline::timeline_page(
-        &snapshot.state,
-        &snapshot.names,
-        &slug,
-        ask,
-        snapshot.frame.zone.as_ref(),
-    );
-    Ok(Page { frame: snapshot.frame, view })
-}
 
 /// Marks an entry as a milestone; without an entry, clears the milestone.
 #[server(prefix = "/rpc", endpoint = "name-milestone")]
@@ -141,7 +120,7 @@ pub async fn feed_timeline(
     backend.refresh_timeline_feed(&session, &slug, command_id, evidence).await
 }
 
-/// Like [`timeline`], with entry types and automatic entries.
+/// The timeline as of `at`, or the current one, with its automatic entries.
 #[server(prefix = "/rpc", endpoint = "timeline-view", input = GetUrl, output = Text)]
 pub async fn read_timeline_view(
     slug: Slug,

@@ -20,9 +20,3 @@ pub use note::*;
 pub use questions::*;
 pub use rulings::*;
 pub use streams::*;
-
-#[doc(hidden)]
-pub use crate::compat::endpoints::{
-    AddPaste, DescribeIncident, HandOver, OpenIncident, RecordFinding, add_paste,
-    describe_incident, hand_over, open_incident, record_finding,
-};

@@ -9,11 +9,10 @@ use ledger::access::absence::{find_stand_in_time, is_open_to_takeover};
 use ledger::access::stream_requests::{StreamRequest, list_stream_requests};
 use ledger::id::{QuestionId, Slug, StreamKey};
 use ledger::model::actor::{Name, Names};
-use ledger::model::state::{EvidenceKind, State, Stream};
+use ledger::model::state::{State, Stream};
 use ledger::view::cautions::Cautions;
 use ledger::view::claim_context::ClaimContext;
 use ledger::view::duration::{StatedDuration, find_duration};
-use ledger::view::hypothesis_standing::needs_answer;
 use ledger::view::inbox::Message;
 use ledger::view::question_status::{QuestionStatus, list_statuses};
 use leptos::prelude::*;
@@ -24,9 +23,6 @@ use server_fn::codec::GetUrl;
 pub struct Navigation {
     pub(super) streams: Vec<StreamEntry>,
     pub(super) shows_kafka: bool,
-    /// The paths of the tools that have nothing to show yet. Only released clients read it.
-    #[serde(default)]
-    empty_tools: Vec<String>,
     /// The title and path of each analysis that has no menu entry of its own.
     #[serde(default)]
     pub(super) analyses: Vec<(String, String)>,
@@ -68,21 +64,14 @@ pub(super) struct StreamEntry {
     #[serde(default)]
     source: Option<String>,
     pub(super) owner: Option<Name>,
-    /// Only released clients read it.
-    open_questions: usize,
 }
 
 impl Navigation {
     pub(crate) fn new(state: &State, names: &Names) -> Self {
         let passes = state.passes.iter();
         Self {
-            streams: state
-                .streams
-                .iter()
-                .map(|stream| StreamEntry::new(stream, state, names))
-                .collect(),
+            streams: state.streams.iter().map(|stream| StreamEntry::new(stream, names)).collect(),
             shows_kafka: ledger::rules::shows_kafka_views(state),
-            empty_tools: list_empty_tools(state),
             private: state.is_private(),
             is_open_to_takeover: is_open_to_takeover(state),
             stand_in_time: find_stand_in_time(state),
@@ -134,29 +123,13 @@ fn choose_icon(source: &api::records::SourceCard) -> Icon {
     }
 }
 
-/// Only its reader can tell whether a file is a thread dump, so any but JSON, such as an alert, counts.
-fn list_empty_tools(state: &State) -> Vec<String> {
-    let has_files = state.evidence.values().any(|record| match &record.what {
-        EvidenceKind::Material { raw: Some(raw), .. } => raw.media_type != "application/json",
-        _ => false,
-    });
-    let tools = [
-        ("/thread-dumps", has_files),
-        ("/playbooks", state.evidence.keys().any(|id| state.is_playbook_check(*id))),
-        ("/traps", !state.traps.saved.is_empty()),
-    ];
-    tools.into_iter().filter(|(_, is_used)| !is_used).map(|(path, _)| path.to_owned()).collect()
-}
-
 impl StreamEntry {
-    fn new(stream: &Stream, state: &State, names: &Names) -> Self {
-        let questions = state.questions.values().filter(|question| question.stream == stream.key);
+    fn new(stream: &Stream, names: &Names) -> Self {
         Self {
             key: stream.key.clone(),
             name: stream.name.clone(),
             source: stream.source.clone(),
             owner: stream.owner.as_ref().and_then(|owner| names.0.get(owner).cloned()),
-            open_questions: questions.filter(|question| needs_answer(state, question)).count(),
         }
     }
 }

@@ -1,5 +1,4 @@
-//! The endpoints of the action dialogs, which add an assignee, a hypothesis or a chart to the
-//! released ones.
+//! The endpoints of the dialogs that give an action an assignee, a hypothesis or a chart.
 
 use api::error::ApiError;
 use ledger::id::{ActionId, CommandId, Slug};
@@ -7,13 +6,13 @@ use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::{choose_metric, parse_effect, record_action};
+use super::{parse_effect, record_action};
 #[cfg(feature = "ssr")]
 use crate::api::load_snapshot;
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, invalid, non_blank, parse_id};
+use crate::api::request::{execute, invalid, non_blank, parse_id, request_context};
 #[cfg(feature = "ssr")]
-use api::actions::cite_hypothesis;
+use api::actions::{MeasurementSteps, cite_hypothesis};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
@@ -131,7 +130,7 @@ pub async fn assign_action(
     execute(slug, command_id, command).await
 }
 
-/// Like [`choose_metric`](super::choose_metric), for one of the incident's charts.
+/// Sets an action's metric. If the action is done, also tries to measure it.
 #[server(prefix = "/rpc", endpoint = "choose-chart")]
 pub async fn choose_chart(
     slug: Slug,
@@ -148,8 +147,17 @@ pub async fn choose_chart(
     let state = load_snapshot(&slug, None).await?.state;
     let Watched { metric, stream, direction } =
         Watched { metric, stream, direction }.resolve(&state, &chart)?;
-    let [before, settle, after] = [before_mins, settle_mins, after_mins];
-    choose_metric(slug, command_id, action, metric, stream, direction, before, settle, after).await
+    let (backend, session) = request_context().await?;
+    let minutes = [before_mins, settle_mins, after_mins];
+    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
+    let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
+    let mut saved = execute(slug.clone(), command_id.clone(), command).await?;
+    let state = load_snapshot(&slug, None).await?.state;
+    if state.actions.get(&action).is_some_and(|action| action.done.is_some()) {
+        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+        steps.measure(action, None, &mut saved).await;
+    }
+    Ok(saved)
 }
 
 /// The effect by which the dialog “Add action” would measure an action, if it needs no further input.
@@ -173,7 +181,7 @@ fn approve_for(action: ActionId, why: String, assignee: &str, shown: &str) -> Ve
 
 #[cfg(feature = "ssr")]
 async fn is_coordinator(state: &State) -> Result<bool, ApiError> {
-    let (_, session) = crate::api::request::request_context().await?;
+    let (_, session) = request_context().await?;
     let coordinator = state.incident.as_ref().map(|incident| &incident.coordinator);
     Ok(session.me.as_ref().is_some_and(|me| Some(&me.actor.id) == coordinator))
 }

@@ -1,7 +1,7 @@
 //! Findings and retractions.
 
 use api::error::ApiError;
-use ledger::id::{AnyId, CommandId, FindingId, Slug, StreamKey};
+use ledger::id::{CommandId, FindingId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Amendment;
 use leptos::prelude::*;
@@ -238,25 +238,6 @@ pub async fn amend_finding(
     why: Amendment,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::AmendFinding { finding, text, why }).await
-}
-
-/// Retracts a finding, timeline entry or piece of evidence. `killed_by` lists the refuting
-/// evidence or findings, if there are any.
-#[server(prefix = "/rpc", endpoint = "retract-claim")]
-pub async fn retract_claim(
-    slug: Slug,
-    command_id: CommandId,
-    claim: AnyId,
-    #[server(default)] killed_by: String,
-    why: String,
-    #[server(default)] believed: String,
-) -> Result<CommandResult, ApiError> {
-    execute(
-        slug,
-        command_id,
-        Command::RetractWithReasons { claim, reasons: parse_any_ids(&killed_by)?, why, believed },
-    )
-    .await
 }
 
 /// Reaffirms claims that depend on retracted ones. IDs are separated by spaces or commas.

@@ -1,29 +1,15 @@
-//! Changes an incident's status, and invites people to it.
+//! Changes an incident's status.
 
 use api::error::ApiError;
-use api::records::JoinLink;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
-use ledger::model::event::{IncidentState, Role};
+use ledger::model::event::IncidentState;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, non_blank, request_context};
-#[cfg(feature = "ssr")]
-use ledger::id::ActorId;
+use crate::api::request::execute;
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
-
-/// Ends solo mode. An empty `streams_to` leaves the streams unowned.
-#[server(prefix = "/rpc", endpoint = "end-solo")]
-pub async fn end_solo(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] streams_to: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::EndSolo { streams_to: non_blank(streams_to).map(ActorId) })
-        .await
-}
 
 #[server(prefix = "/rpc", endpoint = "change-state")]
 pub async fn change_state(
@@ -61,11 +47,4 @@ pub async fn reopen_incident(
     why: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::ReopenIncident { why }).await
-}
-
-/// Creates a join link for a role, valid for `hours`.
-#[server(name = MakeJoinLink, prefix = "/rpc", endpoint = "join-link")]
-pub async fn join_link(slug: Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.create_join_link(&session, &slug, role, hours).await
 }

@@ -43,7 +43,8 @@ pub async fn rule_out_hypothesis(
     execute(slug, command_id, batch).await
 }
 
-/// Does what `retract-claim` does, and rules out `hypotheses` with the same reason and evidence.
+/// Retracts a finding, timeline entry or piece of evidence, and rules out `hypotheses` for the same
+/// reason. `killed_by` lists the refuting evidence or findings, if there are any.
 #[server(prefix = "/rpc", endpoint = "retract-and-rule-out")]
 pub async fn retract_and_rule_out(
     slug: Slug,
@@ -54,10 +55,11 @@ pub async fn retract_and_rule_out(
     #[server(default)] believed: String,
     #[server(default)] hypotheses: Vec<HypothesisId>,
 ) -> Result<CommandResult, ApiError> {
-    if hypotheses.is_empty() {
-        return super::retract_claim(slug, command_id, claim, killed_by, why, believed).await;
-    }
     let reasons = parse_any_ids(&killed_by)?;
+    if hypotheses.is_empty() {
+        let retraction = Command::RetractWithReasons { claim, reasons, why, believed };
+        return execute(slug, command_id, retraction).await;
+    }
     let state = load_snapshot(&slug, None).await?.state;
     let record = record_reason(&state, &reasons, &why, Some(claim))?;
     // The retraction comes first, so that a reason which names the claim does not depend on it.

@@ -12,12 +12,11 @@ use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::list::CollectView;
 use crate::ui::picker::ItemPicker;
-use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::FollowUpId;
 use ledger::model::authoring::{ReportEdit, SectionKey};
-use ledger::model::event::{Attribute, Part, Profile, Role};
+use ledger::model::event::{Attribute, Profile, Role};
 use ledger::model::state::{FollowUp, State};
 use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
@@ -26,7 +25,6 @@ use serde_json::json;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
-        "edit-section" => lead_to_editor(request),
         "restore-section" => restore_section(request),
         "customer-text" => Some(review_customer_text(request)),
         "ask-for-review" => Some(ask_for_review(request)),
@@ -39,21 +37,6 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "compare-version" => compare_version(request),
         _ => None,
     }
-}
-
-/// Earlier releases edited a section in this dialog, and links to it still exist.
-fn lead_to_editor(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let part =
-        Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
-    let form = SheetForm::Write(SectionKey::of_part(part)).to_url(Profile::Internal);
-    let url = request.page.path(&format!("post-mortem{form}"));
-    #[cfg(feature = "ssr")]
-    leptos_axum::redirect(&url);
-    let link = view! {
-        <p class="card-body"><a href=url.clone() rel="external">"Open the section in the editor"</a></p>
-    };
-    effect(move |_| drop(location().replace(&url)));
-    Some(Dialog::new("Edit section", link))
 }
 
 fn review_customer_text(request: &DialogRequest<'_>) -> Dialog {

@@ -3,7 +3,7 @@
 use super::access::{QueryAccess, render_access};
 use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
-use super::record::{FILTER_PARAM, LIST_PAGE_PARAMS, PAGE_PARAM, StreamRecord};
+use super::record::{FILTER_PARAM, PAGE_PARAM, StreamRecord};
 use super::restriction::{follow_restriction, render_restriction};
 use super::shown_query::{ShownQuery, render_difference};
 use super::together::render_together;
@@ -97,10 +97,10 @@ async fn load(
     search: String,
     at: Option<Micros>,
 ) -> Result<Page<Loaded>, ApiError> {
-    let StreamSelection { stream, filter, entries, evidence, .. } = parse_selection(stream, &query);
+    let StreamSelection { stream, filter, entries, evidence } = parse_selection(stream, &query);
     let list = Some(name_filter(filter));
     let Page { frame, view: (data, examples) } =
-        read_workspace(slug.clone(), stream, None, None, list, entries, evidence, at).await?;
+        read_workspace(slug.clone(), stream, list, entries, evidence, at).await?;
     let paste = match find_param(&search, "paste").filter(|text| !text.trim().is_empty()) {
         Some(text) => read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
@@ -151,13 +151,10 @@ async fn preload_scope_offer(frame: &Frame, card: &StreamCard) -> Option<ScopeOf
 }
 
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
-    let number = |name: &str| query.get_str(name)?.parse::<usize>().ok();
     let evidence = query.get_str("e").and_then(|id| id.parse().ok());
-    let list_page = LIST_PAGE_PARAMS.into_iter().find(|(name, _)| number(name).is_some());
-    let named = query.get_str(FILTER_PARAM).and_then(parse_filter);
-    let filter = named.or(list_page.map(|(_, filter)| filter)).unwrap_or_default();
-    let entries = number(PAGE_PARAM).or_else(|| number(list_page?.0));
-    StreamSelection { stream, filter, entries, findings: None, runs: None, evidence }
+    let filter = query.get_str(FILTER_PARAM).and_then(parse_filter).unwrap_or_default();
+    let entries = query.get_str(PAGE_PARAM).and_then(|number| number.parse().ok());
+    StreamSelection { stream, filter, entries, evidence }
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {

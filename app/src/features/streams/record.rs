@@ -20,9 +20,6 @@ use leptos_router::hooks::use_location;
 
 pub(super) const FILTER_PARAM: &str = "list";
 pub(super) const PAGE_PARAM: &str = "entries";
-/// Links of earlier releases give the page of one list in a parameter that has the list's name.
-pub(super) const LIST_PAGE_PARAMS: [(&str, RecordFilter); 2] =
-    [("findings", RecordFilter::Findings), ("runs", RecordFilter::Queries)];
 
 const TABS: [RecordFilter; 6] = [
     RecordFilter::Everything,
@@ -79,10 +76,7 @@ pub(super) fn StreamRecord(
 
 /// The page with the query string `search`, on the first page of `filter`.
 pub(super) fn link_filter(search: &str, filter: RecordFilter) -> String {
-    let is_page = |pair: &&str| {
-        let name = pair.split('=').next().unwrap_or_default();
-        name == PAGE_PARAM || LIST_PAGE_PARAMS.iter().any(|(param, _)| *param == name)
-    };
+    let is_page = |pair: &&str| pair.split('=').next() == Some(PAGE_PARAM);
     let kept: Vec<&str> = search.split('&').filter(|pair| !is_page(pair)).collect();
     with_param(&kept.join("&"), FILTER_PARAM, &name_filter(filter))
 }
