@@ -1,4 +1,4 @@
-// The hypothesis and the time of a step that names neither, with today's defaults and with those of 0.4.0.
+// The hypothesis and the time of a step that names neither.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,10 +11,10 @@ const AT = "2026-09-10T13:04:00Z";
 const DATED = `Calls failed at ${AT}.`;
 
 /** Starts an incident in which Ben's H-1 leads. Ada and an agent then add steps. */
-async function startIncident(context, settings = "") {
+async function startIncident(context) {
   const source = await startMcpReplay("opensearch-mcp");
   context.after(() => source.close());
-  const server = await startRoom(`[api]\n${settings}\n[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${source.url}"\ntools = ["SearchIndexTool"]\n`, stream);
+  const server = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${source.url}"\ntools = ["SearchIndexTool"]\n`, stream);
   context.after(() => server.stop());
   const token = createToken(server.data, "Script", { user: "Ada" });
   const { call } = restClient(server.address, token, `/incidents/${server.slug}`);
@@ -25,7 +25,6 @@ async function startIncident(context, settings = "") {
   context.after(() => mcp.client.close());
   const record = (fields) => call("/findings", { stream, evidence: [evidence], ...fields });
   return {
-    call,
     record,
     submitForm: (text) => submitForm(server.ada, text),
     findStep: async (hypothesis, id) => (await call(`/items/${hypothesis}`)).steps.find((step) => step.finding === id),
@@ -41,33 +40,16 @@ async function startIncident(context, settings = "") {
   };
 }
 
-const listDifferences = (reply) => reply.warnings?.filter((warning) => warning.includes("0.4.0")) ?? [];
-
-test("a reply warns of each default that 0.4.0 chose differently", async (context) => {
+test("a program's step joins its author's own hypothesis, and takes no time from its text", async (context) => {
   const { writers, findStep } = await startIncident(context);
   for (const write of writers) {
     const reply = await write({ text: DATED, meaning: "impact" });
     assert.equal((await findStep(reply.new_hypothesis ?? "H-2", reply.id)).at, undefined);
-    assert.match(listDifferences(reply).join("\n"), /^.*did not join H-1.*legacy_step_defaults.*\n.*would have used 2026-09-10T13:04:00Z.*$/);
   }
 });
 
-test("a reply has no such warning if both releases agree", async (context) => {
-  const { call, record } = await startIncident(context);
-  const { id } = await record({ text: DATED, meaning: "effect", hypothesis: "H-1", at: AT });
-  assert.deepEqual(listDifferences(await call(`/items/${id}`, { meaning: "impact", hypothesis: "H-1" })), []);
-  for (const fields of [{ meaning: "trigger" }, { meaning: "supports" }, { meaning: "effect", at: AT }, { meaning: "effect", text: "Calls failed." }]) {
-    assert.deepEqual(listDifferences(await record({ text: DATED, hypothesis: "H-1", ...fields })), [], JSON.stringify(fields));
-  }
-});
-
-test("legacy_step_defaults restores both defaults for programs, but not for the form", async (context) => {
-  const { writers, findStep, submitForm } = await startIncident(context, "legacy_step_defaults = true");
-  for (const write of writers) {
-    const reply = await write({ text: DATED, meaning: "impact" });
-    assert.equal((await findStep("H-1", reply.id)).at, AT);
-    assert.deepEqual(listDifferences(reply), []);
-  }
+test("the form has the same defaults", async (context) => {
+  const { findStep, submitForm } = await startIncident(context);
   const { ids } = await submitForm(DATED);
   assert.equal((await findStep("H-2", ids[0])).at, undefined);
 });

@@ -75,16 +75,6 @@ impl Relation {
     }
 }
 
-/// What release 0.4.0 chose for the blank parts of a step. A part is `None` if the outcome is the
-/// same today.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct LegacyDefaults {
-    /// The leading hypothesis, whoever proposed it.
-    pub hypothesis: Option<HypothesisId>,
-    /// The single time in the finding, whatever the role of the step.
-    pub at: Option<Micros>,
-}
-
 impl<'a> Meaning<'a> {
     /// `kind` is a [`StepRole`], `supports`, `rules_out` or `none`. `hypothesis` is the ID or text
     /// of an existing one, or the text of a new one. `at` is the time of a step.
@@ -105,33 +95,6 @@ impl<'a> Meaning<'a> {
     #[must_use]
     pub fn renaming(self) -> Self {
         Self { may_rename: true, ..self }
-    }
-
-    /// Finds where release 0.4.0 would differ from [`add_to`](Self::add_to) with these arguments.
-    pub fn find_legacy_defaults(
-        self,
-        batch: &Batch,
-        (finding, text): (Option<FindingId>, &str),
-        state: &State,
-        times: &TimeContext,
-    ) -> LegacyDefaults {
-        let EnteredKind::Known(Relation::Step(role)) = self.kind else {
-            return LegacyDefaults::default();
-        };
-        let choose = |author| match self.hypothesis {
-            None => choose_for_step(find_test(batch, state), state, author),
-            Some(name) => find_hypothesis(state, name),
-        };
-        let joined = choose(None);
-        let steps = joined.map(|id| state.steps(id)).unwrap_or_default();
-        // A finding that is already a step keeps its time.
-        let existing = steps.iter().find(|step| finding.is_some() && step.finding == finding);
-        let kept_time = existing.and_then(|step| step.at);
-        let is_undated = role != StepRole::Trigger && self.at.trim().is_empty();
-        LegacyDefaults {
-            hypothesis: joined.filter(|_| joined != choose(self.author)),
-            at: find_time(text, state, times).filter(|at| is_undated && Some(*at) != kept_time),
-        }
     }
 
     /// Extends `batch` to give this meaning to `finding`, or else to the finding that the batch

@@ -21,8 +21,6 @@ pub(crate) struct Authenticator {
     engine: Engine,
     requests_per_minute: NonZeroU32,
     runs_first_pass: bool,
-    has_legacy_step_defaults: bool,
-    has_legacy_proofs: bool,
     stopped: watch::Receiver<bool>,
 }
 
@@ -32,29 +30,13 @@ impl Authenticator {
         config: &AutomationConfig,
         stopped: watch::Receiver<bool>,
     ) -> Arc<Self> {
-        let AutomationConfig {
-            requests_per_minute,
-            runs_first_pass,
-            has_legacy_step_defaults,
-            has_legacy_proofs,
-            ..
-        } = *config;
-        Arc::new(Self {
-            engine,
-            requests_per_minute,
-            runs_first_pass,
-            has_legacy_step_defaults,
-            has_legacy_proofs,
-            stopped,
-        })
+        let AutomationConfig { requests_per_minute, runs_first_pass, .. } = *config;
+        Arc::new(Self { engine, requests_per_minute, runs_first_pass, stopped })
     }
 
     async fn identify(&self, secret: String) -> Result<Client, ApiError> {
         let bearer = self.engine.authenticate_bearer(&secret).await?;
-        let mut client = Client::new(bearer, secret, self.runs_first_pass, self.stopped.clone());
-        client.has_legacy_step_defaults = self.has_legacy_step_defaults;
-        client.has_legacy_proofs = self.has_legacy_proofs;
-        Ok(client)
+        Ok(Client::new(bearer, secret, self.runs_first_pass, self.stopped.clone()))
     }
 
     /// Serves a notification that has an alert token, and notes the outcome for the token's owner.

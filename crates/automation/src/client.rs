@@ -22,10 +22,6 @@ pub(crate) struct Client {
     seat: Option<Seat>,
     /// Whether its alerts start a first look, as the configuration or its alert token asks.
     pub runs_first_pass: bool,
-    /// Whether its steps get the default hypothesis and time of release 0.4.0.
-    pub has_legacy_step_defaults: bool,
-    /// Whether its findings get their proofs as in release 0.5.0.
-    pub has_legacy_proofs: bool,
     secret: String,
     stopped: watch::Receiver<bool>,
 }
@@ -48,15 +44,7 @@ impl Client {
         runs_first_pass: bool,
         stopped: watch::Receiver<bool>,
     ) -> Self {
-        Self {
-            bearer,
-            seat: None,
-            runs_first_pass,
-            has_legacy_step_defaults: false,
-            has_legacy_proofs: false,
-            secret,
-            stopped,
-        }
+        Self { bearer, seat: None, runs_first_pass, secret, stopped }
     }
 
     /// Seats a credential in an incident, without writing anything. A token stays as it is.

@@ -18,7 +18,6 @@ mod instructions;
 mod items;
 pub(crate) mod lessons;
 mod logs;
-mod meaning;
 mod moves;
 mod note;
 mod numbers;

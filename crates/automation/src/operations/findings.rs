@@ -2,7 +2,6 @@
 
 use super::hypotheses::{TestResult, find_tested, warn_of_earlier_result};
 use super::items::{Preview, describe_item};
-use super::meaning::MeaningFields;
 use super::numbers::{Measurement, check_item, list_warnings};
 use super::questions::check_not_a_test;
 use super::results::deserialize_evidence;
@@ -11,10 +10,10 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use crate::streams::StreamClue;
 use api::batch::Batch;
+use api::meaning::Meaning;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Observed};
-use ledger::proof::ProofView;
 use ledger::rules::list_dependents;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -134,7 +133,6 @@ async fn record_finding(
     };
     let [reasoning, could_not_check] =
         [reasoning, could_not_check].map(|text| text.filter(|text| !text.trim().is_empty()));
-    let proof_view = context.client.has_legacy_proofs.then(ProofView::legacy);
     let batch = Batch::creating(command, move |item| {
         let AnyId::FindingId(finding) = item else { return Vec::new() };
         let (reasoning, could_not_check) = (reasoning.clone(), could_not_check.clone());
@@ -143,11 +141,11 @@ async fn record_finding(
             Command::CompleteFinding { finding, reasoning, ruled_out: None, could_not_check };
         let title =
             title.as_deref().map(|text| Command::set_attribute(Some(item), Attribute::Title, text));
-        let proof = proof_view.as_ref().map(|view| view.to_command(item));
-        has_details.then_some(details).into_iter().chain(title).chain(proof).collect()
+        has_details.then_some(details).into_iter().chain(title).collect()
     });
-    let meaning = MeaningFields { meaning, hypothesis, at };
-    let batch = meaning.add_to(batch, (None, text.as_str()), &context, &mut warnings)?;
+    let [kind, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
+    let meaning = Meaning::new(&kind, &hypothesis, &at).by(&context.actor()?.id).renaming();
+    let batch = meaning.add_to(batch, (None, text.as_str()), &context.state, &context.times())?;
     let saved = context.execute(batch).await?;
     if tested.is_some() {
         context.refresh().await?;

@@ -133,22 +133,20 @@ struct RecordTestResult {
 }
 
 /// `refuted` if you saw what `refuted_if` describes, `not_refuted` if you looked and it was not
-/// there. `observed` and `not_observed` are their older names.
+/// there.
 #[derive(Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum TestResult {
     Refuted,
     NotRefuted,
-    Observed,
-    NotObserved,
     CannotTell,
 }
 
 impl From<TestResult> for Observed {
     fn from(result: TestResult) -> Self {
         match result {
-            TestResult::Refuted | TestResult::Observed => Self::Yes,
-            TestResult::NotRefuted | TestResult::NotObserved => Self::No,
+            TestResult::Refuted => Self::Yes,
+            TestResult::NotRefuted => Self::No,
             TestResult::CannotTell => Self::CantTell,
         }
     }

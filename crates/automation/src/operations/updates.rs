@@ -2,12 +2,12 @@
 
 use super::actions::find_assignee;
 use super::items::{Item, describe_item};
-use super::meaning::MeaningFields;
 use super::numbers::{Measurement, check_item, list_warnings};
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::batch::Batch;
+use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{AnyId, HypothesisId, TimelineEntryId};
 use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
@@ -101,13 +101,13 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
         return Err(Problem::invalid("give at least one field besides `id`"));
     }
     let mut batch = Batch::from(commands);
-    if input.meaning.is_some() {
+    if let Some(kind) = &input.meaning {
         let finding = context.state.findings.values().find(|found| AnyId::from(found.id) == id);
         let finding = finding.ok_or_else(|| Problem::invalid("only a finding has a `meaning`"))?;
         let subject = (Some(finding.id), finding.text.as_str());
-        let meaning =
-            MeaningFields { meaning: input.meaning, hypothesis: input.hypothesis, at: input.at };
-        batch = meaning.add_to(batch, subject, &context, &mut warnings)?;
+        let [hypothesis, at] = [input.hypothesis, input.at].map(Option::unwrap_or_default);
+        let meaning = Meaning::new(kind, &hypothesis, &at).by(&context.actor()?.id).renaming();
+        batch = meaning.add_to(batch, subject, &context.state, &context.times())?;
     } else if input.hypothesis.is_some() {
         return Err(Problem::invalid("`hypothesis` needs a `meaning`"));
     }

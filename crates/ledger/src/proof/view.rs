@@ -32,17 +32,13 @@ pub struct ProofView {
     /// Whether the cited lines of other evidence are left out.
     pub is_alone: bool,
     pub is_hidden: bool,
-    /// Whether the proof is chosen as in 0.5.0. A view that names its evidence overrides this.
+    /// Whether the proof is the evidence that best matches the finding. Only stored views have this,
+    /// and one that names its evidence overrides it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_legacy: bool,
 }
 
 impl ProofView {
-    /// The view of a finding whose script expects the proofs of 0.5.0.
-    pub fn legacy() -> Self {
-        Self { is_legacy: true, ..Self::default() }
-    }
-
     pub fn find_range(&self) -> Option<Window> {
         Window::new(self.from?, self.to?).filter(|range| range.start < range.end)
     }

@@ -16,10 +16,6 @@ const MAX_TEMPLATE_CHARS: usize = 10_000;
 pub struct AutomationConfig {
     /// The limit on REST and MCP requests per token.
     pub requests_per_minute: NonZeroU32,
-    /// Whether steps from REST and MCP get the default hypothesis and time of release 0.4.0.
-    pub has_legacy_step_defaults: bool,
-    /// Whether findings from REST and MCP get their proofs as in release 0.5.0.
-    pub has_legacy_proofs: bool,
     /// Where to post notifications. Chat services put the credential in this URL.
     pub webhook_url: Option<Secret>,
     webhook_proxy: Option<ProxyConfig>,
@@ -71,8 +67,6 @@ struct AlertsTable {
 #[serde(default, deny_unknown_fields)]
 struct ApiTable {
     requests_per_minute: Option<NonZeroU32>,
-    legacy_step_defaults: bool,
-    legacy_proofs: bool,
 }
 
 #[derive(Deserialize)]
@@ -101,8 +95,6 @@ impl Default for AutomationConfig {
     fn default() -> Self {
         Self {
             requests_per_minute: DEFAULT_REQUESTS_PER_MINUTE,
-            has_legacy_step_defaults: false,
-            has_legacy_proofs: false,
             webhook_url: None,
             webhook_proxy: None,
             ticket_url: None,
@@ -140,8 +132,6 @@ impl AutomationConfig {
             toml::from_str(text).map_err(|error| error.to_string())?;
         Ok(Self {
             requests_per_minute: api.requests_per_minute.unwrap_or(DEFAULT_REQUESTS_PER_MINUTE),
-            has_legacy_step_defaults: api.legacy_step_defaults,
-            has_legacy_proofs: api.legacy_proofs,
             webhook_url: webhook.as_ref().map(read_webhook_url).transpose()?,
             webhook_proxy: webhook.and_then(|table| table.proxy).map(read_proxy).transpose()?,
             ticket_url: tickets.map(read_ticket_url).transpose()?,
@@ -229,8 +219,8 @@ mod tests {
             ("[tickets]\nurl = 'https://a.example/?a={title}&b={body}'", "needs {title}"),
             ("[alerts]\nclose_untouched_after_minutes = 0", "nonzero"),
             ("[alerts]\ndelete_untouched_after_days = 0", "nonzero"),
-            ("[api]\nlegacy_step_defaults = 'yes'", "expected a boolean"),
-            ("[api]\nlegacy_proofs = 1", "expected a boolean"),
+            ("[api]\nlegacy_step_defaults = true", "unknown field `legacy_step_defaults`"),
+            ("[api]\nlegacy_proofs = false", "unknown field `legacy_proofs`"),
             ("[api]\nrequests_per_minute = 0", "nonzero"),
         ] {
             let error = AutomationConfig::parse(text, Path::new(".")).unwrap_err();

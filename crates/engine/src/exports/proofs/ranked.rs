@@ -1,4 +1,4 @@
-//! Chooses the proof of a claim as release 0.5.0 did, for findings recorded with `legacy_proofs`.
+//! Chooses the proof of a finding whose stored view has `is_legacy`.
 //!
 //! The proof has the picked lines of all the claim's evidence. Without any, each whole result offers a
 //! proof. Anything that can be shown beats a mere size, and then the proof that holds most of the

@@ -19,8 +19,6 @@ pub(in crate::operations) struct EventOrder {
     moved: Option<Vec<OrderedEvent>>,
     /// Kafka's lines about the impact.
     failing: Option<Vec<OrderedEvent>>,
-    /// No longer set.
-    passing_on: Option<Vec<String>>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -66,7 +64,6 @@ impl EventOrder {
             other_changes: Some(order.other_changes).filter(|count| *count > 0),
             moved: describe(&order.moved),
             failing: describe(&order.failing),
-            passing_on: None,
         })
     }
 
@@ -106,7 +103,7 @@ impl OrderedEvent {
 
 impl EventFact {
     fn new(scans: &LatestScans, sentence: &Sentence) -> Self {
-        // Scripts have only the released words by which to recognize this fact.
+        // The API gives this fact no code, so scripts recognize it by these words.
         let text =
             if sentence.text == Answer::TIMING_ONLY { "May be unrelated" } else { &sentence.text };
         Self {
