@@ -33,7 +33,7 @@ pub(crate) struct Pager {
     pub max_bytes: usize,
     /// `max_bytes`, if the caller chose it.
     pub requested_bytes: Option<usize>,
-    /// Whether rows take the form that costs a model least, instead of the released JSON.
+    /// Whether rows take the form that costs a model least, instead of the API's JSON.
     pub is_compact: bool,
 }
 

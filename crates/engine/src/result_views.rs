@@ -93,7 +93,7 @@ pub enum Rows {
     /// Their numbers are positions in the response.
     Positional,
     Stored,
-    /// Nothing: they are still to be stored, or an earlier release made the result.
+    /// Nothing: they are still to be stored, or the result was stored without them.
     Unstored,
 }
 

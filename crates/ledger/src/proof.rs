@@ -59,10 +59,12 @@ pub struct Claim {
     /// lines: the cited ones, or else the start of a text.
     #[serde(default)]
     pub quoted_lines: Option<usize>,
-    /// Whether a cited line of a diff comes with all the changes of its hunk, as in earlier releases.
+    /// Whether a cited line of a diff comes with all the changes of its hunk, as some stored
+    /// findings and versions need.
     #[serde(default)]
     pub keeps_hunks: bool,
-    /// Whether the evidence that best matches the text is the proof, at full length, as in 0.5.0.
+    /// Whether the evidence that best matches the text is the proof, at full length. A stored view
+    /// with `is_legacy` asks for this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_legacy_proof: bool,
     /// What its author saw, or what an editor of the report chose.

@@ -43,8 +43,8 @@ pub async fn reserve_large() -> Result<Permits, AcquireError> {
     Ok([LARGE_WORK.acquire().await?, reserve(LARGE_WORK_MIB).await?])
 }
 
-/// Like [`reserve_large`], but also waits for all other heavy work. This is for evidence that an
-/// earlier release stored with higher limits.
+/// Like [`reserve_large`], but also waits for all other heavy work. This is for stored evidence
+/// that exceeds the present limits.
 ///
 /// # Errors
 /// Never in practice, because the pools are not closed.

@@ -20,7 +20,7 @@ pub(crate) async fn measure_small_blobs(
     select_sizes(database, text).await
 }
 
-/// Only for Postgres. Counts the uncompressed size of what an earlier version put in a bucket.
+/// Only for Postgres. A blob in a bucket that has no `stored_bytes` counts with its uncompressed size.
 pub(crate) async fn measure_shared_blobs(
     database: &Database,
 ) -> Result<HashMap<LedgerId, u64>, StoreError> {

@@ -91,7 +91,7 @@ impl Storage {
     }
 
     /// Opens the source of a [backup](crate::transfer::back_up), and leaves its schema as it is.
-    /// Other uses can fail if an earlier release wrote it.
+    /// Other uses can fail if its stored schema is not the current one.
     pub async fn open_unmigrated(location: &Location) -> Result<Self, StoreError> {
         let storage = match &location.0 {
             Kind::Folder(path) => {

@@ -238,7 +238,7 @@ impl Source {
         restriction: Restriction,
         listing: &'static str,
     ) -> Self {
-        // The released response lists the notes and the activity among the limits, as a card does.
+        // The API lists the notes and the activity among the limits, as a card does.
         let policy = SourceCard::from(description.clone()).policy;
         let mut warnings = Vec::new();
         if let Health::Fails { reason, .. } = description.health {

@@ -67,7 +67,7 @@ async fn set_source_mode(context: Context, input: SetSourceMode) -> Result<Restr
     let command = Command::SetSourceMode { source: source.name, mode, why: input.reason };
     let has_role = may(&context.state, context.actor()?, Act::Write(&command)).is_ok();
     // An agent cannot relax a person's pause to `stressed`. The pause already protects the source,
-    // so the call succeeds as in earlier releases, and the reply says `paused`.
+    // so the call succeeds, and the reply says `paused`.
     let is_already_protected = has_role && is_paused && mode == SourceMode::Stressed;
     match context.execute(command).await {
         Err(problem) if is_already_protected && problem.code == ProblemCode::Forbidden => {}

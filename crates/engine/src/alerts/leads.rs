@@ -36,13 +36,13 @@ pub(crate) struct Leads {
     /// Empty without a scan.
     headline: String,
     pub(super) windows: Option<Windows>,
-    /// The list of leads, and the rows that are listed. Earlier versions recorded only the rows.
+    /// The list of leads, and the rows that are listed. Some stored leads have only the rows.
     view: ServicesView,
     /// The keys of the sentences in the list of leads that quote a log line.
     quotes: Vec<String>,
     /// How many other services there are.
     unchanged: usize,
-    /// Earlier versions recorded these instead of the view.
+    /// Some stored leads have these instead of the view.
     #[serde(rename = "services", skip_serializing)]
     lines: Vec<LeadLine>,
 }
@@ -88,7 +88,7 @@ impl Leads {
     pub fn parse(value: &str) -> Option<Self> {
         let mut leads: Self = serde_json::from_str(value).ok()?;
         leads.view.services.extend(leads.lines.drain(..).map(LeadLine::into_service));
-        // Releases up to 0.7.0 did not mark the log patterns.
+        // Some stored leads do not mark their log patterns.
         let OrderOfEvents { moved, failing, .. } = &mut leads.view.order;
         for answer in moved.iter_mut().chain(failing) {
             answer.is_from_logs |= leads.quotes.contains(&answer.key);
@@ -248,7 +248,7 @@ fn update_answer(state: &State, mut answer: Answer) -> Option<Answer> {
     };
     let change = add_entry(state, recorded)?;
     if Some(change.at) != answer.at {
-        // The sentences of earlier releases describe timing relative to the entry's old time.
+        // Stored sentences can describe timing relative to the entry's old time.
         answer.sentences.clear();
     }
     answer.key = change.to_key();
@@ -361,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn the_leads_of_an_earlier_release_are_sorted_into_the_groups() {
+    fn stored_leads_without_marks_are_sorted_into_the_groups() {
         let order = json!({
             "moved": [{ "key": "log 1", "title": "db: Logs" }],
             "failing": [{ "key": "metric 1", "title": "api: Errors 0% → 9%" }],

@@ -33,8 +33,8 @@ pub(super) struct Ranking {
 
 pub(super) struct Ranker {
     permits: Semaphore,
-    /// Version 0.3.0 recorded no leads, so they are ranked once, by ledger and number of
-    /// redactions.
+    /// Some stored first looks have no leads. Theirs are ranked once, and kept by ledger and number
+    /// of redactions.
     unrecorded: Mutex<HashMap<(LedgerId, usize), Leads>>,
 }
 
@@ -79,7 +79,7 @@ impl Engine {
         require_reads(hold_memory(analyze)).await
     }
 
-    /// The recorded leads, or for a first look of version 0.3.0 those that its scans give.
+    /// The recorded leads, or for a stored first look without any, those that its scans give.
     pub(super) async fn find_leads(
         &self,
         ledger: &LedgerId,

@@ -33,7 +33,7 @@ impl Engine {
         mask(&title).into_owned()
     }
 
-    /// An earlier release recorded no description with a query, so the catalog is asked now.
+    /// For a query that was stored without a description, the catalog is asked now.
     pub(super) fn title_card(&self, state: &State, record: &Evidence) -> String {
         let is_described = state.find_description(record.id).is_some();
         let listed = (!is_described).then(|| self.title_from_catalog(state, record.id)).flatten();

@@ -37,7 +37,7 @@ fn build_histogram(record: &Evidence, body: &[u8], missing: Vec<String>) -> Opti
     let bound = if reading.partial() || reading.truncated.is_some() { "at least " } else { "" };
     let (interval, total) = (duration_text(interval_secs), format_grouped(total));
     let mut caption = format!("Matches per {interval}, {bound}{total} in total");
-    // Results that earlier versions recorded have the search's own count as their headline.
+    // Some stored results have the search's own count as their headline.
     if bound.is_empty() && record.summary().is_some_and(|it| it.headline.is_partial_count()) {
         caption.push_str(". The search itself stopped counting earlier.");
     }

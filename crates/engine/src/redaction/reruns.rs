@@ -24,7 +24,7 @@ pub(super) struct Reruns {
     pub scanned_seq: u64,
     /// The runs of all measurements, with their actions. The state has only the latest of each action.
     measured: BTreeMap<EvidenceId, ActionId>,
-    /// The runs for a comparison with episodes. Up to 0.7.0, they did not name their original.
+    /// The runs for a comparison with episodes. Some stored ones do not name their original.
     widened: BTreeSet<EvidenceId>,
 }
 

@@ -41,7 +41,7 @@ impl Engine {
 fn replacement_slug(current: &str, title: &str, text: &str) -> Option<String> {
     let redacted = Secret::new(text, Vec::new()).replace(title)?;
     let after = slug_of(&mask(&redacted));
-    // Up to 0.5.0, a slug was derived from the unmasked title.
+    // A stored slug may be derived from the unmasked title.
     let is_affected = [slug_of(&mask(title)), slug_of(title)]
         .iter()
         .any(|before| *before != after && current.starts_with(before));

@@ -5,7 +5,7 @@
 //! before and after the redaction, and whatever it loses there is removed from the stored one too.
 //!
 //! For example, "ann@acme.example" is redacted, and an alias printed it as "ann@Client.example". The
-//! rebuilt sentence now has `[redacted]` there, and replaces the stored one. If an earlier release wrote
+//! rebuilt sentence now has `[redacted]` there, and replaces the stored one. If the stored version words
 //! that sentence differently, only the words that the rebuilt report has lost are replaced.
 
 use super::RedactionPlan;

@@ -44,7 +44,7 @@ struct Request {
     number: u64,
     /// While servers disagree about the limit, the lowest applies.
     permits: usize,
-    /// A schedule that an earlier release stored has none.
+    /// A stored schedule may have none.
     #[serde(default)]
     initiator: Initiator,
     entry: Option<Entry>,

@@ -1,4 +1,4 @@
-//! The copy of the database that is kept before a migration, as the way back to the earlier release.
+//! The copy of the database that is kept before a migration, as the way to undo an upgrade.
 //!
 //! It would also keep what is later redacted or deleted, so the first purge after either removes it.
 

@@ -1,7 +1,6 @@
 //! The backup format: a tar archive of its version, a data folder and the checksums of its files.
 //!
-//! Backups from before release 0.2.0 have no version. Those of 0.1.0 also have no definitions and
-//! no checksums.
+//! A stored backup may have no version. Such a backup may also lack definitions and checksums.
 
 use super::TransferError;
 use flate2::bufread::MultiGzDecoder;

@@ -61,7 +61,7 @@ fn remove_abandoned(parent: &Path) {
 fn is_abandoned(folder: &Path) -> bool {
     match File::open(folder.join(LOCK)) {
         Ok(lock) => lock.try_lock_shared().is_ok(),
-        // Releases up to 0.8.0 had no lock.
+        // A folder that is in use has a lock.
         Err(error) => error.kind() == io::ErrorKind::NotFound,
     }
 }

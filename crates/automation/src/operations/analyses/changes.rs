@@ -193,7 +193,7 @@ fn describe_all(state: &State, scans: LatestScans) -> WhatChanged {
     }
 }
 
-/// The changes of the released kinds and those from the logs, the most relevant first.
+/// The changes that the scans list and those from the logs, the most relevant first.
 fn list_changes(
     view: &ChangesView,
     by_service: &ServicesView,

@@ -26,7 +26,7 @@ pub(super) struct FollowedRule {
     alert_state: AlertState,
     /// Why a cleared alert is no recovery: `still_failing`, `unproven`, `other_state`, `data_missing` or
     /// `traffic_fell`. For Kafka: `partitions_offline`, `no_controller`, `broker_missing`, `directory_offline`,
-    /// `broker_fenced` or `kafka_not_read`. A reading by an earlier release can also have `unchanged`.
+    /// `broker_fenced` or `kafka_not_read`. A stored reading can also have `unchanged`.
     #[schema(value_type = Option<String>)]
     doubt: Option<Doubt>,
     /// The time that `status` describes. Without it, only notifications give the status.

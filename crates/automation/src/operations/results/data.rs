@@ -173,7 +173,7 @@ pub(super) fn page_read_lines(
     } else {
         let mut lines: Vec<Line> =
             lines.into_iter().map(|line| Line::from(line).with_citation(citer)).collect();
-        // Released clients read `fields` from every line of code.
+        // In the API, every line of code has `fields`, even if that is empty.
         if kind == LinesKind::Records {
             for line in &mut lines {
                 line.fields.take_if(|fields| fields.is_empty());

@@ -208,7 +208,7 @@ fn fold_untouched(order: &mut OrderOfEvents, state: &State) {
         return;
     }
     let affected = list_affected(order, state);
-    // Leads that an earlier release recorded do not say which topic a setting was about.
+    // Some stored leads do not say which topic a setting was about.
     let is_untouched = |change: Change<'_>| {
         let has_object = change.event.kind != EventKind::Setting || change.setting.is_some();
         has_object && !touches(change, &affected)

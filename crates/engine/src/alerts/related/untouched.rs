@@ -16,7 +16,7 @@ use uuid::fmt::Hyphenated;
 /// The state does not keep the author of every change, so this reads the events.
 pub(super) fn is_touched(state: &State, records: &[Record]) -> bool {
     let Some(opening) = records.first().map(|first| &first.command) else { return true };
-    // The first notification shows whether a release that marks the webhook's writes opened the incident.
+    // The first notification shows whether this incident's stored events mark the webhook's writes.
     let first_notification = records.iter().find(|record| {
         matches!(decode::<Event>(record).event, Content::Event(Event::EvidenceAdded { .. }))
     });
@@ -33,8 +33,8 @@ pub(super) fn is_touched(state: &State, records: &[Record]) -> bool {
         || has_requested_work(state, records)
 }
 
-/// Whether `first` begins a write of the webhook in release 0.8.0 or earlier, which did not mark them. The
-/// webhook also raised the severity, but such a write looks like a person's, and so counts as work.
+/// Whether `first` begins a stored write of the webhook that is not marked as one. The webhook may
+/// also have raised the severity, but such a write looks like a person's, and so counts as work.
 fn is_unmarked_delivery(state: &State, first: &Record) -> bool {
     // Only an upload or a query gives its import such an ID, and either is judged by its own write.
     let step = first.command.0.get(Hyphenated::LENGTH..).unwrap_or_default();

@@ -155,7 +155,7 @@ impl Job {
             self.send_round(result, history, "history").await?;
         }
 
-        // A reused result from an earlier release may be cited by that release's row numbers.
+        // A reused result may be cited by row numbers that were never stored with it.
         // Storing the rows as they are computed now would point those citations at different rows.
         if !self.state.cited_by.contains_key(&result.into()) {
             self.engine.store_view(&self.ledger, result, None).await;

@@ -27,7 +27,7 @@ const COUNTED_POINTS: u32 = 30;
 const COUNT_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Engine {
-    /// Like [`run`](Self::run), whose default step is part of the released API.
+    /// Like [`run`](Self::run), whose default step REST and MCP promise.
     pub(in crate::queries) async fn run_from_page(
         &self,
         actor: &Actor,

@@ -81,7 +81,7 @@ impl ScanRows {
         })
     }
 
-    /// An event that was made from a released change has lost its row.
+    /// An event that was made from one of the view's `changes` has no row.
     pub fn cite_event(&self, event: &Event) -> Option<String> {
         if event.row.is_some() {
             return self.keep_stable(event.cite());
