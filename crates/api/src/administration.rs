@@ -39,27 +39,21 @@ pub trait Administration: Send + Sync {
     /// [`revoke_token`](Self::revoke_token) ends it.
     async fn create_alert_token(
         &self,
-        _session: &Session,
-        _name: &str,
-        _runs_first_pass: bool,
-    ) -> Result<IssuedAlertToken, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        name: &str,
+        runs_first_pass: bool,
+    ) -> Result<IssuedAlertToken, ApiError>;
     /// The alert tokens of the session's account, oldest first. The command line's own session gets
     /// those of all accounts.
-    async fn list_alert_tokens(&self, _session: &Session) -> Result<Vec<AlertTokenInfo>, ApiError> {
-        Ok(Vec::new())
-    }
+    async fn list_alert_tokens(&self, session: &Session) -> Result<Vec<AlertTokenInfo>, ApiError>;
     /// Fails if `owner` would have no access to the source of `stream`, or has a token for another.
     async fn check_stream_owner(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _stream: &StreamKey,
-        _owner: &ActorId,
-    ) -> Result<(), ApiError> {
-        Ok(())
-    }
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        owner: &ActorId,
+    ) -> Result<(), ApiError>;
     /// Lists the enabled accounts. Empty for a guest.
     async fn list_colleagues(&self, session: &Session) -> Result<Vec<Colleague>, ApiError>;
     async fn preview_invitation(
@@ -139,17 +133,13 @@ pub trait Administration: Send + Sync {
     /// Lists the incidents that the administrator can see, newest first.
     async fn list_stored_incidents(
         &self,
-        _session: &Session,
-    ) -> Result<Vec<StoredIncident>, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+    ) -> Result<Vec<StoredIncident>, ApiError>;
     /// Deletes an incident for good. `confirmation` must repeat its slug.
     async fn delete_incident(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _confirmation: &str,
-    ) -> Result<(), ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        confirmation: &str,
+    ) -> Result<(), ApiError>;
 }

@@ -43,27 +43,21 @@ pub trait Alerts: Send + Sync {
     async fn list_firing(&self, session: &Session) -> Result<Vec<(String, String)>, ApiError>;
     /// The alerts of the last two weeks on the sources that the caller may use, as far as they have
     /// been read. It never waits for a source, so ask again while one is being read.
-    async fn list_past_alerts(&self, _session: &Session) -> Result<PastAlerts, ApiError> {
-        Ok(PastAlerts::default())
-    }
+    async fn list_past_alerts(&self, session: &Session) -> Result<PastAlerts, ApiError>;
     /// Like [`Self::list_past_alerts`], for the alerts whose labels have all words of the filter.
     async fn filter_past_alerts(
         &self,
         session: &Session,
-        _filter: &str,
-    ) -> Result<PastAlerts, ApiError> {
-        self.list_past_alerts(session).await
-    }
+        filter: &str,
+    ) -> Result<PastAlerts, ApiError>;
     /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first look, unless the
     /// caller may see an incident that has the alert. Streams that they may not query are left out.
     async fn open_past_alert(
         &self,
-        _session: &Session,
-        _choice: &str,
-        _streams: Vec<NewStream>,
-    ) -> Result<Slug, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        choice: &str,
+        streams: Vec<NewStream>,
+    ) -> Result<Slug, ApiError>;
     /// Records the alerts in `json` as the start of the caller's incident, unless it has one. The
     /// first look runs in the background.
     async fn start_from_alert(
@@ -83,69 +77,52 @@ pub trait Alerts: Send + Sync {
     /// `None` unless the alert has a chart that can be read and is not retracted.
     async fn load_alert_chart(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-    ) -> Result<Option<AlertChart>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<AlertChart>, ApiError>;
     /// How the alert's metric stands now. `None` if the incident is over, or has no such metric on a
     /// live source. However often it is called, the source is read at most every 15 seconds.
     async fn read_present(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-    ) -> Result<Option<Present>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Option<Present>, ApiError>;
     /// Draws the alert once for all callers who get the same state and the same present, so all must
     /// pass the same `draw`. `None` if there is nothing to share, such as without a present.
     async fn share_alert_drawing(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _draw: DrawAlert,
-    ) -> Result<Option<AlertDrawing>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        draw: DrawAlert,
+    ) -> Result<Option<AlertDrawing>, ApiError>;
     /// Makes the crossings of a level the episodes of an incident without an alert, in place of any
     /// earlier level. The result's hint says whether Inquest follows it from now on.
     async fn set_level(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _choice: LevelChoice,
-    ) -> Result<CommandResult, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        choice: LevelChoice,
+    ) -> Result<CommandResult, ApiError>;
     /// Starts the first look of an alert that had none, or repeats its scans up to now. This
     /// includes the sources of [`Self::list_shareable_sources`].
-    async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
-        Err(ApiError::Missing)
-    }
+    async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
     /// The restricted sources that a first look leaves out until the caller asks for their scan. Empty
     /// while no first look can start.
     async fn list_shareable_sources(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-    ) -> Result<Vec<String>, ApiError> {
-        Ok(Vec::new())
-    }
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<String>, ApiError>;
     /// Repeats the scans of a first look at the first episode or the start of a climb.
-    async fn scan_origin(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
-        Err(ApiError::Missing)
-    }
+    async fn scan_origin(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
     /// Like [`Self::describe_alert`], with the leads in full.
     async fn report_alert(
         &self,
         session: &Session,
         slug: &Slug,
         state: &State,
-    ) -> Result<Option<AlertReport>, ApiError> {
-        let view = self.describe_alert(session, slug, state).await?;
-        Ok(view.map(|view| AlertReport { view, ..AlertReport::default() }))
-    }
+    ) -> Result<Option<AlertReport>, ApiError>;
 }
 
 /// An alert, and the results of its first look. Those are left out once there is a root cause.

@@ -1,8 +1,5 @@
 //! The caller of a [service](crate::services), and the incident as that caller sees it.
 
-#[doc(hidden)]
-pub use crate::compat::backend::*;
-
 use crate::records::{Frame, Me};
 use http::{HeaderMap, header};
 use ledger::id::Slug;

@@ -38,30 +38,24 @@ pub trait Explorer: Send + Sync {
         request: ExploreRequest,
     ) -> Result<RunStarted, ApiError>;
     /// Like [`explore`](Self::explore), and records that the result was collected for `question`.
-    /// The default is for implementations that predate this method.
     async fn explore_for_question(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _command_id: &CommandId,
-        _request: ExploreRequest,
-        _question: QuestionId,
-    ) -> Result<RunStarted, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: ExploreRequest,
+        question: QuestionId,
+    ) -> Result<RunStarted, ApiError>;
     /// Like [`explore`](Self::explore), and limits a new search to the incident's scope. A task on an
-    /// earlier result always has the scope of that result. The default is for implementations that
-    /// predate this method.
+    /// earlier result always has the scope of that result.
     async fn explore_in_scope(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _command_id: &CommandId,
-        _request: ExploreRequest,
-        _question: Option<QuestionId>,
-    ) -> Result<RunStarted, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: ExploreRequest,
+        question: Option<QuestionId>,
+    ) -> Result<RunStarted, ApiError>;
     /// Reads a result from the responses in `state`, and sends nothing. `Missing` unless
     /// [`explore`](Self::explore) recorded the evidence.
     async fn read_exploration(

@@ -32,13 +32,11 @@ pub trait Files: Send + Sync {
 
     async fn list_links(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-        _evidence: EvidenceId,
-    ) -> Result<FileLinks, ApiError> {
-        Ok(FileLinks::default())
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<FileLinks, ApiError>;
 
     async fn read_text(
         &self,
@@ -68,8 +66,7 @@ pub trait Files: Send + Sync {
         settings: FileSettings,
     ) -> Result<CommandResult, ApiError>;
 
-    /// Like [`Self::correct_file`], with a [base](crate::batch::Batch::based_on). The default is for
-    /// implementations that predate this method, and ignores the base.
+    /// Like [`Self::correct_file`], with a [base](crate::batch::Batch::based_on).
     async fn correct_file_from(
         &self,
         session: &Session,
@@ -77,10 +74,8 @@ pub trait Files: Send + Sync {
         command_id: CommandId,
         evidence: EvidenceId,
         settings: FileSettings,
-        _base: Option<u64>,
-    ) -> Result<CommandResult, ApiError> {
-        self.correct_file(session, slug, command_id, evidence, settings).await
-    }
+        base: Option<u64>,
+    ) -> Result<CommandResult, ApiError>;
 }
 
 /// How a file is read. An empty field means the detected value.

@@ -31,10 +31,7 @@ pub trait Numbers: Send + Sync {
         session: &Session,
         slug: &Slug,
         claims: &[Claim],
-    ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
-        let checked = self.check_numbers(session, slug, claims).await?.into_iter();
-        Ok(checked.map(|numbers| numbers.into_iter().map(TracedNumber::from).collect()).collect())
-    }
+    ) -> Result<Vec<Vec<TracedNumber>>, ApiError>;
 
     /// The numbers in `state` that are open points of the post-mortem.
     async fn list_unmatched_numbers(
@@ -51,9 +48,7 @@ pub trait Numbers: Send + Sync {
         session: &Session,
         slug: &Slug,
         state: &State,
-    ) -> Result<NumberPoints, ApiError> {
-        self.list_unmatched_numbers(session, slug, state).await.map(NumberPoints::from)
-    }
+    ) -> Result<NumberPoints, ApiError>;
 }
 
 /// A recorded text or a draft.

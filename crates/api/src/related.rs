@@ -20,9 +20,7 @@ pub trait Related: Send + Sync {
         &self,
         session: &Session,
         slug: &Slug,
-    ) -> Result<Relatives, ApiError> {
-        self.list_related(session, slug).await
-    }
+    ) -> Result<Relatives, ApiError>;
     /// Moves the alerts of `other` to `slug`, and closes `other`. Repeating it changes nothing.
     async fn merge_incident(
         &self,

@@ -1,7 +1,6 @@
 //! The operations that clients call, as one trait per subject, so that clients depend on no I/O.
 //!
-//! Each method authorizes against the session it is given. Only one that was added to a released
-//! trait has a default, so a forgotten one does not compile.
+//! Each method authorizes against the session it is given.
 
 mod authentication;
 mod calculations;
@@ -78,21 +77,13 @@ pub trait Services:
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone>;
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool;
-    fn alerts(&self) -> Result<&dyn Alerts, ApiError> {
-        Err(ApiError::Missing)
-    }
+    fn alerts(&self) -> Result<&dyn Alerts, ApiError>;
     fn analyses(&self) -> Result<&dyn Analyses, ApiError>;
-    fn credentials(&self) -> Result<&dyn Credentials, ApiError> {
-        Err(ApiError::Missing)
-    }
+    fn credentials(&self) -> Result<&dyn Credentials, ApiError>;
     fn explorer(&self) -> Result<&dyn Explorer, ApiError>;
     fn files(&self) -> Result<&dyn Files, ApiError>;
     fn numbers(&self) -> Result<&dyn Numbers, ApiError>;
-    fn related(&self) -> Result<&dyn Related, ApiError> {
-        Err(ApiError::Missing)
-    }
-    fn scopes(&self) -> Result<&dyn Scopes, ApiError> {
-        Err(ApiError::Missing)
-    }
+    fn related(&self) -> Result<&dyn Related, ApiError>;
+    fn scopes(&self) -> Result<&dyn Scopes, ApiError>;
     fn administration(&self) -> Result<&dyn Administration, ApiError>;
 }

@@ -314,15 +314,3 @@ fn a_name_must_be_free_and_fit_in_a_url() {
         assert_eq!(register(name), Err(RegistrationError::InvalidName(name.into())));
     }
 }
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_server_function_from_outside_finds_the_released_backend() {
-    let fixture = Fixture::new().await;
-    let reply = read_json(fixture.get("/rpc/has-released-backend"), StatusCode::OK).await;
-    assert_eq!(reply, json!(true));
-}
-
-#[leptos::server(prefix = "/rpc", endpoint = "has-released-backend", input = leptos::server_fn::codec::GetUrl)]
-async fn has_released_backend() -> Result<bool, leptos::prelude::ServerFnError> {
-    Ok(leptos::prelude::use_context::<Arc<dyn api::backend::Backend>>().is_some())
-}

@@ -2,8 +2,9 @@
 
 mod view;
 
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
+use api::services::{Commands, Redactions};
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
 use engine::{Engine, Parts};
@@ -135,7 +136,7 @@ impl Site {
             streams: vec![stream("people", Some("Ada".into())), stream("agents", None)],
             solo: true,
         });
-        let slug = Backend::open(&engine, &session, ids::command(), incident).await.unwrap();
+        let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let role = AgentRole::Investigator { stream: "agents".into() };
         let scope = TokenScope::Agent { incident: slug.clone(), role };
         let new = NewToken { name: "Robot".into(), scope, hours: 1, query_budget: 10 };
@@ -212,13 +213,13 @@ async fn a_rest_result_is_cited_exported_and_redacted() {
     let site = Site::start().await;
     let result = site.post_rest("queries", json!({ "query": "replaced", "index": "ops" })).await;
     assert_contains(&result.to_string(), &[r#""outcome":"value""#, "ops: disk replaced"]);
-    // A query without a time range has no start. Released clients require the end.
+    // A query without a time range has no start. The published schema requires the end.
     assert!(result["request"]["from"].is_null() && result["request"]["to"].is_string(), "{result}");
     site.post_rest("findings", json!({ "text": "The disk is new.", "evidence": ["E-1"] })).await;
     assert_contains(&site.open("s/agents/findings.md").await, &["The disk is new.", "replaced"]);
 
     let form = RedactForm { text: "replaced".into(), evidence: None, why: "Private.".into() };
-    Backend::redact(&site.engine, &site.session, &site.slug, ids::command(), form).await.unwrap();
+    site.engine.apply_redaction(&site.session, &site.slug, ids::command(), form).await.unwrap();
     assert!(!site.open("E-1").await.contains("disk replaced"));
     assert!(!site.open("s/agents/findings.md").await.contains("replaced"));
 }

@@ -13,6 +13,7 @@ mod cli;
 mod connector;
 mod demo;
 mod following;
+mod pages;
 mod simulation;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;

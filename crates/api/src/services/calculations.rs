@@ -26,33 +26,27 @@ pub trait Calculations {
         evidence: &[EvidenceId],
     ) -> Result<Catalog, ApiError>;
     /// Queues a search again for all its lines, or as many as the source's policy allows. `None` if
-    /// it has no more. The default is for implementations that predate this method.
+    /// it has no more.
     async fn fetch_all_lines(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _command_id: &CommandId,
-        _evidence: EvidenceId,
-    ) -> Result<Option<RunStarted>, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+    ) -> Result<Option<RunStarted>, ApiError>;
     /// Compares a result over time with the incident's episodes, and records that as evidence.
     async fn compare_with_episodes(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _command_id: &CommandId,
-        _request: NewTally,
-    ) -> Result<EvidenceId, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: NewTally,
+    ) -> Result<EvidenceId, ApiError>;
     /// Reads such a comparison. `Missing` after a redaction.
     async fn read_tally(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _evidence: EvidenceId,
-    ) -> Result<Tally, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Tally, ApiError>;
 }

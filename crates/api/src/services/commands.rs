@@ -25,16 +25,11 @@ pub trait Commands {
         command: Command,
     ) -> Result<CommandResult, ApiError>;
     /// Executes all commands of `batch` in one write, or none of them.
-    ///
-    /// The default is for implementations that predate this method. It executes the commands one by
-    /// one, so a refusal leaves the earlier ones saved.
     async fn execute_batch(
         &self,
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
         batch: Batch,
-    ) -> Result<CommandResult, ApiError> {
-        crate::compat::execute_separately(self, session, slug, command_id, batch).await
-    }
+    ) -> Result<CommandResult, ApiError>;
 }

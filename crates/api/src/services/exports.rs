@@ -33,41 +33,33 @@ pub trait Exports {
     /// the stored responses give.
     async fn load_report_proofs(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-        _report: &mut Report,
-    ) -> Result<Proofs, ApiError> {
-        Ok(Proofs::new())
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        report: &mut Report,
+    ) -> Result<Proofs, ApiError>;
     /// The proof of a claim that is still being edited. `None` if it has nothing to show.
     async fn preview_proof(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-        _claim: Claim,
-    ) -> Result<Option<Proof>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        claim: Claim,
+    ) -> Result<Option<Proof>, ApiError>;
     /// The proof of a figure that is still being edited.
     async fn preview_figure(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-        _request: ProofRequest,
-    ) -> Result<Option<Proof>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        request: ProofRequest,
+    ) -> Result<Option<Proof>, ApiError>;
     /// The published versions that rest on a claim which has since been retracted, oldest first.
     async fn list_later_retractions(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-    ) -> Result<Vec<LaterRetractions>, ApiError> {
-        Ok(Vec::new())
-    }
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<LaterRetractions>, ApiError>;
     /// The lines, rows and pasted texts that the internal post-mortem quotes.
     async fn load_post_mortem_excerpts(
         &self,

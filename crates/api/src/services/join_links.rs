@@ -20,13 +20,11 @@ pub trait JoinLinks {
     /// Creates a link for an investigator. Whoever joins by it gets those of `streams` that are free.
     async fn create_stream_link(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _streams: &[StreamKey],
-        _hours: u32,
-    ) -> Result<JoinLink, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        streams: &[StreamKey],
+        hours: u32,
+    ) -> Result<JoinLink, ApiError>;
     /// Lists an incident's active join links, newest first.
     async fn list_join_links(
         &self,
@@ -43,22 +41,14 @@ pub trait JoinLinks {
     /// Joins as a guest. Returns the session cookie's value and the incident's slug.
     async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
     /// Whether the caller is already a guest of the link's incident.
-    async fn is_returning_guest(
-        &self,
-        _session: &Session,
-        _secret: &str,
-    ) -> Result<bool, ApiError> {
-        Ok(false)
-    }
+    async fn is_returning_guest(&self, session: &Session, secret: &str) -> Result<bool, ApiError>;
     /// Gives a returning guest the link's streams, and returns the incident. Their role and their
     /// session still depend on the link that admitted them.
     async fn join_as_returning_guest(
         &self,
-        _session: &Session,
-        _secret: &str,
-    ) -> Result<Slug, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        secret: &str,
+    ) -> Result<Slug, ApiError>;
     /// Follows a link without changing the account's rights, and returns the incident. An
     /// invitation to contribute makes the account a member, as its first write would.
     async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError>;

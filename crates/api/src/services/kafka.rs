@@ -1,4 +1,4 @@
-//! The typed operations behind the released Kafka endpoints. A new analysis needs none: it is
+//! The typed operations behind the Kafka pages. A new analysis needs none: it is
 //! served by [`crate::analyses::Analyses`].
 
 use crate::backend::Session;
@@ -81,42 +81,36 @@ pub trait Kafka {
         slug: &Slug,
     ) -> Result<Option<StreamKey>, ApiError>;
     /// Whether the incident is about Kafka, is ongoing, and has a live source of metrics.
-    fn follows_kafka(&self, _: &State) -> bool {
-        false
-    }
+    fn follows_kafka(&self, state: &State) -> bool;
     /// The current leader counts of a followed incident, or else those of the stored evidence. A page
-    /// that shows the earlier time `_at` always gets the stored ones.
+    /// that shows the earlier time `at` always gets the stored ones.
     async fn read_leaders(
         &self,
-        _: &Session,
-        _: &Slug,
-        _: &State,
-        _at: Option<Micros>,
-    ) -> Result<Option<Leaders>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        at: Option<Micros>,
+    ) -> Result<Option<Leaders>, ApiError>;
     /// Draws counts that the caller has read. Viewers of the same counts share one drawing.
-    async fn draw_leaders(&self, _: &Leaders, _: LeadersLayout) -> Result<DrawnLeaders, ApiError> {
-        Err(ApiError::Missing)
-    }
+    async fn draw_leaders(
+        &self,
+        leaders: &Leaders,
+        layout: LeadersLayout,
+    ) -> Result<DrawnLeaders, ApiError>;
     /// `None` unless the page of this analysis follows the incident.
     async fn follow_page(
         &self,
-        _: &Session,
-        _: &Slug,
-        _analysis: &str,
-        _: ReadingTime,
-    ) -> Result<Option<FollowedPage>, ApiError> {
-        Ok(None)
-    }
+        session: &Session,
+        slug: &Slug,
+        analysis: &str,
+        time: ReadingTime,
+    ) -> Result<Option<FollowedPage>, ApiError>;
     /// Runs a page's queries for the time that it shows, and waits for them. Only the stream's owner may.
     async fn store_reading(
         &self,
-        _: &Session,
-        _: &Slug,
-        _: &CommandId,
-        _: ShownReading,
-    ) -> Result<StoredReading, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        reading: ShownReading,
+    ) -> Result<StoredReading, ApiError>;
 }

@@ -29,7 +29,5 @@ pub trait Listing {
         session: &Session,
         only_open: bool,
         page: PageRequest,
-    ) -> Result<IncidentListing, ApiError> {
-        Ok(self.load_incident_page(session, only_open, page).await?.into())
-    }
+    ) -> Result<IncidentListing, ApiError>;
 }

@@ -63,24 +63,20 @@ pub trait Queries {
     /// Builds the form for `text`, a call or the name of a tool of the stream's MCP source.
     async fn load_tool_form(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _stream: &StreamKey,
-        _text: &str,
-    ) -> Result<ToolForm, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        text: &str,
+    ) -> Result<ToolForm, ApiError>;
     /// Converts the submitted form of a tool to the text of a query. Records nothing.
     async fn write_tool_call(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _stream: &StreamKey,
-        _tool: &str,
-        _arguments: &[TypedArgument],
-    ) -> Result<String, ApiError> {
-        Err(ApiError::Missing)
-    }
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        tool: &str,
+        arguments: &[TypedArgument],
+    ) -> Result<String, ApiError>;
     /// Parses pasted text without contacting a source.
     async fn parse_paste(
         &self,

@@ -25,18 +25,14 @@ pub trait Redactions {
     /// Previews what the redaction removes from other incidents.
     async fn list_linked_redactions(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _form: &RedactForm,
-    ) -> Result<LinkedRedactions, ApiError> {
-        Ok(LinkedRedactions::default())
-    }
+        session: &Session,
+        slug: &Slug,
+        form: &RedactForm,
+    ) -> Result<LinkedRedactions, ApiError>;
     /// Lists the files in which a redaction could miss a text, such as archives, images and PDFs.
     async fn list_unsearchable_files(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-    ) -> Result<Vec<EvidenceId>, ApiError> {
-        Ok(Vec::new())
-    }
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<EvidenceId>, ApiError>;
 }

@@ -1,12 +1,11 @@
 //! The time limits and invite links of single sign-on, and the size and paging of the audit log.
-//!
-//! These tests call the engine through the released `Backend` trait, to keep it working.
 
 use crate::support::START;
 use api::administration::Administration;
 use api::audit::{AuditFilter, AuditPage};
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::records::{NewToken, TokenScope};
+use api::services::{Authentication, Commands, JoinLinks};
 use api::sign_in::SsoFailure;
 use engine::access::auth::{Auth, NewPerson, ProviderUser};
 use engine::audit::{AuditAction, Entry};
@@ -84,8 +83,8 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
         streams: Vec::new(),
         solo: false,
     });
-    let slug = Backend::open(engine, &coordinator, ids::command(), open).await.unwrap();
-    let link = engine.join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
+    let slug = engine.create_incident(&coordinator, ids::command(), open).await.unwrap();
+    let link = engine.create_join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
     (coordinator, slug, link.address.trim_start_matches("/join/").to_owned())
 }
 
@@ -185,7 +184,7 @@ async fn without_passwords_a_link_admits_only_accounts_to_a_private_incident() {
     assert_eq!(engine.can_read(&invited, &ledger).await, Ok(false));
     assert_eq!(engine.join_with_account(&invited, &secret).await, Ok(slug));
     assert_eq!(engine.can_read(&invited, &ledger).await, Ok(true));
-    assert!(Backend::join(&engine, &secret, "Guest").await.is_err());
+    assert!(engine.join_as_guest(&secret, "Guest").await.is_err());
 }
 
 #[tokio::test]
@@ -198,7 +197,7 @@ async fn a_link_hides_the_private_title_from_a_removed_member() {
     engine.join_with_account(&invited, &secret).await.unwrap();
     let member = invited.me.as_ref().unwrap().actor.id.clone();
     let remove = Command::SetMember { member, role: None };
-    Backend::execute(&engine, &coordinator, &slug, ids::command(), remove).await.unwrap();
+    engine.execute_command(&coordinator, &slug, ids::command(), remove).await.unwrap();
     assert!(engine.preview_invitation(&invited, &secret).await.is_err());
     assert!(engine.join_with_account(&invited, &secret).await.is_err());
 }
@@ -210,7 +209,7 @@ async fn failed_sign_ins_are_merged_and_expire() {
     for (day, attempts) in [(0, 3), (91, 1)] {
         engine.clock.set(START.plus_secs(day * DAY));
         for number in 0..attempts {
-            Backend::sign_in(&engine, &format!("guess-{day}-{number}"), "wrong").await.unwrap_err();
+            engine.sign_in(&format!("guess-{day}-{number}"), "wrong").await.unwrap_err();
         }
         let entries = read_log(&engine, String::new()).await.entries;
         assert_eq!(entries.iter().map(|entry| entry.occurrences).collect::<Vec<_>>(), [attempts]);

@@ -1,55 +1,94 @@
 //! A small incident fixture with every kind of evidence.
 
+use engine::Engine;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
 use ledger::id::{
-    ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId, StreamKey,
-    TimelineEntryId,
+    ActorId, EvidenceId, FindingId, LedgerId, ParagraphId, QuestionId, RetractionId, Slug,
+    StreamKey, TimelineEntryId,
 };
 use ledger::model::event::{
-    CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind,
+    BlobRef, CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind,
 };
-use ledger::model::state::State;
-use ledger::replay::apply::{Content, Entry, fold};
+use ledger::model::record::{Envelope, GENESIS, Record, seal};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use store::LedgerKind;
 
+pub const SLUG: &str = "lock-convoy";
+const LEDGER: &str = "e7b58f49-6036-8038-9d53-8d9d4493c58d";
+const COMMAND: &str = "fixed-incident";
+const JSON: &str = "application/json";
 /// 10 Sep 2026 17:00:00 UTC.
 pub const NOW: Micros = Micros(1_789_059_600_000_000);
 /// 10 Sep 2026 13:00:00 to 16:00:00 UTC.
-pub const WINDOW: Window =
+const WINDOW: Window =
     Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
 /// The query of E-1.
-pub const IDLE: &str =
+const IDLE: &str =
     r#"min by (pod, listener) (kafka_network_processor_idle_percent{pod="broker-a"})"#;
 
-/// Has three streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned) and `room`
-/// (no source).
-pub fn state() -> State {
+/// Has four streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned), `room` (no
+/// source) and `clients` (search, owned by `dan`).
+pub async fn store(engine: &Engine) {
+    let ledger = LedgerId(LEDGER.into());
+    engine
+        .store
+        .create_ledger(&ledger, LedgerKind::Incident, &Slug(SLUG.into()), NOW)
+        .await
+        .unwrap();
+    let series = json!({
+        "metric": { "pod": "broker-a" },
+        "values": [[1_789_045_200, "0.68"], [1_789_045_260, "0.75"]],
+    });
+    let metrics =
+        json!({ "status": "success", "data": { "resultType": "matrix", "result": [series] } });
+    let line = json!({
+        "_index": "kafka-2026.09.10",
+        "_id": "a1",
+        "_source": { "@timestamp": "2026-09-10T13:00:00Z", "message": "Timeout of 240000 ms" },
+    });
+    let lines = json!({
+        "took": 9,
+        "timed_out": false,
+        "_shards": { "total": 1, "successful": 1, "failed": 0 },
+        "hits": { "total": { "value": 10_000, "relation": "gte" }, "hits": [line] },
+    });
     let mut builder = IncidentBuilder::default();
     builder.open();
-    builder.add_evidence();
+    builder.add_evidence(store_response(engine, &metrics).await);
+    builder.add_search(&lines, store_response(engine, &lines).await);
     builder.add_claims();
-    fold(builder.entries)
+    engine.store.append(&ledger, 0, &COMMAND.into(), &builder.records).await.unwrap();
+}
+
+async fn store_response(engine: &Engine, response: &Value) -> BlobRef {
+    let mut writer = engine.bodies.begin(&LedgerId(LEDGER.into()), JSON).await.unwrap();
+    writer.write(response.to_string().as_bytes()).await.unwrap();
+    writer.finish(false).await.unwrap().0
 }
 
 #[derive(Default)]
 struct IncidentBuilder {
-    entries: Vec<Entry>,
+    records: Vec<Record>,
 }
 
 impl IncidentBuilder {
     fn append(&mut self, actor: &str, event: Event) {
-        let seq = u64::try_from(self.entries.len()).unwrap() + 1;
+        let seq = u64::try_from(self.records.len()).unwrap() + 1;
         let at = WINDOW.end.plus_secs(i64::try_from(seq).unwrap());
-        self.entries.push(Entry {
+        let envelope = Envelope {
+            prev_hash: self.records.last().map_or(GENESIS, |last| last.hash),
+            ledger: LedgerId(LEDGER.into()),
             seq,
             at,
             wall: at,
             actor: ActorId(actor.into()),
-            event: Content::Event(event),
-        });
+            command: COMMAND.into(),
+        };
+        self.records.push(seal(envelope, &event, [0; 32]).unwrap());
     }
 
     fn open(&mut self) {
@@ -74,6 +113,7 @@ impl IncidentBuilder {
             ("metrics", Some("prometheus-main"), Some("ana")),
             ("logs", Some("search-main"), None),
             ("room", None, None),
+            ("clients", Some("search-main"), Some("dan")),
         ] {
             let stream = Event::StreamOpened {
                 stream: key.into(),
@@ -101,10 +141,7 @@ impl IncidentBuilder {
             evidence: EvidenceId(number),
             stream: "metrics".into(),
             source: "prometheus-main".into(),
-            query: Query {
-                ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
-                window: WINDOW,
-            },
+            query: Query { ask: QuerySpec::promql_range(text, 60), window: WINDOW },
             policy: "timeout 20 s".into(),
             question: None,
             rerun_of: None,
@@ -114,26 +151,16 @@ impl IncidentBuilder {
     }
 
     fn add_result(&mut self, number: u32, reading: &Reading) {
-        let answered = Event::QueryAnswered {
-            evidence: EvidenceId(number),
-            summary: Box::new(reading.summary()),
-            raw: None,
-            executed_at: WINDOW.end,
-            took_us: 388_000,
-            status: Some(200),
-            source_build: Some("Prometheus 3.16.0".into()),
-            replayed: None,
-        };
-        self.append("ana", answered);
+        self.append("ana", build_answer(number, reading, None));
     }
 
     /// Adds E-1 value, E-2 zero, E-3 no data, E-4 failed, E-5 partial, E-6 cancelled, E-7 pending
     /// and E-8 paste.
-    fn add_evidence(&mut self) {
+    fn add_evidence(&mut self, first_response: BlobRef) {
         self.add_query(1, IDLE);
         let mut value = matrix(&["0.68", "0.75"]);
         value.remarks.push(Remark::warning("metric might not be a counter"));
-        self.add_result(1, &value);
+        self.append("ana", build_answer(1, &value, Some(first_response)));
         self.add_query(2, "queue_size");
         self.add_result(2, &matrix(&["0", "0"]));
         self.add_query(3, "no_such_metric");
@@ -181,14 +208,7 @@ impl IncidentBuilder {
         let not_sent = Event::QueryNotSent {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
-            query: Query {
-                ask: QuerySpec::PromqlRange {
-                    text: "sum(".into(),
-                    step_secs: 60,
-                    piece_secs: None,
-                },
-                window: WINDOW,
-            },
+            query: Query { ask: QuerySpec::promql_range("sum(", 60), window: WINDOW },
             reason: Reason {
                 code: "syntax".into(),
                 what: "the query does not end".into(),
@@ -198,6 +218,26 @@ impl IncidentBuilder {
             question: None,
         };
         self.append("ana", not_sent);
+    }
+
+    /// Adds E-9, which shows one of many lines.
+    fn add_search(&mut self, response: &Value, stored: BlobRef) {
+        let query =
+            Query { ask: QuerySpec::lucene("kafka-*", "Timeout", "@timestamp", 1), window: WINDOW };
+        let body = response.to_string();
+        let reading = sources::parse_response(&query, 200, JSON, body.as_bytes(), usize::MAX);
+        let asked = Event::QueryAsked {
+            evidence: EvidenceId(9),
+            stream: "clients".into(),
+            source: "search-main".into(),
+            query,
+            policy: "timeout 20 s".into(),
+            question: None,
+            rerun_of: None,
+            control_of: None,
+        };
+        self.append("dan", asked);
+        self.append("dan", build_answer(9, &reading, Some(stored)));
     }
 
     /// Adds F-1 (active), F-2 (retracted by R-1), N-1 (cites F-2) and M-1.
@@ -250,8 +290,21 @@ impl IncidentBuilder {
     }
 }
 
+fn build_answer(number: u32, reading: &Reading, raw: Option<BlobRef>) -> Event {
+    Event::QueryAnswered {
+        evidence: EvidenceId(number),
+        summary: Box::new(reading.summary()),
+        raw,
+        executed_at: WINDOW.end,
+        took_us: 388_000,
+        status: Some(200),
+        source_build: Some("Prometheus 3.16.0".into()),
+        replayed: None,
+    }
+}
+
 /// Builds one series with a point per minute.
-pub fn matrix(values: &[&str]) -> Reading {
+fn matrix(values: &[&str]) -> Reading {
     let point = |(index, text): (usize, &&str)| Point {
         at: WINDOW.start.plus_secs(60 * i64::try_from(index).unwrap()),
         value: Number::parse(text).unwrap(),
