@@ -8,7 +8,6 @@ mod features;
 mod files;
 mod guarantees;
 mod markup;
-mod queries;
 mod stages;
 mod words;
 

@@ -2,7 +2,7 @@
 
 use api::plan::{IN_PIECES, INSTANT};
 use evidence::query::connector::{Descriptor, FieldName};
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;
 use leptos::prelude::*;
@@ -33,12 +33,12 @@ impl Fields {
     pub fn of(query: &Query) -> Self {
         let spec = &query.ask;
         let field = |name| spec.find_field(name).unwrap_or_default();
-        let step = match spec.kind() {
-            QueryKind::PromqlRange { step_secs, piece_secs: Some(secs), .. } => {
+        let step = match spec {
+            QuerySpec::PromqlRange { step_secs, piece_secs: Some(secs), .. } => {
                 format!("{step_secs}{IN_PIECES}{secs}")
             }
-            QueryKind::PromqlRange { step_secs, .. } => step_secs.to_string(),
-            QueryKind::PromqlInstant { .. } => INSTANT.to_owned(),
+            QuerySpec::PromqlRange { step_secs, .. } => step_secs.to_string(),
+            QuerySpec::PromqlInstant { .. } => INSTANT.to_owned(),
             _ => String::new(),
         };
         Self {
@@ -174,7 +174,6 @@ impl Draft {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::query::QuerySpec;
 
     /// 10 Sep 2026 13:00:00 to 16:00:00 UTC.
     const WINDOW: Window =

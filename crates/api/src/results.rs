@@ -1,6 +1,6 @@
 //! Diagnoses, comparisons and histograms of query results.
 
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Summary, Table};
 use ledger::id::EvidenceId;
 use ledger::model::linked_runs::{Diagnosis, RunLink};
@@ -9,19 +9,19 @@ use serde::{Deserialize, Serialize};
 
 /// Whether a result is empty, and in a language that can be diagnosed.
 pub fn can_diagnose(query: &Query, summary: &Summary) -> bool {
-    match (query.ask.kind(), &summary.reason) {
+    match (&query.ask, &summary.reason) {
         // Sorting by a time field that the index lacks is an error.
         (
-            QueryKind::Dsl(DslQuery { time_field, .. }) | QueryKind::Lucene { time_field, .. },
+            QuerySpec::QueryDsl { time_field, .. } | QuerySpec::QueryString { time_field, .. },
             Some(reason),
         ) => {
             reason.code == "no_such_index"
                 || reason.detail.contains(&format!("No mapping found for [{time_field}]"))
         }
-        (QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. }, None) => {
+        (QuerySpec::PromqlRange { .. } | QuerySpec::PromqlInstant { .. }, None) => {
             summary.outcome == Outcome::NoData && summary.series == 0
         }
-        (QueryKind::Dsl(_) | QueryKind::Lucene { .. }, None) => {
+        (QuerySpec::QueryDsl { .. } | QuerySpec::QueryString { .. }, None) => {
             matches!(summary.outcome, Outcome::Zero | Outcome::NoData)
         }
         _ => false,

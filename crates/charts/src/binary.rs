@@ -10,7 +10,7 @@ use crate::crop::find_extent;
 use crate::lines::list_values;
 use crate::model::Line;
 use crate::{ChartParams, colour};
-use evidence::query::{QueryKind, promql};
+use evidence::query::{QuerySpec, promql};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -27,7 +27,7 @@ const END_TOLERANCE_PERCENT: i64 = 1;
 /// Whether several series are states. A quantity is not, nor what is zero throughout, which any
 /// quantity may be.
 pub(crate) fn is_binary(series: &[Series], params: &ChartParams<'_>) -> bool {
-    let QueryKind::PromqlRange { text, .. } = params.query.ask.kind() else { return false };
+    let QuerySpec::PromqlRange { text, .. } = &params.query.ask else { return false };
     series.len() > 1 && params.unit.is_empty() && are_states(list_values(series), text)
 }
 

@@ -28,7 +28,6 @@
 //! Without the `readers` feature, only the parts that the browser needs remain: record types, time,
 //! numbers, summaries, [`reading::reduce`], [`import::timeline`] and the queue map.
 
-mod compat;
 pub mod display;
 pub mod formats;
 pub mod import;

@@ -1,13 +1,12 @@
 //! A source query: its text, absolute time window and step.
 //!
 //! Build a [`QuerySpec`] with a constructor, such as [`QuerySpec::promql_range`], or from a
-//! [`Statement`]. Read it through [`QuerySpec::kind`]. Its variants are public only because they
-//! are released: they cannot grow, so a statement travels packed inside the one for ES|QL.
-//! `compat/carrier.rs` shows how.
+//! [`Statement`].
 
 pub mod calculation;
 pub mod code;
 pub mod connector;
+mod constructors;
 #[cfg(feature = "readers")]
 pub mod dsl;
 pub mod explore;
@@ -21,6 +20,7 @@ pub mod request;
 pub mod scanner;
 pub(crate) mod shape;
 mod statement;
+mod stored;
 pub(crate) mod title;
 pub mod zero_fill;
 
@@ -28,7 +28,7 @@ pub use crate::query::title::{
     MetricDescription, MetricUse, Statistic, query_title, title_described_query, title_line,
     title_line_with,
 };
-pub use kind::{DslOrigin, DslQuery, QueryKind, StatementRef};
+pub use kind::{DslQuery, QueryKind};
 pub use statement::{SCAN, SettingError, Statement};
 
 use crate::time::Window;
@@ -52,7 +52,7 @@ pub struct Query {
     pub window: Window,
 }
 
-/// The query text and its parameters. Match on its [`kind`](Self::kind), not on these variants.
+/// The query text and its parameters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QuerySpec {
     /// PromQL over the window, one point every `step_secs` (`/api/v1/query_range`).
@@ -71,7 +71,8 @@ pub enum QuerySpec {
     QueryDsl {
         /// Index, alias, list or pattern.
         index: String,
-        /// The JSON body as written.
+        /// The JSON body. It also has the keys that record its origin in [KQL](kql) or in the
+        /// [log explorer](explore), which are removed before it is sent.
         text: String,
         /// The date field to filter by the window. If empty, the body is sent unchanged.
         time_field: String,
@@ -87,12 +88,14 @@ pub enum QuerySpec {
         /// The number of documents to return, oldest first. Zero returns only the count.
         size: u32,
     },
-    /// ES|QL, or a packed [`Statement`], which [`QuerySpec::kind`] tells apart.
+    /// An ES|QL query.
     Esql {
         text: String,
         /// The date field to filter by the window. If empty, no filter is added.
         time_field: String,
     },
+    /// Any other language, such as git, a search of traces, a scan or a calculation.
+    Statement(Box<Statement>),
 }
 
 /// The longest query text that can be recorded, in characters.
@@ -108,8 +111,7 @@ impl Query {
     /// once. At most [`MAX_PIECES`] + 1 pieces are returned, which lets callers detect an exceeded
     /// limit.
     pub fn pieces(&self) -> Vec<Self> {
-        let QueryKind::PromqlRange { text, step_secs, piece_secs: Some(piece_secs) } =
-            self.ask.kind()
+        let QuerySpec::PromqlRange { ref text, step_secs, piece_secs: Some(piece_secs) } = self.ask
         else {
             return vec![self.clone()];
         };
@@ -128,8 +130,20 @@ impl Query {
 }
 
 impl QuerySpec {
+    /// The query text as it is recorded.
+    pub fn text(&self) -> &str {
+        match self {
+            Self::PromqlRange { text, .. }
+            | Self::PromqlInstant { text }
+            | Self::QueryDsl { text, .. }
+            | Self::QueryString { text, .. }
+            | Self::Esql { text, .. } => text,
+            Self::Statement(statement) => &statement.text,
+        }
+    }
+
     pub fn is_promql(&self) -> bool {
-        matches!(self.kind(), QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. })
+        matches!(self, Self::PromqlRange { .. } | Self::PromqlInstant { .. })
     }
 
     /// Whether the query is PromQL over the window, with one point per step.
@@ -139,37 +153,43 @@ impl QuerySpec {
 
     /// Whether the query is PromQL at the end of the window.
     pub fn is_instant(&self) -> bool {
-        matches!(self.kind(), QueryKind::PromqlInstant { .. })
+        matches!(self, Self::PromqlInstant { .. })
     }
 
     /// The step of a PromQL range query.
     pub fn step_secs(&self) -> Option<u32> {
-        let QueryKind::PromqlRange { step_secs, .. } = self.kind() else { return None };
-        Some(step_secs)
+        let Self::PromqlRange { step_secs, .. } = self else { return None };
+        Some(*step_secs)
     }
 
     /// The index or pattern of a search, where it is not part of the text.
     pub fn index(&self) -> Option<&str> {
-        match self.kind() {
-            QueryKind::Dsl(DslQuery { index, .. }) | QueryKind::Lucene { index, .. } => Some(index),
+        match self {
+            Self::QueryDsl { index, .. } | Self::QueryString { index, .. } => Some(index),
             _ => None,
         }
     }
 
     /// The display name of the query language.
     pub fn language(&self) -> &'static str {
-        match self.kind() {
-            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. } => "PromQL",
-            QueryKind::Dsl(dsl) if dsl.read_kql().is_some() => "KQL",
-            QueryKind::Dsl(_) => "Query DSL",
-            QueryKind::Lucene { .. } => "query string",
-            QueryKind::Esql { .. } => "ES|QL",
-            QueryKind::Statement(_) => "a custom language",
+        match self {
+            Self::PromqlRange { .. } | Self::PromqlInstant { .. } => "PromQL",
+            Self::QueryDsl { .. } if self.kql().is_some() => "KQL",
+            Self::QueryDsl { .. } => "Query DSL",
+            Self::QueryString { .. } => "query string",
+            Self::Esql { .. } => "ES|QL",
+            Self::Statement(_) => "a custom language",
         }
     }
 
-    /// The kind of source that accepts this query.
-    pub fn source_kind(&self) -> SourceKind {
-        if self.is_promql() { SourceKind::Prometheus } else { SourceKind::Search }
+    /// The kind of source whose built-in language this is. `None` for a [`Statement`].
+    pub fn source_kind(&self) -> Option<SourceKind> {
+        match self {
+            Self::PromqlRange { .. } | Self::PromqlInstant { .. } => Some(SourceKind::Prometheus),
+            Self::QueryDsl { .. } | Self::QueryString { .. } | Self::Esql { .. } => {
+                Some(SourceKind::Search)
+            }
+            Self::Statement(_) => None,
+        }
     }
 }

@@ -288,7 +288,7 @@ pub(crate) async fn submit(
     if let Some(scope) = scope.filter(|scope| scope.is_selective() && !source.is_replayed())
         && let Some(search) = query.ask.statement()
     {
-        let search = (search.try_with(SCOPE_SETTING, &outline(scope)))
+        let search = (search.clone().try_with(SCOPE_SETTING, &outline(scope)))
             .and_then(|search| search.try_with(SERVICES_SETTING, &scope.list_services()))
             .map_err(|error| refuse("search for traces", error.to_string(), "Change the scope."))?;
         query.ask = search.into();

@@ -9,7 +9,7 @@ pub(crate) use failures::RecentFailures;
 use crate::config::SourceConfig;
 use crate::connectors::find_for_query;
 use crate::{Offer, QueryRejection, policy};
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Window, default_step, duration_text};
 
 /// Limits the window and, separately, how far a PromQL expression looks back from it.
@@ -83,7 +83,7 @@ fn count_queried_secs(query: &Query) -> i64 {
 /// The shortest window, in seconds, over which the same query has failed.
 fn find_shortest_failure(spec: &QuerySpec, failed: &[Query]) -> Option<i64> {
     let list_settings = |spec: &QuerySpec| {
-        let mut statement = spec.statement()?;
+        let mut statement = spec.statement()?.clone();
         statement.text.clear();
         Some(statement)
     };
@@ -106,7 +106,7 @@ fn narrow(source: &SourceConfig, rewrite: Rewrite, mut window: Window, failed: &
         window.start = window.end.plus_secs(-i64::from(max_secs));
         changes.push(format!("the last {} of the window", duration_text(max_secs)));
     }
-    if let QueryKind::PromqlRange { step_secs, piece_secs, .. } = spec.kind() {
+    if let QuerySpec::PromqlRange { step_secs, piece_secs, .. } = spec {
         if piece_secs.is_some() {
             spec = spec.with_pieces(None);
             changes.push("one request".to_owned());

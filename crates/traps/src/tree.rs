@@ -1,7 +1,7 @@
 //! A syntax tree that is the same for all query languages.
 
 use crate::syntax;
-use evidence::query::{MAX_QUERY_CHARS, QueryKind, QuerySpec};
+use evidence::query::{MAX_QUERY_CHARS, QuerySpec};
 use serde::Deserialize;
 use serde::de::value::{Error as NameError, StrDeserializer};
 use std::ops::Range;
@@ -123,14 +123,14 @@ impl Tree {
     }
 
     pub fn from_query(query: &QuerySpec) -> Option<Self> {
-        let (language, step_secs) = match query.kind() {
-            QueryKind::PromqlRange { step_secs, .. } => (Language::Promql, Some(step_secs)),
-            QueryKind::PromqlInstant { .. } => (Language::Promql, None),
-            QueryKind::Lucene { .. } => (Language::Lucene, None),
-            QueryKind::Dsl(_) if query.kql().is_some() => (Language::Kql, None),
-            QueryKind::Dsl(_) => (Language::Dsl, None),
-            QueryKind::Esql { .. } => (Language::Esql, None),
-            _ => return None,
+        let (language, step_secs) = match query {
+            QuerySpec::PromqlRange { step_secs, .. } => (Language::Promql, Some(*step_secs)),
+            QuerySpec::PromqlInstant { .. } => (Language::Promql, None),
+            QuerySpec::QueryString { .. } => (Language::Lucene, None),
+            QuerySpec::QueryDsl { .. } if query.kql().is_some() => (Language::Kql, None),
+            QuerySpec::QueryDsl { .. } => (Language::Dsl, None),
+            QuerySpec::Esql { .. } => (Language::Esql, None),
+            QuerySpec::Statement(_) => return None,
         };
         Self::parse(language, &query.entered_text(), step_secs)
     }

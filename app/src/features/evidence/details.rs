@@ -7,7 +7,7 @@ use crate::ui::count::{grouped, grouped_len};
 use crate::ui::external_link::external_link;
 use crate::ui::item::details::{Properties, stream_link};
 use evidence::query::connector::FieldName;
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use ledger::model::calculations::list_inputs;
 use ledger::model::event::Material;
 use ledger::model::simulated::label_origin;
@@ -109,7 +109,7 @@ fn list_run(list: &mut Properties, run: &RunView, is_simulated: bool) {
 
 fn list_request(list: &mut Properties, run: &RunView) {
     list.add("Language", run.query.ask.language_name());
-    if let QueryKind::Lucene { size, .. } = run.query.ask.kind() {
+    if let QuerySpec::QueryString { size, .. } = &run.query.ask {
         list.add("Line limit", size.to_string());
     }
     list.add("Limits", run.policy.as_str());

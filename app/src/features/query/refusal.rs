@@ -6,7 +6,7 @@ use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use api::records::Offer;
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::duration_text;
 use ledger::id::QuestionId;
@@ -58,15 +58,15 @@ pub(crate) fn render_reason(heading: &str, reason: Reason) -> AnyView {
 /// For example, `10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s`.
 pub fn describe_range(query: &Query) -> String {
     let window = query.window.text();
-    match query.ask.kind() {
-        QueryKind::PromqlRange { step_secs, piece_secs, .. } => {
+    match &query.ask {
+        QuerySpec::PromqlRange { step_secs, piece_secs, .. } => {
             let pieces = piece_secs.map(|secs| format!(", in pieces of {}", duration_text(secs)));
             format!("{window}, step {step_secs} s{}", pieces.unwrap_or_default())
         }
-        QueryKind::PromqlInstant { .. } => {
+        QuerySpec::PromqlInstant { .. } => {
             format!("{} UTC, one point", query.window.end.day_time())
         }
-        QueryKind::Dsl(DslQuery { index, .. }) | QueryKind::Lucene { index, .. } => {
+        QuerySpec::QueryDsl { index, .. } | QuerySpec::QueryString { index, .. } => {
             format!("{window}, index {index}")
         }
         _ => window,

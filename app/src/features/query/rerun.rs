@@ -15,7 +15,7 @@ use crate::ui::stream_context::StreamContext;
 use api::plan::{Plan, Step, choose_step};
 use api::records::SourceDescription;
 use api::restrictions::SourceRestriction;
-use evidence::query::{Query, QueryKind};
+use evidence::query::Query;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::event::SourceMode;
@@ -98,7 +98,10 @@ impl Reruns {
         // An unfinished query must neither be sent nor be overwritten.
         let is_unedited = ["", sent_text.trim(), fields.text.trim()].contains(&typed.trim())
             && !self.added.is_edited();
-        let has_finer_points = find_step(&shown.query)
+        let has_finer_points = shown
+            .query
+            .ask
+            .step_secs()
             .is_some_and(|secs| choose_automatic_step(window, &self.source.read()) < secs);
         if self.is_allowed() && is_unedited && has_finer_points {
             if typed.trim().is_empty() {
@@ -137,7 +140,7 @@ impl Reruns {
     /// The fields that repeat `query`, without a step that is the automatic one anyway.
     fn to_fields(self, query: &Query) -> Fields {
         let mut fields = Fields::of(query);
-        if find_step(query) == Some(choose_automatic_step(query.window, &self.source.read())) {
+        if query.ask.step_secs() == Some(choose_automatic_step(query.window, &self.source.read())) {
             fields.step.clear();
         }
         fields
@@ -151,12 +154,6 @@ fn read_dragged_window(event: &Event, evidence: EvidenceId) -> Option<Window> {
     let chart = closest(event, &format!("{own}, .results-together .chart"))?;
     let VisibleRange { from, to } = from_json(&chart.get_attribute("data-view")?).ok()?;
     Some(Window { start: from, end: to })
-}
-
-/// In seconds. `None` if the query's text decides how fine its result is.
-fn find_step(query: &Query) -> Option<u32> {
-    let QueryKind::PromqlRange { step_secs, .. } = query.ask.kind() else { return None };
-    Some(step_secs)
 }
 
 /// The step in seconds that the server gives a query whose field Step is empty.

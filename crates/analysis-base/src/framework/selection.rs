@@ -4,7 +4,7 @@ use crate::framework::registry::{BlobContent, refuse};
 use api::error::ApiError;
 use evidence::kafka::{has_context, reduce_to_measurement};
 use evidence::query::dsl::bucket_secs;
-use evidence::query::{Query, QueryKind, QuerySpec, promql, query_title};
+use evidence::query::{Query, QuerySpec, promql, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series, reduce};
 use evidence::time::{Micros, Window, capture_time};
 use ledger::id::EvidenceId;
@@ -55,17 +55,17 @@ pub fn reduce_for_chart(reading: &mut Reading, query: &Query) {
 
 /// The query's step in seconds, if it is fixed.
 pub fn step_of(query: &Query) -> Option<u32> {
-    match query.ask.kind() {
-        QueryKind::PromqlRange { step_secs, .. } => Some(step_secs),
-        QueryKind::Dsl(dsl) => bucket_secs(dsl.text),
+    match &query.ask {
+        QuerySpec::PromqlRange { step_secs, .. } => Some(*step_secs),
+        QuerySpec::QueryDsl { text, .. } => bucket_secs(text),
         _ => None,
     }
 }
 
 /// If a search returns documents beside its aggregations, a citation means a document.
 pub fn may_have_hits(spec: &QuerySpec) -> bool {
-    let QueryKind::Dsl(dsl) = spec.kind() else { return false };
-    let body: Option<Value> = serde_json::from_str(dsl.text).ok();
+    let QuerySpec::QueryDsl { text, .. } = spec else { return false };
+    let body: Option<Value> = serde_json::from_str(text).ok();
     body.and_then(|body| body.get("size")?.as_u64()) != Some(0)
 }
 

@@ -8,7 +8,7 @@ use super::kubernetes::Topic;
 use super::scope::LogScope;
 use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
 use evidence::query::explore::ANNOTATION_KEY;
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::telemetry::Roles;
 use evidence::time::Window;
 use file_readers::logs::patterns::Grouping;
@@ -151,8 +151,8 @@ pub fn find_search(query: &Query) -> Option<(LogSearch, Window)> {
     if let Some(annotation) = Annotation::find(query) {
         return Some((annotation.search, query.window));
     }
-    let language = match query.ask.kind() {
-        QueryKind::Lucene { .. } => Language::Lucene,
+    let language = match &query.ask {
+        QuerySpec::QueryString { .. } => Language::Lucene,
         _ if query.ask.kql().is_some() => Language::Kql,
         _ => return None,
     };

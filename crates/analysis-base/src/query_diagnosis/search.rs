@@ -14,7 +14,7 @@ mod time;
 use super::prober::{Prober, give_up};
 use super::{FoundCause, Planned};
 use checks::{Checks, Counts};
-use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use filter::Filter;
 use serde_json::json;
 
@@ -31,8 +31,8 @@ struct Search<'a> {
 
 pub(super) fn diagnose(prober: Prober<'_>) -> Planned<FoundCause> {
     let query = prober.case.query;
-    let (QueryKind::Dsl(DslQuery { index, time_field, .. })
-    | QueryKind::Lucene { index, time_field, .. }) = query.ask.kind()
+    let (QuerySpec::QueryDsl { index, time_field, .. }
+    | QuerySpec::QueryString { index, time_field, .. }) = &query.ask
     else {
         return Err(give_up("ES|QL cannot be diagnosed."));
     };

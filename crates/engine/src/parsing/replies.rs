@@ -29,7 +29,7 @@ impl<'a> Parsable<'a> {
             && let EvidenceKind::Run(run) = &mut record.what
         {
             blob = state.find_blob(rows)?.into();
-            let mut statement = run.query.ask.statement()?;
+            let mut statement = run.query.ask.statement()?.clone();
             mcp::LANGUAGE.clone_into(&mut statement.view);
             run.query.ask = statement.into();
         }

@@ -6,7 +6,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use api::error::ApiError;
 use api::records::{RunStarted, TimelineImportForm};
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::actor::Actor;
@@ -77,7 +77,7 @@ impl Engine {
         // A long window may need several requests, which are recorded as one run.
         if let Some(not_sent) = self.find_refusal(state, &run.source, &query).await? {
             let in_pieces = |offer: &Query| {
-                matches!(offer.ask.kind(), QueryKind::PromqlRange { piece_secs: Some(_), .. })
+                matches!(offer.ask, QuerySpec::PromqlRange { piece_secs: Some(_), .. })
             };
             query = not_sent
                 .offers

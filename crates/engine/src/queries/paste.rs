@@ -8,7 +8,7 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
-use evidence::query::{QueryKind, SourceKind};
+use evidence::query::SourceKind;
 use std::collections::BTreeMap;
 
 impl Engine {
@@ -24,10 +24,7 @@ impl Engine {
         }
         let pasted = self.read_paste(session, text.clone(), scrape_intervals.clone()).await?;
         let Pasted::Query { source, query, .. } = &pasted else { return Ok(pasted) };
-        if !matches!(
-            query.ask.kind(),
-            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. }
-        ) {
+        if !query.ask.is_promql() {
             return Ok(pasted);
         }
         let actor = &signed_in(session)?.actor.id;

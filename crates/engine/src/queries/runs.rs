@@ -20,7 +20,7 @@ use api::error::ApiError;
 use api::plan::{Step, plan_query};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted, SourceDescription};
 use evidence::import::paste::fill_intervals;
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
 use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
@@ -189,11 +189,7 @@ impl Engine {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(state, &form, &source)?;
         let RunForm { stream, text, question, rerun_of, control_of, expects, .. } = form;
-        let typed_promql = matches!(
-            query.ask.kind(),
-            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. }
-        )
-        .then_some(text);
+        let typed_promql = query.ask.is_promql().then_some(text);
         let plain = RunRequest::new(stream, source, query);
         Ok(RunRequest { question, rerun_of, control_of, expects, typed_promql, ..plain })
     }
@@ -234,7 +230,7 @@ impl Engine {
         } else {
             may(state, actor, Act::Write(&command))?;
         }
-        if matches!(query.ask.kind(), QueryKind::Esql { .. })
+        if matches!(query.ask, QuerySpec::Esql { .. })
             && !self.sources.list_unsupported_languages(&source).await.is_empty()
         {
             let cause = format!("{source} does not support ES|QL");

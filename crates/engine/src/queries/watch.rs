@@ -9,7 +9,7 @@ use crate::{Engine, failed};
 use analysis_base::metrics::recovery::fill_absent_errors;
 use api::error::ApiError;
 use evidence::query::mcp::ToolCall;
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Reading, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, LedgerId};
@@ -245,11 +245,11 @@ fn find_next_reading(state: &State) -> Option<(EvidenceId, Due)> {
 fn shift_to(query: &Query, now: Micros) -> Query {
     let length = query.window.end.0.saturating_sub(query.window.start.0);
     let window = Window { start: Micros(now.0.saturating_sub(length)), end: now };
-    let spec = match query.ask.kind() {
-        QueryKind::PromqlRange { text, step_secs, .. } if fill_absent_errors(text) != text => {
-            QuerySpec::promql_range(fill_absent_errors(text), step_secs)
+    let spec = match &query.ask {
+        QuerySpec::PromqlRange { text, step_secs, .. } if fill_absent_errors(text) != *text => {
+            QuerySpec::promql_range(fill_absent_errors(text), *step_secs)
         }
-        QueryKind::PromqlInstant { text, .. } => {
+        QuerySpec::PromqlInstant { text, .. } => {
             QuerySpec::promql_instant(fill_absent_errors(text))
         }
         _ => query.ask.clone(),

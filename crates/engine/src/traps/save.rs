@@ -30,7 +30,10 @@ impl Engine {
         let query = run.map(|run| &run.query.ask);
         let trap = state.traps.find_saved(retraction).cloned().unwrap_or_else(|| SavedTrap {
             retraction,
-            kind: query.map_or(SourceKind::Prometheus, |query| query.source_kind()),
+            // A trap has no other languages, so the form opens on searches for a query in any other.
+            kind: query.map_or(SourceKind::Prometheus, |query| {
+                query.source_kind().unwrap_or(SourceKind::Search)
+            }),
             pattern: query
                 .and_then(Tree::from_query)
                 .as_ref()

@@ -5,7 +5,7 @@
 
 use crate::query::explore::ANNOTATION_KEY;
 use crate::query::kql::TEXT_KEY;
-use crate::query::{QueryKind, QuerySpec, Statement};
+use crate::query::{QuerySpec, Statement};
 use crate::reading::Reading;
 use serde_json::{Map, Value};
 
@@ -37,11 +37,18 @@ impl QuerySpec {
 
     /// Whether Inquest computes the result from stored evidence, with or without SQL.
     pub fn is_calculation(&self) -> bool {
-        matches!(self.kind(), QueryKind::Statement(statement) if has_inputs(statement.language))
+        matches!(self, Self::Statement(statement) if has_inputs(&statement.language))
     }
 
     pub fn is_tally(&self) -> bool {
-        matches!(self.kind(), QueryKind::Statement(statement) if statement.language == TALLY)
+        self.statement_in(TALLY).is_some()
+    }
+
+    /// The IDs that a calculation reads; none for any other query.
+    pub fn inputs(&self) -> impl Iterator<Item = &str> {
+        let calculation = self.statement().filter(|statement| has_inputs(&statement.language));
+        let inputs = calculation.and_then(|statement| statement.settings.get(INPUTS)?.as_array());
+        inputs.into_iter().flatten().filter_map(Value::as_str)
     }
 
     /// The SQL of a calculation that has some.
@@ -52,13 +59,13 @@ impl QuerySpec {
     /// How many lines a search asks for. `None` for other queries, and for those requests of the
     /// log explorer that do not list the lines of its search.
     pub fn page_size(&self) -> Option<u64> {
-        let size = match self.kind() {
-            QueryKind::Lucene { size, .. } => u64::from(size),
-            QueryKind::Dsl(dsl) => {
-                if dsl.read_task().is_some_and(|task| !matches!(&*task.kind, "lines" | "more")) {
+        let size = match self {
+            Self::QueryString { size, .. } => u64::from(*size),
+            Self::QueryDsl { text, .. } => {
+                if self.exploration().is_some_and(|task| !matches!(&*task.kind, "lines" | "more")) {
                     return None;
                 }
-                let body: Map<String, Value> = serde_json::from_str(dsl.text).ok()?;
+                let body: Map<String, Value> = serde_json::from_str(text).ok()?;
                 let has_aggregations = AGGREGATION_KEYS.iter().any(|key| body.contains_key(*key));
                 let default = (!has_aggregations).then_some(DEFAULT_PAGE_SIZE);
                 body.get("size").and_then(Value::as_u64).or(default)?
@@ -71,22 +78,22 @@ impl QuerySpec {
     /// The same search for its first `size` lines, without aggregations.
     pub fn with_page_size(&self, size: u32) -> Option<Self> {
         self.page_size()?;
-        match self.kind() {
-            QueryKind::Lucene { index, text, time_field, .. } => {
+        match self {
+            Self::QueryString { index, text, time_field, .. } => {
                 Some(Self::lucene(index, text, time_field, size))
             }
-            QueryKind::Dsl(dsl) => {
-                let mut body: Map<String, Value> = serde_json::from_str(dsl.text).ok()?;
+            Self::QueryDsl { index, text, time_field } => {
+                let mut body: Map<String, Value> = serde_json::from_str(text).ok()?;
                 // The explorer translates KQL with the mapping, so running that text again could
                 // match other lines.
-                let is_explorer = dsl.read_task().is_some();
+                let is_explorer = self.exploration().is_some();
                 body.retain(|key, _| match key.as_str() {
                     "from" | "search_after" | ANNOTATION_KEY => false,
                     TEXT_KEY => !is_explorer,
                     key => !AGGREGATION_KEYS.contains(&key),
                 });
                 body.insert("size".to_owned(), size.into());
-                Some(Self::dsl(dsl.index, Value::Object(body).to_string(), dsl.time_field))
+                Some(Self::dsl(index, Value::Object(body).to_string(), time_field))
             }
             _ => None,
         }

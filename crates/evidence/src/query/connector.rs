@@ -6,10 +6,8 @@ mod template;
 pub use language::{Completion, Field, FieldName, Language, View};
 pub use template::{Input, Suggestions, Template};
 
-#[doc(hidden)]
-pub use crate::compat::carrier::CustomQuery;
-
-use crate::query::{DslQuery, QueryKind, QuerySpec};
+use crate::query::stored::MARK;
+use crate::query::{QuerySpec, SourceKind};
 
 const PROMQL: &str = "promql";
 const LUCENE: &str = "lucene";
@@ -76,51 +74,75 @@ impl Descriptor {
     pub fn has_code(&self) -> bool {
         self.languages.first().is_some_and(|language| language.view == View::Code)
     }
+
+    /// Reads the descriptor from a source's `kind` and `time_field`.
+    pub fn decode(kind: SourceKind, time_field: &str) -> Self {
+        let Some(marked) = time_field.strip_prefix(MARK) else {
+            return match kind {
+                SourceKind::Prometheus => Self::prometheus(),
+                SourceKind::Search => Self::search(),
+            };
+        };
+        let mut lines = marked.split(MARK);
+        Self::new(lines.next().unwrap_or_default(), Language::decode_all(lines))
+    }
+
+    /// Returns a source's `kind` and `time_field`. The latter is empty for a built-in connector.
+    pub fn encode(&self) -> (SourceKind, String) {
+        if self.has_metrics() {
+            return (SourceKind::Prometheus, String::new());
+        }
+        if self.has_documents() {
+            return (SourceKind::Search, String::new());
+        }
+        let lines = std::iter::once(self.kind.clone());
+        let lines = lines.chain(self.languages.iter().flat_map(Language::encode));
+        let marked = lines.flat_map(|line| [MARK.to_string(), line.replace(MARK, " ")]);
+        (SourceKind::Search, marked.collect())
+    }
 }
 
 impl QuerySpec {
     /// The [`Language::key`] of the query's language.
     pub fn language_key(&self) -> &str {
-        match self.kind() {
-            QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. } => PROMQL,
-            QueryKind::Dsl(dsl) if dsl.read_kql().is_some() => "kql",
-            QueryKind::Dsl(_) => "dsl",
-            QueryKind::Lucene { .. } => LUCENE,
-            QueryKind::Esql { .. } => "esql",
-            QueryKind::Statement(statement) => statement.language,
+        match self {
+            Self::PromqlRange { .. } | Self::PromqlInstant { .. } => PROMQL,
+            Self::QueryDsl { .. } if self.kql().is_some() => "kql",
+            Self::QueryDsl { .. } => "dsl",
+            Self::QueryString { .. } => LUCENE,
+            Self::Esql { .. } => "esql",
+            Self::Statement(statement) => &statement.language,
         }
     }
 
     /// Like [`language`](Self::language), with the key of a custom language.
     pub fn language_name(&self) -> &str {
-        match self.kind() {
-            QueryKind::Statement(statement) => statement.language,
+        match self {
+            Self::Statement(statement) => &statement.language,
             _ => self.language(),
         }
     }
 
     /// The value of a form field that repeats this query. A time field of `-` applies no window.
     pub fn find_field(&self, name: FieldName) -> Option<String> {
-        match (name, self.kind()) {
-            (_, QueryKind::Statement(statement)) => statement.field(name).map(str::to_owned),
+        match (name, self) {
+            (_, Self::Statement(statement)) => statement.field(name).map(str::to_owned),
             (FieldName::Index, _) => self.index().map(str::to_owned),
             (FieldName::TimeField, _) => {
                 self.time_field().map(|field| if field.is_empty() { "-" } else { field }.to_owned())
             }
-            (FieldName::Size, QueryKind::Lucene { size, .. }) => Some(size.to_string()),
+            (FieldName::Size, Self::QueryString { size, .. }) => Some(size.to_string()),
             (FieldName::Size, _) => self.kql().map(|kql| kql.size.to_string()),
         }
     }
 
     /// The date field that a search's window filters on. Empty if the window is not applied.
     pub fn time_field(&self) -> Option<&str> {
-        match self.kind() {
-            QueryKind::Dsl(DslQuery { time_field, .. })
-            | QueryKind::Lucene { time_field, .. }
-            | QueryKind::Esql { time_field, .. } => Some(time_field),
-            QueryKind::PromqlRange { .. }
-            | QueryKind::PromqlInstant { .. }
-            | QueryKind::Statement(_) => None,
+        match self {
+            Self::QueryDsl { time_field, .. }
+            | Self::QueryString { time_field, .. }
+            | Self::Esql { time_field, .. } => Some(time_field),
+            Self::PromqlRange { .. } | Self::PromqlInstant { .. } | Self::Statement(_) => None,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Validates and builds Elasticsearch and OpenSearch requests.
 
-use crate::query::{DslOrigin, DslQuery, QueryKind, QuerySpec};
+use crate::query::QuerySpec;
 use crate::time::{Window, parse_duration};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Map, Value, json};
@@ -57,15 +57,14 @@ pub fn check(text: &str) -> Result<(), DslError> {
 /// [`DslError`] if the text is not a JSON object, the index name is invalid, or the query is
 /// PromQL.
 pub fn build_search(spec: &QuerySpec, window: Window) -> Result<(String, Value), DslError> {
-    match spec.kind() {
-        QueryKind::Dsl(dsl @ DslQuery { index, text, time_field }) => {
+    match spec {
+        QuerySpec::QueryDsl { index, text, time_field } => {
             let mut body = parse(text)?;
-            let origin = dsl.origin();
-            if let DslOrigin::Kql(_) | DslOrigin::Explorer { kql: Some(_), .. } = origin {
+            if spec.kql().is_some() {
                 body.shift_remove(crate::query::kql::TEXT_KEY);
             }
             let mut end = INCLUSIVE;
-            if let DslOrigin::Explorer { .. } = origin {
+            if spec.exploration().is_some() {
                 body.shift_remove(crate::query::explore::ANNOTATION_KEY);
                 end = EXCLUSIVE;
             }
@@ -78,7 +77,7 @@ pub fn build_search(spec: &QuerySpec, window: Window) -> Result<(String, Value),
             }
             Ok((search_path(index)?, Value::Object(body)))
         }
-        QueryKind::Lucene { index, text, time_field, size } => {
+        QuerySpec::QueryString { index, text, time_field, size } => {
             let mut bool_query = Map::new();
             bool_query.insert("must".to_owned(), json!([{ "query_string": { "query": text } }]));
             if let Some(range) = time_range(time_field, window, INCLUSIVE) {
@@ -87,12 +86,12 @@ pub fn build_search(spec: &QuerySpec, window: Window) -> Result<(String, Value),
             let mut body = Map::new();
             body.insert("size".to_owned(), json!(size));
             body.insert("query".to_owned(), json!({ "bool": bool_query }));
-            if size > 0 && !time_field.is_empty() {
+            if *size > 0 && !time_field.is_empty() {
                 body.insert("sort".to_owned(), json!([{ (time_field): { "order": "asc" } }]));
             }
             Ok((search_path(index)?, Value::Object(body)))
         }
-        QueryKind::Esql { text, time_field } => {
+        QuerySpec::Esql { text, time_field } => {
             let mut body = Map::new();
             body.insert("query".to_owned(), json!(text));
             if let Some(range) = time_range(time_field, window, INCLUSIVE) {
@@ -100,9 +99,9 @@ pub fn build_search(spec: &QuerySpec, window: Window) -> Result<(String, Value),
             }
             Ok(("/_query".to_owned(), Value::Object(body)))
         }
-        QueryKind::PromqlRange { .. }
-        | QueryKind::PromqlInstant { .. }
-        | QueryKind::Statement(_) => Err(DslError::WrongLanguage(spec.language())),
+        QuerySpec::PromqlRange { .. }
+        | QuerySpec::PromqlInstant { .. }
+        | QuerySpec::Statement(_) => Err(DslError::WrongLanguage(spec.language())),
     }
 }
 

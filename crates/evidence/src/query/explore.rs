@@ -1,15 +1,16 @@
 //! Marks the requests of the log explorer.
 //!
 //! They are recorded as Query DSL, so that the evidence holds exactly what was sent. The task that
-//! the user asked for is stored beside the body.
+//! the user asked for is the last key of the body, and is stored beside it.
 
-use crate::query::{DslQuery, QueryKind, QuerySpec};
+use crate::query::QuerySpec;
 use crate::telemetry::Roles;
 use serde::Deserialize;
 use serde_json::Value;
 
 /// The key of the task, which is an object with at least a `title` and a `kind`.
 pub const ANNOTATION_KEY: &str = "explore";
+const ANNOTATION_START: &str = ",\"explore\":";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
@@ -25,17 +26,26 @@ impl Label {
     }
 }
 
-impl DslQuery<'_> {
-    pub(crate) fn read_task(&self) -> Option<Label> {
-        Label::from_annotation(&self.read_annotation()?)
+/// Adds the task to a body, as its last key.
+pub(super) fn annotate(body: &str, task: &Value) -> Option<String> {
+    Some(format!("{}{ANNOTATION_START}{task}}}", body.strip_suffix('}')?))
+}
+
+/// The body without the task. Only for a request of the log explorer.
+pub(super) fn strip_annotation(body: &str) -> String {
+    match body.rsplit_once(ANNOTATION_START) {
+        Some((request, _)) => format!("{request}}}"),
+        None => body.to_owned(),
     }
 }
 
 impl QuerySpec {
     /// The task that the log explorer recorded with its request.
     pub fn annotation(&self) -> Option<Value> {
-        let QueryKind::Dsl(dsl) = self.kind() else { return None };
-        dsl.read_annotation()
+        let Self::QueryDsl { text, .. } = self else { return None };
+        let (_, rest) = text.rsplit_once(ANNOTATION_START)?;
+        // For a key of a nested object, more than one brace would remain.
+        serde_json::from_str(rest.strip_suffix('}')?).ok()
     }
 
     /// Describes a request of the log explorer; `None` for any other query.
@@ -50,7 +60,7 @@ impl QuerySpec {
 
     /// The names that the source's configuration gave to roles when the explorer made the request.
     pub fn roles(&self) -> Roles {
-        let stored = self.annotation().and_then(|it| Roles::deserialize(it.get("roles")?).ok());
+        let stored = self.annotation().and_then(|task| Roles::deserialize(task.get("roles")?).ok());
         stored.unwrap_or_default()
     }
 }

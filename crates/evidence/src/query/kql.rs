@@ -3,7 +3,8 @@
 //! They are recorded as Query DSL, so that the evidence holds the exact translation. The body
 //! starts with an extra key for the user's text, which is not sent.
 
-use crate::query::{DslOrigin, DslQuery, QueryKind, QuerySpec};
+use crate::query::QuerySpec;
+use crate::query::explore::strip_annotation;
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -17,34 +18,25 @@ pub struct Kql {
     pub size: u32,
 }
 
-impl DslQuery<'_> {
-    pub(crate) fn read_kql(&self) -> Option<Kql> {
-        self.text.strip_prefix("{\"")?.strip_prefix(TEXT_KEY)?;
-        let body: Value = serde_json::from_str(self.text).ok()?;
+impl QuerySpec {
+    /// The KQL that this query was translated from.
+    pub fn kql(&self) -> Option<Kql> {
+        let Self::QueryDsl { text, .. } = self else { return None };
+        text.strip_prefix("{\"")?.strip_prefix(TEXT_KEY)?;
+        let body: Value = serde_json::from_str(text).ok()?;
         Some(Kql {
             text: body.get(TEXT_KEY)?.as_str()?.to_owned(),
             size: body.get("size")?.as_u64()?.try_into().ok()?,
         })
     }
-}
-
-impl QuerySpec {
-    /// The KQL that this query was translated from.
-    pub fn kql(&self) -> Option<Kql> {
-        let QueryKind::Dsl(dsl) = self.kind() else { return None };
-        dsl.read_kql()
-    }
 
     /// Like [`text`](Self::text), but KQL instead of its translation, and without the log
     /// explorer's annotation.
     pub fn entered_text(&self) -> Cow<'_, str> {
-        let QueryKind::Dsl(dsl) = self.kind() else { return Cow::Borrowed(self.text()) };
-        match dsl.origin() {
-            DslOrigin::Written => Cow::Borrowed(dsl.text),
-            DslOrigin::Kql(kql) | DslOrigin::Explorer { kql: Some(kql), .. } => {
-                Cow::Owned(kql.text)
-            }
-            DslOrigin::Explorer { kql: None, .. } => Cow::Owned(dsl.strip_annotation()),
+        match self.kql() {
+            Some(kql) => Cow::Owned(kql.text),
+            None if self.exploration().is_some() => Cow::Owned(strip_annotation(self.text())),
+            None => Cow::Borrowed(self.text()),
         }
     }
 }

@@ -21,7 +21,7 @@ pub use threshold::{
     BRANCH_LABEL, Threshold, find_threshold, find_wrapped, infer_firing_side, remove_threshold,
 };
 
-use crate::query::{QueryKind, QuerySpec};
+use crate::query::QuerySpec;
 use crate::telemetry::LabelRole;
 use crate::time::{Micros, Window};
 use promql_parser::label::{MatchOp, Matcher};
@@ -179,19 +179,19 @@ pub fn counted_label(text: &str) -> Option<String> {
 /// its [pieces](crate::query::Query::pieces).
 pub fn request(spec: &QuerySpec, window: Window) -> Option<(String, Vec<(String, String)>)> {
     let pair = |key: &str, value: String| (key.to_owned(), value);
-    match spec.kind() {
-        QueryKind::PromqlRange { text, step_secs, .. } => Some((
+    match spec {
+        QuerySpec::PromqlRange { text, step_secs, .. } => Some((
             "/api/v1/query_range".to_owned(),
             vec![
-                pair("query", text.to_owned()),
+                pair("query", text.clone()),
                 pair("start", format_time(window.start)),
                 pair("end", format_time(window.end)),
                 pair("step", step_secs.to_string()),
             ],
         )),
-        QueryKind::PromqlInstant { text } => Some((
+        QuerySpec::PromqlInstant { text } => Some((
             "/api/v1/query".to_owned(),
-            vec![pair("query", text.to_owned()), pair("time", format_time(window.end))],
+            vec![pair("query", text.clone()), pair("time", format_time(window.end))],
         )),
         _ => None,
     }

@@ -1,6 +1,6 @@
 //! Exports a request as a curl command or as a link to the source's web UI.
 
-use crate::query::{Query, QueryKind, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use crate::time::{Window, duration_text};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
@@ -45,14 +45,14 @@ pub fn curl(base_url: &str, method: &str, path: &str, payload: Payload<'_>) -> S
 /// `page_url` is the base URL of a Prometheus-compatible UI, Kibana or OpenSearch Dashboards. A
 /// query string opens in Discover with the default data view. Other search languages return `None`.
 pub fn build_source_link(kind: SourceKind, page_url: &str, query: &Query) -> Option<String> {
-    match (kind, query.ask.kind()) {
-        (SourceKind::Prometheus, QueryKind::PromqlRange { text, step_secs, .. }) => {
-            build_graph_url(page_url, text, Some(step_secs), query.window)
+    match (kind, &query.ask) {
+        (SourceKind::Prometheus, QuerySpec::PromqlRange { text, step_secs, .. }) => {
+            build_graph_url(page_url, text, Some(*step_secs), query.window)
         }
-        (SourceKind::Prometheus, QueryKind::PromqlInstant { text }) => {
+        (SourceKind::Prometheus, QuerySpec::PromqlInstant { text }) => {
             build_graph_url(page_url, text, None, query.window)
         }
-        (SourceKind::Search, QueryKind::Lucene { text, .. }) => {
+        (SourceKind::Search, QuerySpec::QueryString { text, .. }) => {
             build_discover_url(page_url, text, query.window)
         }
         _ => None,

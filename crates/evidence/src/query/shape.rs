@@ -1,7 +1,7 @@
 //! Normalizes queries so that the same query can be recognized across time windows.
 
 use crate::query::connector::FieldName;
-use crate::query::{DslQuery, Query, QueryKind, Statement};
+use crate::query::{Query, QuerySpec, Statement};
 use serde_json::Value;
 
 impl Query {
@@ -12,24 +12,24 @@ impl Query {
     /// (`logs-2026.09.10`) are ignored. Component filters are kept, because a result for one
     /// component proves nothing about another.
     pub fn shape(&self) -> String {
-        match self.ask.kind() {
-            QueryKind::Statement(statement) => {
+        match &self.ask {
+            QuerySpec::Statement(statement) => {
                 let Statement { language, text, mut settings, .. } =
-                    statement.to_statement().without_description();
+                    statement.clone().without_description();
                 settings.shift_remove(FieldName::Size.as_str());
                 let write =
                     |value: &Value| value.as_str().map_or_else(|| value.to_string(), String::from);
                 let values: Vec<String> = settings.values().map(write).collect();
                 format!("{language} {} {}", values.join(" "), text.trim())
             }
-            QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text } => {
+            QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text } => {
                 format!("promql {}", collapse_whitespace(text))
             }
-            QueryKind::Lucene { index, text, .. } => {
+            QuerySpec::QueryString { index, text, .. } => {
                 format!("lucene {} {}", mask_date(index), collapse_whitespace(text))
             }
-            QueryKind::Esql { text, .. } => format!("esql {}", collapse_whitespace(text)),
-            QueryKind::Dsl(DslQuery { index, text, time_field }) => {
+            QuerySpec::Esql { text, .. } => format!("esql {}", collapse_whitespace(text)),
+            QuerySpec::QueryDsl { index, text, time_field } => {
                 format!("dsl {} {}", mask_date(index), normalize_dsl(text, time_field))
             }
         }
@@ -159,7 +159,6 @@ fn to_canonical_json(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::query::QuerySpec;
     use crate::time::{Micros, Window};
 
     fn shape(spec: QuerySpec) -> String {

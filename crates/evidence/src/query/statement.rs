@@ -1,6 +1,6 @@
 //! A query in any language other than PromQL and those of Elasticsearch.
 
-use super::{QueryKind, QuerySpec};
+use super::QuerySpec;
 use crate::query::connector::FieldName;
 use crate::query::mcp;
 use serde::de::DeserializeOwned;
@@ -44,10 +44,17 @@ impl Statement {
         Self { language: language.to_owned(), text: text.to_owned(), ..Self::default() }
     }
 
-    /// Adds the value of a form field.
+    /// Adds the value of a form field, as one line.
     #[must_use]
     pub fn with_field(mut self, name: FieldName, value: &str) -> Self {
-        self.set(name.as_str(), value.into());
+        // Stored queries and shapes list the fields first, in the order of the form.
+        let earlier = FieldName::ALL.into_iter().take_while(|own| *own != name);
+        let place = earlier.filter(|own| self.field(*own).is_some()).count();
+        self.settings.shift_insert(
+            place,
+            name.as_str().to_owned(),
+            value.replace('\n', " ").into(),
+        );
         self
     }
 
@@ -108,31 +115,32 @@ impl Statement {
     }
 }
 
+impl From<Statement> for QuerySpec {
+    fn from(statement: Statement) -> Self {
+        Self::Statement(Box::new(statement))
+    }
+}
+
 impl QuerySpec {
     /// The query, unless its language is built in.
-    pub fn statement(&self) -> Option<Statement> {
-        let QueryKind::Statement(statement) = self.kind() else { return None };
-        Some(statement.to_statement())
+    pub fn statement(&self) -> Option<&Statement> {
+        let Self::Statement(statement) = self else { return None };
+        Some(statement)
     }
 
     /// The [statement](Self::statement), if it is in this language.
-    pub fn statement_in(&self, language: &str) -> Option<Statement> {
-        match self.kind() {
-            QueryKind::Statement(statement) if statement.language == language => {
-                Some(statement.to_statement())
-            }
-            _ => None,
-        }
+    pub fn statement_in(&self, language: &str) -> Option<&Statement> {
+        self.statement().filter(|statement| statement.language == language)
     }
 
     /// The name of the result's view; empty for the default.
     pub fn view_name(&self) -> &str {
-        if let QueryKind::Statement(statement) = self.kind() { statement.view } else { "" }
+        self.statement().map_or("", |statement| &statement.view)
     }
 
     /// Whether the query calls a tool of an MCP server.
     pub fn is_tool_call(&self) -> bool {
-        matches!(self.kind(), QueryKind::Statement(statement) if statement.language == mcp::LANGUAGE)
+        self.statement_in(mcp::LANGUAGE).is_some()
     }
 
     /// The argument of a tool call that has a usual name for a PromQL expression. It may be in any
@@ -145,6 +153,6 @@ impl QuerySpec {
 
     /// Whether the connector ignores the time range. If so, it is neither limited nor shown.
     pub fn is_timeless(&self) -> bool {
-        matches!(self.kind(), QueryKind::Statement(statement) if statement.is_timeless)
+        matches!(self, Self::Statement(statement) if statement.is_timeless)
     }
 }

@@ -5,7 +5,7 @@ mod outline;
 mod search;
 
 use crate::display::shorten;
-use crate::query::{DslOrigin, QueryKind, QuerySpec, calculation};
+use crate::query::{QuerySpec, calculation};
 use crate::telemetry::{LabelRole, POD_SUFFIX, name_subject, workload_of_pod};
 use outline::Outline;
 use serde::{Deserialize, Serialize};
@@ -43,33 +43,31 @@ pub fn query_title(spec: &QuerySpec) -> String {
 
 /// Like [`query_title`], with the title of `description` in place of the metric's name.
 pub fn title_described_query(spec: &QuerySpec, description: &MetricDescription) -> String {
-    let title = match spec.kind() {
-        QueryKind::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
+    let title = match spec {
+        QuerySpec::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
             "Successful scrapes per broker".to_owned()
         }
-        QueryKind::PromqlRange { text, .. } if covers_request_path(text) => {
+        QuerySpec::PromqlRange { text, .. } if covers_request_path(text) => {
             "Request path metrics".to_owned()
         }
-        QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text }
+        QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text }
             if text.contains("count_values") && text.contains("partition_leader") =>
         {
             "Partitions led per broker".to_owned()
         }
-        QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text } => {
+        QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text } => {
             title_metrics(text, description)
         }
-        QueryKind::Lucene { text, .. } => format!("Logs matching {text}"),
-        QueryKind::Dsl(dsl) => match dsl.origin() {
-            DslOrigin::Explorer { task, .. } => task.title,
-            DslOrigin::Kql(kql) => format!("Logs matching {}", kql.text),
-            DslOrigin::Written => {
-                search::describe(dsl.text).unwrap_or_else(|| format!("Search of {}", dsl.index))
-            }
+        QuerySpec::QueryString { text, .. } => format!("Logs matching {text}"),
+        QuerySpec::QueryDsl { index, text, .. } => match (spec.exploration(), spec.kql()) {
+            (Some(task), _) => task.title,
+            (None, Some(kql)) => format!("Logs matching {}", kql.text),
+            (None, None) => search::describe(text).unwrap_or_else(|| format!("Search of {index}")),
         },
-        QueryKind::Statement(statement) if statement.language == calculation::LANGUAGE => {
+        QuerySpec::Statement(statement) if statement.language == calculation::LANGUAGE => {
             spec.name_calculation()
         }
-        QueryKind::Statement(_) | QueryKind::Esql { .. } => spec.text().to_owned(),
+        QuerySpec::Statement(_) | QuerySpec::Esql { .. } => spec.text().to_owned(),
     };
     shorten(&title.split_whitespace().collect::<Vec<_>>().join(" "), MAX_TITLE_CHARS)
 }

@@ -1,18 +1,12 @@
-//! The typed view of a query, its constructors, and the settings of a statement. The stored forms
+//! The variants of a query, its constructors, and the settings of a statement. The stored forms
 //! are those of STORAGE.md.
 
-use evidence::query::{DslOrigin, QueryKind, QuerySpec, Statement};
+use evidence::query::{QuerySpec, Statement};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 fn load(stored: Value) -> QuerySpec {
     serde_json::from_value(stored).expect("a stored query")
-}
-
-fn find_origin(body: &str) -> DslOrigin {
-    let spec = QuerySpec::dsl("logs", body, "at");
-    let QueryKind::Dsl(dsl) = spec.kind() else { panic!("{spec:?} is not Query DSL") };
-    dsl.origin()
 }
 
 #[test]
@@ -38,15 +32,15 @@ fn constructors_write_the_stored_forms() {
 #[test]
 fn a_statement_is_told_from_esql_in_both_stored_forms() {
     let esql = load(json!({ "language": "esql", "text": "FROM a", "time_field": "at" }));
-    assert!(matches!(esql.kind(), QueryKind::Esql { text: "FROM a", time_field: "at", .. }));
+    assert_eq!(esql, QuerySpec::esql("FROM a", "at"));
     for stored in [
         json!({ "language": "git", "text": "log", "view": "code", "timeless": true }),
         json!({ "language": "esql", "text": "log", "time_field": "\ngit\nview=code\nwindow=unused" }),
     ] {
         let spec = load(stored);
-        let QueryKind::Statement(git) = spec.kind() else { panic!("{spec:?} is no statement") };
+        let QuerySpec::Statement(git) = &spec else { panic!("{spec:?} is no statement") };
         assert_eq!(
-            (git.language, git.text, git.view, git.is_timeless),
+            (git.language.as_str(), git.text.as_str(), git.view.as_str(), git.is_timeless),
             ("git", "log", "code", true)
         );
     }
@@ -54,12 +48,16 @@ fn a_statement_is_told_from_esql_in_both_stored_forms() {
 
 #[test]
 fn query_dsl_knows_its_origin() {
-    assert_eq!(find_origin(r#"{"size":1,"query":{"term":{"explore":1}}}"#), DslOrigin::Written);
+    let find_origin = |body| {
+        let spec = QuerySpec::dsl("logs", body, "at");
+        (spec.exploration(), spec.kql())
+    };
+    assert_eq!(find_origin(r#"{"size":1,"query":{"term":{"explore":1}}}"#), (None, None));
     assert!(
-        matches!(find_origin(r#"{"kql":"a: 1","size":5}"#), DslOrigin::Kql(kql) if kql.text == "a: 1")
+        matches!(find_origin(r#"{"kql":"a: 1","size":5}"#), (None, Some(kql)) if kql.text == "a: 1")
     );
     let explored = r#"{"kql":"a: 1","size":5,"explore":{"title":"Logs","kind":"lines"}}"#;
-    let DslOrigin::Explorer { task, kql: Some(kql), .. } = find_origin(explored) else {
+    let (Some(task), Some(kql)) = find_origin(explored) else {
         panic!("a task with KQL expected");
     };
     assert_eq!((task.kind.as_str(), kql.text.as_str()), ("lines", "a: 1"));

@@ -1,17 +1,8 @@
-//! Nothing becomes a statement, or a setting of one, by accident.
+//! Nothing becomes a statement by accident.
 
 use evidence::import::paste::{Pasted, read};
-use evidence::query::Statement;
 use evidence::time::Micros;
 use serde_json::json;
-use std::collections::BTreeMap;
-
-#[test]
-fn a_value_that_json_cannot_hold_is_not_stored_as_null() {
-    let keyed_by_pairs = BTreeMap::from([((1, 2), 3)]);
-    let statement = Statement::new("sql", "x").with("cells", &keyed_by_pairs);
-    assert_eq!(json!(statement), json!({ "language": "sql", "text": "x" }));
-}
 
 #[test]
 fn pasted_esql_stays_esql_whatever_its_time_field() {

@@ -3,7 +3,7 @@
 use super::Reading;
 use analysis_base::framework::registry::BlobContent;
 use analysis_base::framework::selection::{keep_within, query_of, series_of};
-use evidence::query::{QueryKind, promql};
+use evidence::query::{QuerySpec, promql};
 use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
@@ -44,8 +44,7 @@ pub(super) fn selects_lag(record: &Evidence) -> bool {
 
 /// Whether the evidence is a sum of lag over time.
 pub(super) fn is_history(record: &Evidence) -> bool {
-    let Some(QueryKind::PromqlRange { text, .. }) =
-        query_of(record).map(|(query, _)| query.ask.kind())
+    let Some(QuerySpec::PromqlRange { text, .. }) = query_of(record).map(|(query, _)| &query.ask)
     else {
         return false;
     };

@@ -15,7 +15,6 @@ use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Stall, Totals, describe_stalls, moved, steps,
 };
-use evidence::query::QueryKind;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;
 use evidence::values::number::Number;
@@ -79,23 +78,19 @@ impl Loader<'_> {
     /// Describes how a document would show pinned evidence, if that differs from the page.
     /// Documents use all topics and the default signal.
     fn describe_pin(&self, analysis: &ClusterAnalysis, id: EvidenceId) -> String {
-        let query_kind = self
+        let is_instant = self
             .state
             .evidence
             .get(&id)
             .and_then(|record| query_of(record))
-            .map(|(query, _)| query.ask.kind());
+            .map(|(query, _)| query.ask.is_instant());
         let ranked_by = analysis.ranking.as_ref().map(|ranked| ranked.id);
-        let mut differences = match (query_kind, analysis.default_signal) {
-            (Some(QueryKind::PromqlInstant { .. }), default_signal)
-                if default_signal == ranked_by =>
-            {
-                Vec::new()
-            }
-            (Some(QueryKind::PromqlInstant { .. }), Some(default_signal)) => {
+        let mut differences = match (is_instant, analysis.default_signal) {
+            (Some(true), default_signal) if default_signal == ranked_by => Vec::new(),
+            (Some(true), Some(default_signal)) => {
                 vec![format!("ranked by {default_signal}")]
             }
-            (Some(QueryKind::PromqlInstant { .. }), None) => vec!["without a ranking".to_owned()],
+            (Some(true), None) => vec!["without a ranking".to_owned()],
             (None, _) if ranked_by.is_some() => vec!["without a ranking".to_owned()],
             _ => Vec::new(),
         };

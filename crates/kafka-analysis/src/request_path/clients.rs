@@ -7,7 +7,7 @@ use analysis_base::framework::selection::{invalid_parameter, parse_evidence_id, 
 use api::error::ApiError;
 use api::records::QueueMapParams;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
-use evidence::query::QueryKind;
+use evidence::query::QuerySpec;
 use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
@@ -50,12 +50,12 @@ impl Loader<'_> {
 
 pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
-    match run.query.ask.kind() {
-        QueryKind::PromqlRange { .. } => {
+    match &run.query.ask {
+        QuerySpec::PromqlRange { .. } => {
             query_of(record).is_some() && RequestQueryKind::classify(&run.query).is_none()
         }
-        QueryKind::Dsl(dsl) => {
-            dsl.text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_))
+        QuerySpec::QueryDsl { text, .. } => {
+            text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_))
         }
         _ => false,
     }

@@ -10,7 +10,7 @@ use crate::model::refusal::Refusal;
 use crate::model::state::{EvidenceKind, Progress};
 use crate::rules::{Absence, absence_of};
 use evidence::query::calculation::SOURCE;
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 
 /// The query, its window and its policy must fit in one event.
@@ -242,11 +242,11 @@ fn check_source(context: &Context<'_>, stream: &StreamKey, source: &str) -> Resu
 fn check_query(context: &Context<'_>, query: &Query) -> Result<(), Refusal> {
     context.text("the query", query.ask.text(), MAX_QUERY_CHARS)?;
     context.check_window(Some(query.window))?;
-    match query.ask.kind() {
-        QueryKind::PromqlRange { step_secs: 0, .. } => {
+    match &query.ask {
+        QuerySpec::PromqlRange { step_secs: 0, .. } => {
             Err(context.invalid("the step is 0 seconds", "Give a step of at least 1 second."))
         }
-        QueryKind::Dsl(DslQuery { index, .. }) | QueryKind::Lucene { index, .. }
+        QuerySpec::QueryDsl { index, .. } | QuerySpec::QueryString { index, .. }
             if index.trim().is_empty() =>
         {
             Err(context.invalid("no index is named", "Name an index, an alias or a pattern."))

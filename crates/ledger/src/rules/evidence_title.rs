@@ -10,7 +10,7 @@ use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::proof::is_same_query;
 use evidence::display::shorten;
-use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN, query_title, title_described_query};
+use evidence::query::{QuerySpec, SCAN, query_title, title_described_query};
 use evidence::secrets::mask;
 
 /// This many characters fill two lines of a caption.
@@ -41,7 +41,7 @@ pub fn title_evidence(state: &State, record: &Evidence) -> String {
 fn title_run(state: &State, id: EvidenceId, spec: &QuerySpec) -> String {
     let text = spec.entered_text();
     let has_name =
-        spec.is_promql() || spec.is_calculation() || matches!(spec.kind(), QueryKind::Dsl(_));
+        spec.is_promql() || spec.is_calculation() || matches!(spec, QuerySpec::QueryDsl { .. });
     // A secret could no longer be recognized once the query is taken apart.
     if !has_name || mask(&text) != text {
         return title_query(spec);
@@ -120,11 +120,11 @@ fn is_measurement(state: &State, id: EvidenceId) -> bool {
 /// it was recorded with, and a calculation has its opening comment.
 pub fn title_query(spec: &QuerySpec) -> String {
     let text = spec.entered_text();
-    let title = match spec.kind() {
-        QueryKind::Lucene { .. } => format!("Logs matching {text}"),
-        QueryKind::Dsl(dsl) => match dsl.origin() {
-            DslOrigin::Explorer { task, .. } => task.title,
-            _ => format!("Logs matching {text}"),
+    let title = match spec {
+        QuerySpec::QueryString { .. } => format!("Logs matching {text}"),
+        QuerySpec::QueryDsl { .. } => match spec.exploration() {
+            Some(task) => task.title,
+            None => format!("Logs matching {text}"),
         },
         _ if spec.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
         _ if spec.language_key() == SCAN => "What changed in the metrics".to_owned(),
@@ -142,9 +142,9 @@ pub fn title_query(spec: &QuerySpec) -> String {
 /// the commit's subject or the trace's operation.
 pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
     let Some(run) = state.find_run(id).filter(|_| state.title(id).is_none()) else { return false };
-    let QueryKind::Statement(statement) = run.query.ask.kind() else { return false };
+    let Some(statement) = run.query.ask.statement() else { return false };
     let text = statement.text.trim();
-    match statement.language {
+    match statement.language.as_str() {
         "git" => text.trim_start_matches("git ").starts_with("show") && !text.contains(':'),
         "traces" => !is_trace_search(text),
         _ => false,

@@ -3,7 +3,7 @@
 use crate::id::{AnyId, EvidenceId, StreamKey};
 use crate::model::event::{Cite, Occurred, TimelineEntryKind};
 use crate::model::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
-use evidence::query::{QueryKind, QuerySpec};
+use evidence::query::QuerySpec;
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
@@ -134,8 +134,8 @@ pub fn feeds(state: &State) -> Vec<Feed> {
         let crowded = Some(imports.newest).filter(|newest| is_saturated(run, *newest));
         // Search engines have millisecond resolution.
         let after = Micros((imports.newest.millis() + 1) * 1_000);
-        let from = match run.query.ask.kind() {
-            QueryKind::PromqlRange { .. } => run.query.window.start,
+        let from = match run.query.ask {
+            QuerySpec::PromqlRange { .. } => run.query.window.start,
             _ if crowded.is_some() || run.query.window.start == after => after,
             _ => imports.newest,
         };
@@ -173,10 +173,10 @@ fn series_end(run: &Run, answered: &Answered) -> Option<Micros> {
 
 /// Compares queries, ignoring how they were split into requests.
 fn is_same_query(one: &QuerySpec, other: &QuerySpec) -> bool {
-    match (one.kind(), other.kind()) {
+    match (one, other) {
         (
-            QueryKind::PromqlRange { text, step_secs, .. },
-            QueryKind::PromqlRange { text: other_text, step_secs: other_step, .. },
+            QuerySpec::PromqlRange { text, step_secs, .. },
+            QuerySpec::PromqlRange { text: other_text, step_secs: other_step, .. },
         ) => text == other_text && step_secs == other_step,
         _ => one == other,
     }
@@ -191,7 +191,7 @@ fn item_count(run: &Run) -> Option<u64> {
 fn is_saturated(run: &Run, newest: Micros) -> bool {
     let is_full = |size: u32| item_count(run).is_some_and(|items| items >= u64::from(size));
     run.query.window.start == newest
-        && matches!(run.query.ask.kind(), QueryKind::Lucene { size, .. } if is_full(size))
+        && matches!(run.query.ask, QuerySpec::QueryString { size, .. } if is_full(size))
 }
 
 /// Resolves a line citation to its query run. A calculation has no later window to refresh.

@@ -55,7 +55,8 @@ fn only_a_query_that_needs_version_2_gets_it() {
 
     let mut command = ask_query(None);
     if let Command::AskQuery { query, .. } = &mut command {
-        query.ask = Statement::new("trace", "slow").with("min_ms", &250).into();
+        query.ask =
+            Statement::new("trace", "slow").try_with("min_ms", &250).expect("a number").into();
     }
     fixture.execute(&person("max"), command);
     let (record, body) = store_latest(&fixture);

@@ -17,7 +17,7 @@ use crate::config::{ConfigError, SourceConfig};
 use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection};
 use client::PrometheusClient;
-use evidence::query::{MAX_PIECES, Query, QueryKind, QuerySpec, promql};
+use evidence::query::{MAX_PIECES, Query, QuerySpec, promql};
 use evidence::reading::{Data, Reading, Reason, Remark};
 use evidence::responses::prometheus::{self, Endpoint};
 use evidence::time::{Window, default_step, duration_text};
@@ -160,14 +160,14 @@ impl Connector for PrometheusConnector {
     }
 
     fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {
-        let mut reading = match query.ask.kind() {
-            QueryKind::PromqlRange { piece_secs: Some(_), .. } => prometheus::read_pieces(
+        let mut reading = match &query.ask {
+            QuerySpec::PromqlRange { piece_secs: Some(_), .. } => prometheus::read_pieces(
                 &query.pieces(),
                 response.status,
                 response.media_type,
                 response.body,
             ),
-            QueryKind::PromqlRange { .. } => parse(Endpoint::QueryRange, response),
+            QuerySpec::PromqlRange { .. } => parse(Endpoint::QueryRange, response),
             _ => parse(Endpoint::Query, response),
         };
         prometheus::apply_query_context(&mut reading, query);
@@ -201,7 +201,7 @@ fn warn_unparsed(text: &str) -> Option<Remark> {
 }
 
 fn warn_outside_window(query: &Query, data: &Data) -> Option<Remark> {
-    let (QueryKind::PromqlRange { .. }, Data::Series { series }) = (query.ask.kind(), data) else {
+    let (QuerySpec::PromqlRange { .. }, Data::Series { series }) = (&query.ask, data) else {
         return None;
     };
     // Sources round timestamps.

@@ -22,7 +22,7 @@ use crate::{CompletionRequest, Offer, QueryRejection};
 use allow_list::AllowList;
 use client::SearchClient;
 use evidence::query::dsl::{self, DslError};
-use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Reading, Reason, Remark};
 use evidence::responses::elasticsearch::{self, Endpoint};
 use evidence::time::{Micros, Window};
@@ -166,13 +166,13 @@ impl Connector for SearchConnector {
     }
 
     fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {
-        match query.ask.kind() {
-            QueryKind::Esql { text, .. } => {
+        match &query.ask {
+            QuerySpec::Esql { text, .. } => {
                 let mut reading = parse(Endpoint::Esql, response);
                 esql::mark_truncation(&mut reading, esql::find_row_limit(text));
                 reading
             }
-            QueryKind::Dsl(DslQuery { time_field, .. }) | QueryKind::Lucene { time_field, .. } => {
+            QuerySpec::QueryDsl { time_field, .. } | QuerySpec::QueryString { time_field, .. } => {
                 let ResponseRef { status, media_type, body } = response;
                 let endpoint = Endpoint::Search;
                 let mut reading = elasticsearch::read_with_time_field(

@@ -1,7 +1,7 @@
 //! Decides which queries share a recorded response.
 
 use evidence::collapse_whitespace;
-use evidence::query::{Query, QueryKind, dsl};
+use evidence::query::{Query, QuerySpec, dsl};
 use evidence::time::{Micros, Window};
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ pub(super) fn fingerprint(query: &Query) -> String {
     }
     let mut query = query.clone();
     if let Some(statement) = query.ask.statement() {
-        query.ask = statement.without_description().into();
+        query.ask = statement.clone().without_description().into();
     }
     if query.ask.is_timeless() {
         query.window = Window { start: Micros(0), end: Micros(0) };
@@ -23,9 +23,9 @@ pub(super) fn fingerprint(query: &Query) -> String {
         // An instant query ignores the start of its window.
         query.window.start = query.window.end;
     }
-    let text = match query.ask.kind() {
-        QueryKind::Dsl(dsl) => serde_json::from_str::<Value>(dsl.text)
-            .map_or_else(|_| collapse_whitespace(dsl.text), |body| body.to_string()),
+    let text = match &query.ask {
+        QuerySpec::QueryDsl { text, .. } => serde_json::from_str::<Value>(text)
+            .map_or_else(|_| collapse_whitespace(text), |body| body.to_string()),
         _ => collapse_whitespace(query.ask.text()),
     };
     query.ask = query.ask.with_text(text);

@@ -1,6 +1,6 @@
 //! Suggests the recorded queries most similar to an unrecorded one.
 
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use std::collections::HashSet;
 
 const MAX_SUGGESTIONS: usize = 3;
@@ -37,12 +37,12 @@ fn describe_one(query: &Query) -> String {
         return text;
     }
     let (start, end) = (query.window.start.rfc3339(), query.window.end.rfc3339());
-    match query.ask.kind() {
-        QueryKind::PromqlRange { step_secs, .. } => {
+    match &query.ask {
+        QuerySpec::PromqlRange { step_secs, .. } => {
             format!("{text} from {start} to {end}, step {step_secs} s")
         }
-        QueryKind::PromqlInstant { .. } => format!("{text} at {end}"),
-        QueryKind::Dsl(DslQuery { index, .. }) | QueryKind::Lucene { index, .. } => {
+        QuerySpec::PromqlInstant { .. } => format!("{text} at {end}"),
+        QuerySpec::QueryDsl { index, .. } | QuerySpec::QueryString { index, .. } => {
             format!("{text} in {index} from {start} to {end}")
         }
         _ => format!("{text} from {start} to {end}"),

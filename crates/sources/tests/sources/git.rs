@@ -8,12 +8,11 @@ mod mirror;
 mod remote;
 
 use crate::fixture::{Fixture, START};
-use evidence::query::Query;
 use evidence::query::code::{LineKind, field};
-use evidence::query::connector::CustomQuery;
+use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Line, Outcome, Reading};
 use evidence::time::{Micros, Window};
-use sources::connectors::{QueryForm, View};
+use sources::connectors::QueryForm;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tempfile::TempDir;
@@ -63,7 +62,7 @@ impl Code {
 }
 
 fn query(text: &str) -> Query {
-    let spec = CustomQuery { language: "git", text, ..Default::default() }.encode();
+    let spec = Statement::new("git", text).into();
     Query { ask: spec, window: Window { start: START, end: START } }
 }
 
@@ -267,7 +266,7 @@ fn only_a_log_without_revisions_has_a_time_range_to_limit() {
         let language = &descriptor.languages[0];
         let form = QueryForm { language, text, fields: [""; 3], step_secs: None, piece_secs: None };
         let spec = connector.build_query(source.config(), &form).unwrap();
-        assert_eq!((spec.view(), spec.is_timeless()), (View::Code, is_timeless), "{text}");
+        assert_eq!((spec.view_name(), spec.is_timeless()), ("code", is_timeless), "{text}");
         assert_eq!(
             code.fixture.sources.check("git", &Query { ask: spec, window }).is_ok(),
             is_timeless

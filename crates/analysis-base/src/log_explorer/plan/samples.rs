@@ -11,7 +11,7 @@ use crate::log_explorer::levels::match_severe;
 use crate::log_explorer::schema::FieldType;
 use crate::log_explorer::values::WildcardValues;
 use api::explore::{Baseline, Filter, Selection, Task};
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::responses::elasticsearch::sample;
 use evidence::telemetry::{FieldRole, ORIGINAL_FIELD};
 use evidence::time::Window;
@@ -151,10 +151,10 @@ impl Planner<'_> {
 
 /// The same request for fewer lines, if it takes a sample that can be smaller.
 pub fn shrink_sample(query: &Query) -> Option<Query> {
-    let QueryKind::Dsl(dsl) = query.ask.kind() else { return None };
-    let mut body: Value = serde_json::from_str(dsl.text).ok()?;
+    let QuerySpec::QueryDsl { index, text, time_field } = &query.ask else { return None };
+    let mut body: Value = serde_json::from_str(text).ok()?;
     sample::edit_hits(&mut body, "size", &json!(SMALL_SLICE_LINES));
-    let spec = QuerySpec::dsl(dsl.index, body.to_string(), dsl.time_field);
+    let spec = QuerySpec::dsl(index, body.to_string(), time_field);
     if spec == query.ask {
         return None;
     }

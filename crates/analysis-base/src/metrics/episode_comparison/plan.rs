@@ -3,7 +3,7 @@
 use super::marks::{CLOSE_SECS, find_max_unseen_secs, measure_uncovered_secs};
 use super::signals::measure_reach_secs;
 use crate::framework::selection::step_of;
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Summary;
 use evidence::responses::elasticsearch::histogram::choose_interval;
 use evidence::time::{Micros, Window, default_step};
@@ -46,7 +46,7 @@ pub fn plan_query(
         own <= step_secs
             || is_close(own) && episodes.iter().all(|episode| episode.secs() >= 2 * i64::from(own))
     });
-    let has_fixed_step = matches!(query.ask.kind(), QueryKind::Esql { .. });
+    let has_fixed_step = matches!(query.ask, QuerySpec::Esql { .. });
     if (is_fine || has_fixed_step) && episodes.iter().all(is_covered) {
         return None;
     }
@@ -78,15 +78,15 @@ fn surround(episodes: &[Window], now: Micros) -> Option<Window> {
 
 /// A search for lines becomes a count of them.
 fn set_step(spec: &QuerySpec, step_secs: u32) -> Option<QuerySpec> {
-    let mut body: Map<String, Value> = match spec.kind() {
-        QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text, .. } => {
+    let mut body: Map<String, Value> = match spec {
+        QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text, .. } => {
             return Some(QuerySpec::promql_range(text, step_secs));
         }
-        QueryKind::Esql { .. } => return Some(spec.clone()),
-        QueryKind::Lucene { text, .. } => {
+        QuerySpec::Esql { .. } => return Some(spec.clone()),
+        QuerySpec::QueryString { text, .. } => {
             Map::from_iter([("query".to_owned(), json!({ "query_string": { "query": text } }))])
         }
-        QueryKind::Dsl(dsl) => serde_json::from_str(dsl.text).ok()?,
+        QuerySpec::QueryDsl { text, .. } => serde_json::from_str(text).ok()?,
         _ => return None,
     };
     // It narrows the hits, but would not narrow their count.

@@ -4,7 +4,7 @@ use crate::framework::selection::step_of;
 use charts::{distinguishing_names, name_only_series};
 use evidence::display::shorten;
 use evidence::query::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, ColumnRole, Data, Reading, RemarkLevel, Series, Summary, Table};
 use evidence::responses::elasticsearch::histogram;
 use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
@@ -204,9 +204,9 @@ impl Signals {
 /// The time that one point of the query sums up. It has no limit for buckets, which leave nothing out.
 pub(super) fn measure_reach_secs(query: &Query) -> i64 {
     let text = query.ask.text();
-    match query.ask.kind() {
-        QueryKind::Dsl(_) if step_of(query).is_some() => i64::MAX,
-        QueryKind::Esql { .. } if text.to_uppercase().contains("STATS") => i64::MAX,
+    match &query.ask {
+        QuerySpec::QueryDsl { .. } if step_of(query).is_some() => i64::MAX,
+        QuerySpec::Esql { .. } if text.to_uppercase().contains("STATS") => i64::MAX,
         _ if query.ask.is_promql()
             && !SAMPLING_FUNCTIONS.iter().any(|call| text.contains(call)) =>
         {

@@ -7,7 +7,7 @@ use crate::query_diagnosis::Planned;
 use crate::query_diagnosis::prober::{TOO_LARGE, give_up};
 use evidence::import::paste::{build_kql_search, translate_kql};
 use evidence::query::kql::Kql;
-use evidence::query::{MAX_QUERY_CHARS, Query, QueryKind, QuerySpec};
+use evidence::query::{MAX_QUERY_CHARS, Query, QuerySpec};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::fmt::Display;
@@ -60,8 +60,8 @@ impl<'a> Filter<'a> {
     pub fn parse(original: &'a Query, time_field: &'a str) -> Option<Self> {
         let dialect = if original.ask.kql().is_some() { Dialect::Kql } else { Dialect::Lucene };
         let text = original.ask.entered_text();
-        let body = match (original.ask.kind(), dialect) {
-            (QueryKind::Dsl(_), Dialect::Lucene) => serde_json::from_str(&text).ok()?,
+        let body = match (&original.ask, dialect) {
+            (QuerySpec::QueryDsl { .. }, Dialect::Lucene) => serde_json::from_str(&text).ok()?,
             _ => json!({ "query": { "query_string": { "query": text } } }),
         };
         let filter = Self { original, time_field, dialect, body };
@@ -88,12 +88,12 @@ impl<'a> Filter<'a> {
 
     pub fn to_query(&self, index: &str, time_field: &str) -> Option<Query> {
         let text = || Some(self.body.pointer(TEXT_POINTER)?.as_str()?.to_owned());
-        let spec = match (self.original.ask.kind(), self.original.ask.kql()) {
+        let spec = match (&self.original.ask, self.original.ask.kql()) {
             (_, Some(kql)) => {
                 build_kql_search(&Kql { text: text()?, ..kql }, index, time_field).ok()?
             }
-            (QueryKind::Lucene { size, .. }, None) => {
-                QuerySpec::lucene(index, text()?, time_field, size)
+            (QuerySpec::QueryString { size, .. }, None) => {
+                QuerySpec::lucene(index, text()?, time_field, *size)
             }
             _ => QuerySpec::dsl(index, self.body.to_string(), time_field),
         };

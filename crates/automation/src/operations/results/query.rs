@@ -5,7 +5,7 @@
 use crate::operations::queries::Language;
 use api::plan::IN_PIECES;
 use evidence::query::connector::FieldName;
-use evidence::query::{Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading;
 use evidence::time::Window;
 use ledger::model::event::QueryEnd;
@@ -94,8 +94,8 @@ impl ToSchema for RecordedLanguage {}
 impl From<&Query> for RepeatArguments {
     fn from(query: &Query) -> Self {
         let spec = &query.ask;
-        let step = match spec.kind() {
-            QueryKind::PromqlRange { step_secs, piece_secs, .. } => {
+        let step = match spec {
+            QuerySpec::PromqlRange { step_secs, piece_secs, .. } => {
                 let pieces = piece_secs.map(|secs| format!("{IN_PIECES}{secs}s"));
                 Some(format!("{step_secs}s{}", pieces.unwrap_or_default()))
             }
@@ -108,9 +108,7 @@ impl From<&Query> for RepeatArguments {
             from: has_start.then(|| query.window.start.rfc3339()),
             to: query.window.end.rfc3339(),
             step,
-            // A calculation stores the IDs of its inputs in this field. The result reports them
-            // separately, as `inputs`.
-            index: spec.find_field(FieldName::Index).filter(|_| !spec.is_calculation()),
+            index: spec.find_field(FieldName::Index),
             time_field: spec.find_field(FieldName::TimeField),
             size: spec.find_field(FieldName::Size).and_then(|size| size.parse().ok()),
         }

@@ -8,8 +8,8 @@ use analysis_base::framework::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
+use evidence::query::QuerySpec;
 use evidence::query::promql::{measure_lookback, parse};
-use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
 use ledger::model::state::{Evidence, State};
@@ -87,7 +87,7 @@ pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
 
 /// Explains why a line goes on after the fix.
 fn describe_lookback(spec: &QuerySpec) -> Option<String> {
-    let QueryKind::PromqlRange { text, .. } = spec.kind() else { return None };
+    let QuerySpec::PromqlRange { text, .. } = spec else { return None };
     let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
     // These modifiers move the range away from its point.
     if text.contains('@') || words.any(|word| word.eq_ignore_ascii_case("offset")) {

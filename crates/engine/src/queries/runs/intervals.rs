@@ -3,7 +3,7 @@
 
 use crate::Engine;
 use evidence::import::paste::fill_intervals;
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
 use ledger::id::ActorId;
 use scan::changes::{plan_scrape_probe, read_scrape_probe};
@@ -23,11 +23,11 @@ pub(in crate::queries) fn mentions_interval(text: &str) -> bool {
 /// Fills in Grafana's variables in the `typed` text again, for the query's present step and window.
 pub(super) fn refill_intervals(typed: &str, query: Query, scrape_secs: Option<u32>) -> Query {
     let fill = |step_secs| fill_intervals(typed, query.window, step_secs, scrape_secs);
-    let spec = match query.ask.kind() {
-        QueryKind::PromqlRange { step_secs, piece_secs, .. } => {
+    let spec = match query.ask {
+        QuerySpec::PromqlRange { step_secs, piece_secs, .. } => {
             QuerySpec::promql_range(fill(Some(step_secs)), step_secs).with_pieces(piece_secs)
         }
-        QueryKind::PromqlInstant { .. } => QuerySpec::promql_instant(fill(None)),
+        QuerySpec::PromqlInstant { .. } => QuerySpec::promql_instant(fill(None)),
         _ => return query,
     };
     Query { ask: spec, ..query }

@@ -5,19 +5,19 @@
 
 use super::grafana::variables::{Variable, list_promql_variables, list_variables};
 use super::kql::describe_lucene_syntax;
+use crate::query::QuerySpec;
 use crate::query::scanner::{self, TokenKind};
-use crate::query::{QueryKind, QuerySpec};
 
 /// More names would bury the advice.
 const MAX_NAMED_VARIABLES: usize = 8;
 
 /// Sentences that name the foreign syntax in a query, and say what to write instead.
 pub fn find_syntax_hint(spec: &QuerySpec) -> Option<String> {
-    match spec.kind() {
-        QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text } => {
+    match spec {
+        QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text } => {
             describe_variables(&list_promql_variables(text))
         }
-        QueryKind::Lucene { text, .. } => find_lucene_hint(text),
+        QuerySpec::QueryString { text, .. } => find_lucene_hint(text),
         _ => find_kql_hint(&spec.kql()?.text),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::RequestMetrics;
 use super::coverage::MAX_POINTS;
-use crate::query::{Query, QueryKind, QuerySpec, promql};
+use crate::query::{Query, QuerySpec, promql};
 use crate::reading::Series;
 use crate::telemetry::LabelRole;
 use crate::time::{Window, default_step};
@@ -134,7 +134,7 @@ pub enum RequestQueryKind {
 impl RequestQueryKind {
     /// `None` for a query that is unrelated to the request path.
     pub fn classify(query: &Query) -> Option<Self> {
-        let QueryKind::PromqlRange { text, .. } = query.ask.kind() else { return None };
+        let QuerySpec::PromqlRange { text, .. } = &query.ask else { return None };
         let text = text.to_ascii_lowercase();
         let requests = text.split_once("request=~\"").and_then(|(_, rest)| rest.split('"').next());
         if text.starts_with(&scrapes_prefix()) {

@@ -1,7 +1,7 @@
 //! Counts all matches of a search over time, in the request that fetches its first hits.
 
 use crate::formats::json::Json;
-use crate::query::{DslQuery, Query, QueryKind};
+use crate::query::{Query, QuerySpec};
 use crate::reading::{Data, Reading, Total};
 use crate::time::{Micros, Window, default_step};
 use serde::Deserialize;
@@ -77,9 +77,9 @@ pub(super) fn sum_buckets(response: &Json) -> Option<u64> {
 }
 
 fn find_time_field(query: &Query) -> Option<&str> {
-    match query.ask.kind() {
-        QueryKind::Dsl(DslQuery { time_field, .. }) | QueryKind::Lucene { time_field, .. } => {
-            Some(time_field).filter(|field| !field.is_empty())
+    match &query.ask {
+        QuerySpec::QueryDsl { time_field, .. } | QuerySpec::QueryString { time_field, .. } => {
+            Some(time_field.as_str()).filter(|field| !field.is_empty())
         }
         _ => None,
     }

@@ -7,7 +7,7 @@ mod lookups;
 
 use super::esql;
 use crate::QueryRejection;
-use evidence::query::{QueryKind, QuerySpec};
+use evidence::query::QuerySpec;
 
 /// The parts of an index expression. An exclusion applies to the parts before it.
 #[derive(Clone, Debug)]
@@ -43,14 +43,14 @@ impl AllowList {
     }
 
     pub fn check_query(&self, spec: &QuerySpec) -> Result<(), QueryRejection> {
-        let named_in_text = match spec.kind() {
-            QueryKind::Dsl(dsl) => lookups::list_indices(dsl.text),
-            QueryKind::Esql { text, .. } => esql::list_indices(text),
-            QueryKind::Lucene { .. }
-            | QueryKind::PromqlRange { .. }
-            | QueryKind::PromqlInstant { .. } => Ok(Vec::new()),
+        let named_in_text = match spec {
+            QuerySpec::QueryDsl { text, .. } => lookups::list_indices(text),
+            QuerySpec::Esql { text, .. } => esql::list_indices(text),
+            QuerySpec::QueryString { .. }
+            | QuerySpec::PromqlRange { .. }
+            | QuerySpec::PromqlInstant { .. } => Ok(Vec::new()),
             // The text of any other language could name an index, so it is refused.
-            _ => Err("this query language"),
+            QuerySpec::Statement(_) => Err("this query language"),
         };
         let named_in_text = named_in_text.map_err(|part| {
             self.refuse(format!("{part} cannot be checked against the allowed indices"))

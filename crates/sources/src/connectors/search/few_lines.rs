@@ -3,9 +3,9 @@
 //! An index answers it from its lists of terms, so it is cheap even over days. It tells when a failure
 //! began, which would otherwise take a count for every hour.
 
+use evidence::query::QuerySpec;
 use evidence::query::kql::TEXT_KEY;
 use evidence::query::scanner::{self, Token, TokenKind};
-use evidence::query::{DslQuery, QueryKind, QuerySpec};
 use serde_json::{Map, Value};
 
 pub(super) const MAX_LINES: u32 = 10;
@@ -19,11 +19,11 @@ const BODY_KEYS: [&str; 5] = ["query", "size", "sort", "_source", TEXT_KEY];
 const MATCH_OPTIONS: [&str; 6] = ["query", "value", "operator", "fields", "lenient", "type"];
 
 pub(super) fn is_search_for_few_lines(spec: &QuerySpec) -> bool {
-    match spec.kind() {
-        QueryKind::Lucene { text, time_field, size, .. } => {
-            !time_field.is_empty() && (1..=MAX_LINES).contains(&size) && has_only_terms(text)
+    match spec {
+        QuerySpec::QueryString { text, time_field, size, .. } => {
+            !time_field.is_empty() && (1..=MAX_LINES).contains(size) && has_only_terms(text)
         }
-        QueryKind::Dsl(DslQuery { text, time_field, .. }) => {
+        QuerySpec::QueryDsl { text, time_field, .. } => {
             serde_json::from_str(text).is_ok_and(|body: Map<String, Value>| {
                 let size = body.get("size").map_or(Some(MAX_LINES.into()), Value::as_u64);
                 body.keys().all(|key| BODY_KEYS.contains(&key.as_str()))
@@ -38,12 +38,12 @@ pub(super) fn is_search_for_few_lines(spec: &QuerySpec) -> bool {
 
 /// The same search for fewer lines. `None` if it would still be another kind of search.
 pub(super) fn shorten(spec: &QuerySpec) -> Option<QuerySpec> {
-    let shorter = match spec.kind() {
+    let shorter = match spec {
         _ if is_search_for_few_lines(spec) => spec.clone(),
-        QueryKind::Lucene { index, text, time_field, size: 1.., .. } => {
+        QuerySpec::QueryString { index, text, time_field, size: 1.., .. } => {
             QuerySpec::lucene(index, text, time_field, MAX_LINES)
         }
-        QueryKind::Dsl(DslQuery { index, text, time_field, .. }) => {
+        QuerySpec::QueryDsl { index, text, time_field, .. } => {
             let mut body: Map<String, Value> = serde_json::from_str(text).ok()?;
             body.insert("size".to_owned(), MAX_LINES.into());
             QuerySpec::dsl(index, Value::Object(body).to_string(), time_field)

@@ -3,7 +3,7 @@
 use super::esql::split_commands;
 use super::few_lines::{self, is_search_for_few_lines};
 use crate::stressed::Rewrite;
-use evidence::query::{DslQuery, QueryKind, QuerySpec};
+use evidence::query::QuerySpec;
 use serde_json::{Map, Value};
 
 const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
@@ -45,14 +45,14 @@ pub(super) fn rewrite(spec: &QuerySpec, default_time_field: &str) -> Option<Rewr
 
 /// The same search without its documents.
 fn to_count(spec: &QuerySpec) -> Option<QuerySpec> {
-    match spec.kind() {
-        QueryKind::Lucene { index, text, time_field, .. } => {
+    match spec {
+        QuerySpec::QueryString { index, text, time_field, .. } => {
             Some(QuerySpec::lucene(index, text, time_field, 0))
         }
-        QueryKind::Dsl(DslQuery { index, text, time_field, .. }) => {
+        QuerySpec::QueryDsl { index, text, time_field, .. } => {
             Some(QuerySpec::dsl(index, count_dsl(serde_json::from_str(text).ok()?)?, time_field))
         }
-        QueryKind::Esql { text, time_field, .. } => {
+        QuerySpec::Esql { text, time_field, .. } => {
             Some(QuerySpec::esql(count_esql(split_commands(text).ok()?), time_field))
         }
         _ => None,
@@ -60,15 +60,15 @@ fn to_count(spec: &QuerySpec) -> Option<QuerySpec> {
 }
 
 fn is_aggregation(spec: &QuerySpec) -> bool {
-    match spec.kind() {
-        QueryKind::Lucene { size, .. } => size == 0,
-        QueryKind::Dsl(DslQuery { text, .. }) => {
+    match spec {
+        QuerySpec::QueryString { size, .. } => *size == 0,
+        QuerySpec::QueryDsl { text, .. } => {
             serde_json::from_str(text).is_ok_and(|body: Map<_, _>| {
                 body.get("size").and_then(Value::as_u64) == Some(0)
                     && !body.iter().any(|(key, value)| is_refused_part(key, value))
             })
         }
-        QueryKind::Esql { text, .. } => {
+        QuerySpec::Esql { text, .. } => {
             split_commands(text).iter().flatten().any(|command| is_command(command, "STATS"))
         }
         _ => false,

@@ -4,7 +4,7 @@
 use super::{esql, field_caps_path};
 use crate::Source;
 use crate::fetch::Request;
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Reading, Reason};
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashMap};
@@ -61,10 +61,10 @@ impl FieldCaps {
 impl VerifiedFields {
     /// Describes the indices that the window filtered out entirely. The caller must hold a permit.
     pub async fn describe_gap(&self, target: &Source, query: &Query) -> Option<String> {
-        let (index, field) = match query.ask.kind() {
-            QueryKind::Dsl(DslQuery { index, time_field, .. })
-            | QueryKind::Lucene { index, time_field, .. } => (index.to_owned(), time_field),
-            QueryKind::Esql { text, time_field, .. } => {
+        let (index, field) = match &query.ask {
+            QuerySpec::QueryDsl { index, time_field, .. }
+            | QuerySpec::QueryString { index, time_field, .. } => (index.clone(), time_field),
+            QuerySpec::Esql { text, time_field, .. } => {
                 (esql::list_indices(text).ok()?.into_iter().next()?, time_field)
             }
             _ => return None,

@@ -1,7 +1,7 @@
-//! Builds and edits queries, so that no other module names a variant of [`QuerySpec`].
+//! Builds and edits queries.
 
-use super::MARK;
-use crate::query::{QueryKind, QuerySpec};
+use super::QuerySpec;
+use super::stored::MARK;
 
 impl QuerySpec {
     /// PromQL over the window, in a single request.
@@ -40,18 +40,21 @@ impl QuerySpec {
 
     /// ES|QL. If `time_field` is empty, the window is not applied.
     pub fn esql(text: impl Into<String>, time_field: &str) -> Self {
-        // A leading line break would turn the query into a statement, so it is trimmed, as in forms.
+        // A leading line break would be read back as a packed statement, so it is trimmed.
         Self::Esql { text: text.into(), time_field: time_field.trim_start_matches(MARK).to_owned() }
     }
 
     /// The same query with another [text](Self::text).
     #[must_use]
     pub fn with_text(mut self, new_text: String) -> Self {
-        let (Self::PromqlRange { text, .. }
-        | Self::PromqlInstant { text }
-        | Self::QueryDsl { text, .. }
-        | Self::QueryString { text, .. }
-        | Self::Esql { text, .. }) = &mut self;
+        let text = match &mut self {
+            Self::PromqlRange { text, .. }
+            | Self::PromqlInstant { text }
+            | Self::QueryDsl { text, .. }
+            | Self::QueryString { text, .. }
+            | Self::Esql { text, .. } => text,
+            Self::Statement(statement) => &mut statement.text,
+        };
         *text = new_text;
         self
     }
@@ -59,15 +62,13 @@ impl QuerySpec {
     /// The same search with another [time field](Self::time_field). Other queries are unchanged.
     #[must_use]
     pub fn with_time_field(self, time_field: &str) -> Self {
-        match self.kind() {
-            QueryKind::Dsl(dsl) => Self::dsl(dsl.index, dsl.text, time_field),
-            QueryKind::Lucene { index, text, size, .. } => {
+        match self {
+            Self::QueryDsl { index, text, .. } => Self::dsl(index, text, time_field),
+            Self::QueryString { index, text, size, .. } => {
                 Self::lucene(index, text, time_field, size)
             }
-            QueryKind::Esql { text, .. } => Self::esql(text, time_field),
-            QueryKind::PromqlRange { .. }
-            | QueryKind::PromqlInstant { .. }
-            | QueryKind::Statement(_) => self,
+            Self::Esql { text, .. } => Self::esql(text, time_field),
+            Self::PromqlRange { .. } | Self::PromqlInstant { .. } | Self::Statement(_) => self,
         }
     }
 

@@ -1,3 +1,0 @@
-//! The packing of queries into released types.
-
-pub(crate) mod carrier;
