@@ -112,7 +112,7 @@ test("a published version keeps its chart as it was drawn", async () => {
   assert.doesNotMatch(await read("post-mortem.tar?version=1"), /<image/);
 });
 
-test("a version that was never stored is rebuilt with the lanes of its release", async () => {
+test("a version that was never stored is rebuilt with its words and today's chart", async () => {
   const { prove, send, read } = await start();
   await prove("One broker led half of the partitions.", "E-1");
   await send("publish", { profile: "internal" });
@@ -130,6 +130,6 @@ test("a version that was never stored is rebuilt with the lanes of its release",
   await writeFile(file, JSON.stringify(bundle));
   succeed(["import", file, "--data", server.data]);
   const rebuilt = await (await server.ada.get(`/i/${bundle.slug}/post-mortem.html?version=1`)).text();
-  assert.match(rebuilt, /Partitions led over time[^]*class="figure-drawing"[^]*Ratio to even share/);
-  assert.doesNotMatch(rebuilt, /class="leadership-chart/);
+  assert.match(rebuilt, /One broker led half of the partitions/);
+  assert.match(rebuilt, /Leadership per broker[^]*class="leadership-chart/);
 });

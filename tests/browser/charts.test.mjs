@@ -311,10 +311,11 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
 });
 
 test("the leadership history is drawn for the window it is zoomed to", async () => {
-  const [cookie, spec] = [await demo.be("demo-coordinator"), `${room}/leadership/chart.json?part=history&over=E-109`];
+  const [cookie, spec] = [await demo.be("demo-coordinator"), `${room}/leadership/chart.svg?part=history&over=E-109`];
   const [from, to] = [Date.UTC(2026, 8, 10, 13), Date.UTC(2026, 8, 10, 14)];
-  const { xAxis } = await (await fetch(`${demo.address}${spec}&from=${from}&to=${to}`, { headers: { cookie } })).json();
-  assert.deepEqual([xAxis.min, xAxis.max], [from, to]);
+  const svg = await (await fetch(`${demo.address}${spec}&from=${from}&to=${to}`, { headers: { cookie } })).text();
+  assert.match(svg, />13:[1-5][05]</);
+  assert.doesNotMatch(svg, />1[5-9]:\d\d</);
 });
 
 test("a chart can be marked, zoomed by dragging, filtered and exported", async (t) => {

@@ -512,7 +512,8 @@ const reads = [
   ["/consumer-groups", MEMBERS_PAGE],
   ["/analyses/request-path", MEMBERS_PAGE],
   ["/leadership", MEMBERS_PAGE],
-  ["/leadership/chart.json?part=ranking&of=E-1", MEMBERS],
+  // The room has no scrapes to draw. Only a member gets as far as hearing that the evidence is no ID.
+  ["/leadership/chart.json?part=scrapes&of=none-such", [401, 404, 422, 422, 422, 422, 422]],
   ["/leadership/chart.svg?part=ranking&of=E-1", MEMBERS],
   ["/leadership/table.csv?of=E-1", MEMBERS_PAGE],
   ["/people", MEMBERS_PAGE],

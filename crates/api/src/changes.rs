@@ -107,7 +107,7 @@ pub enum ScanStatus {
     Stopped(String),
 }
 
-/// A deploy, a restart or another discrete event.
+/// An [`Event`] as stored scans and the API have it in their field `changes`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
     pub kind: ChangeKind,
@@ -129,32 +129,6 @@ pub struct Change {
     pub query: String,
     /// Set if it comes from the timeline.
     pub entry: Option<TimelineEntryId>,
-}
-
-impl Change {
-    /// The revisions before and after a deploy, if its labels give them.
-    pub fn find_revisions(&self) -> Option<(String, String)> {
-        Event::from(self.clone()).find_revisions()
-    }
-
-    /// The other fields are empty.
-    pub fn new(kind: ChangeKind, at: Micros, subject: &str) -> Self {
-        let [title, detail, before, after, query]: [String; 5] = Default::default();
-        let (subject, labels) = (subject.to_owned(), Vec::new());
-        Self {
-            kind,
-            at,
-            subject,
-            title,
-            detail,
-            before,
-            after,
-            labels,
-            evidence: None,
-            query,
-            entry: None,
-        }
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

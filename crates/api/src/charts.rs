@@ -37,10 +37,8 @@ pub struct ChartRequest {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct LeadershipChartRequest {
-    /// `ranking`, `history`, `broker` or `scrapes`.
+    /// `ranking`, `history` or `scrapes`.
     pub part: String,
-    /// The broker, for the part `broker`.
-    pub broker: String,
     /// The index of the section that contains the table.
     pub sheet: usize,
     /// The sequence number that the page was built from. Defaults to the latest.

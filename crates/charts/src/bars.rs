@@ -1,13 +1,12 @@
 //! Charts of tables and instant vectors.
 
-use super::gaps::list_points;
 use super::model::{
     BarPlot, Chart, Dots, Line, LineKind, Omissions, Panel, Plot, Row, TimePlot, count_not_finite,
 };
 use super::names::list_display_names;
 use super::{ChartParams, MAX_BARS, describe_window, distinguishing_names};
 use evidence::display::shorten;
-use evidence::query::{DslQuery, Query, QueryKind};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, ColumnRole, Series, Table};
 use evidence::time::{Micros, Window};
 
@@ -76,7 +75,7 @@ pub(super) fn paired_chart(table: &Table, params: &ChartParams<'_>) -> Option<Ch
         let values = drawn.iter().map(|row| row.get(column).and_then(number));
         Some(Panel::new(&table.columns.get(column)?.name, values))
     });
-    let plot = BarPlot { rows: rows.collect(), panels: panels.collect(), is_ranking: false };
+    let plot = BarPlot { rows: rows.collect(), panels: panels.collect() };
     let rows = table.rows.len() - drawn.len();
     Some(params.to_chart(Plot::Bars(plot), Omissions { rows, ..Omissions::default() }))
 }
@@ -108,7 +107,7 @@ fn bar_chart(title: &str, all: Vec<(String, Option<f64>)>, params: &ChartParams<
     caption.retain(|part| !part.is_empty());
     let values = drawn.iter().map(|(_, value)| *value);
     let panel = Panel { caption: caption.join(", "), ..Panel::new(title, values.clone()) };
-    let plot = BarPlot { rows: rows.collect(), panels: vec![panel], is_ranking: false };
+    let plot = BarPlot { rows: rows.collect(), panels: vec![panel] };
     let (values, rows) = (count_not_finite(values.flatten()), all.len() - drawn.len());
     params.to_chart(Plot::Bars(plot), Omissions { values, rows, ..Omissions::default() })
 }
@@ -128,10 +127,13 @@ fn time_chart(
     let half = if counts_rows { i64::from(step_secs.unwrap_or(0)) * 500_000 } else { 0 };
     let start = times.iter().map(|at| Micros(at.0 - half)).fold(window.start, Micros::min);
     let end = times.iter().map(|at| Micros(at.0 + half)).fold(window.end, Micros::max);
+    let to_point = |(at, value): (&Micros, &Option<f64>)| {
+        (at.millis(), value.filter(|value| value.is_finite()))
+    };
     let line = Line {
         kind: if counts_rows { LineKind::Bars } else { LineKind::Measured },
         dots: Dots::Hollow,
-        ..Line::new(title, 0, list_points(times, values.iter().copied(), &[]))
+        ..Line::new(title, 0, times.iter().zip(values).map(to_point).collect())
     };
     let plot = TimePlot {
         value_title: title.to_owned(),
@@ -143,10 +145,13 @@ fn time_chart(
 
 /// Describes the time a result covers. Empty if the query has its own time filter, or no window.
 fn describe_time(query: &Query) -> String {
-    match query.ask.kind() {
-        QueryKind::PromqlInstant { .. } => format!("{} UTC", query.window.end.day_time()),
-        QueryKind::Dsl(DslQuery { time_field: "", .. })
-        | QueryKind::Esql { time_field: "", .. } => String::new(),
+    match &query.ask {
+        QuerySpec::PromqlInstant { .. } => format!("{} UTC", query.window.end.day_time()),
+        QuerySpec::QueryDsl { time_field, .. } | QuerySpec::Esql { time_field, .. }
+            if time_field.is_empty() =>
+        {
+            String::new()
+        }
         _ if query.ask.is_timeless() => String::new(),
         _ => query.window.text(),
     }

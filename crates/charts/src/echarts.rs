@@ -16,10 +16,9 @@ use crate::model::{
 use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades, name_shades};
 use crate::{COLOURS, colour};
 use charming::component::{Axis, Grid, Legend, LegendType};
-use charming::datatype::{DataPoint, DataPointItem};
+use charming::datatype::DataPoint;
 use charming::element::{
-    AxisLabel, ItemStyle, Label, LabelPosition, LineStyle, LineStyleType, SplitLine, Symbol,
-    TextStyle, Tooltip, Trigger,
+    AxisLabel, ItemStyle, LineStyle, LineStyleType, SplitLine, TextStyle, Tooltip, Trigger,
 };
 use charming::series;
 use serde::{Serialize, Serializer};
@@ -27,7 +26,7 @@ use serde_json::{Value, json};
 
 const INK: &str = "var(--text-secondary)";
 const PEER_COLOUR: &str = "var(--series-peer)";
-pub(crate) const NO_DATA: &str = " (no data)";
+const NO_DATA: &str = " (no data)";
 /// The caption of one of two panels, in characters.
 const CAPTION_WIDTH: usize = 18;
 const MAX_CAPTION_LINES: usize = 6;
@@ -71,11 +70,8 @@ impl Chart {
             "type": "value",
             "nameTextStyle": { "color": INK, "align": "left" },
             "splitNumber": (self.size != Size::Full).then_some(2),
+            "scale": plot.scale == Scale::Fitted,
         });
-        let scale = match plot.scale {
-            Scale::UpTo(end) => json!({ "min": 0, "max": end }),
-            scale => json!({ "scale": scale == Scale::Fitted }),
-        };
         // Its items are wide enough for a dash pattern, and have no symbol that would cover it.
         let legend = Legend::new()
             .type_(LegendType::Scroll)
@@ -95,7 +91,7 @@ impl Chart {
         json!({
             "grid": [self.write_grid()],
             "xAxis": merge([self.write_bottom_axis(&self.complete(&caption)), time]),
-            "yAxis": merge([write_axis(&plot.value_title), values, scale]),
+            "yAxis": merge([write_axis(&plot.value_title), values]),
             "legend": (plot.has_legend && self.size == Size::Full).then_some(legend),
             "caption": caption,
             "thinned": plot.is_thinned.then_some(true),
@@ -113,21 +109,14 @@ impl Chart {
         let [_, second] = plot.panels.as_slice() else {
             return json!({ "grid": [self.write_grid()], "xAxis": values(&caption), "yAxis": rows });
         };
-        let captions = [caption, second.caption.clone()]
-            .map(|caption| if plot.is_ranking { vec![caption] } else { wrap(&caption) });
-        let lines = captions.iter().map(Vec::len).max().unwrap_or_default();
-        let (top, bottom, left, right) = if plot.is_ranking {
-            (28, 34, "62%", "6%")
-        } else {
-            (8, 12 + LINE_HEIGHT * lines, "63%", "4%")
-        };
-        let grids = [("1%", "42%"), (left, right)].map(|(left, right)| {
-            json!({ "left": left, "right": right, "top": top, "bottom": bottom, "containLabel": true })
+        let captions = [&caption, &second.caption].map(|caption| wrap(caption));
+        let bottom = 12 + LINE_HEIGHT * captions.iter().map(Vec::len).max().unwrap_or_default();
+        let grids = [("1%", "42%"), ("63%", "4%")].map(|(left, right)| {
+            json!({ "left": left, "right": right, "top": 8, "bottom": bottom, "containLabel": true })
         });
-        let style =
-            json!({ "color": INK, "lineHeight": (!plot.is_ranking).then_some(LINE_HEIGHT) });
+        let style = json!({ "color": INK, "lineHeight": LINE_HEIGHT });
         let write_side = |(side, caption): (usize, &Vec<String>)| {
-            let scale = json!({ "gridIndex": side, "nameTextStyle": merge([style.clone()]) });
+            let scale = json!({ "gridIndex": side, "nameTextStyle": style });
             let names = json!({ "gridIndex": side, "show": side == 0 });
             (merge([values(&caption.join("\n")), scale]), merge([rows.clone(), names]))
         };
@@ -139,7 +128,6 @@ impl Chart {
         let [top, right, bottom, left]: [i32; 4] = match self.size {
             Size::Full => [32, 24, 28, 8],
             Size::Small => [26, 10, 4, 4],
-            Size::Bare => [10, 10, 4, 4],
         };
         Grid::new().top(top).right(right).bottom(bottom).left(left).contain_label(true)
     }
@@ -148,7 +136,7 @@ impl Chart {
     fn write_bottom_axis(&self, caption: &str) -> Value {
         merge(match self.size {
             Size::Full => [write_axis(caption), json!({ "nameLocation": "middle", "nameGap": 28 })],
-            Size::Small | Size::Bare => [write_axis(""), json!({ "splitNumber": 3 })],
+            Size::Small => [write_axis(""), json!({ "splitNumber": 3 })],
         })
     }
 
@@ -178,11 +166,15 @@ fn write_lines(plot: &TimePlot) -> Vec<Value> {
         plot.markers.iter().partition(|marker| marker.until.is_some());
     let rules = instants.first().map(|first| {
         let stroke = match first.kind {
-            MarkerKind::Entry | MarkerKind::Trigger => ("var(--text-muted)", "dashed", 1.0),
-            MarkerKind::Action => ("var(--accent)", "solid", 1.5),
-            MarkerKind::Unlabelled => ("var(--accent)", "dotted", 1.0),
+            MarkerKind::Entry | MarkerKind::Trigger => {
+                json!({ "color": "var(--text-muted)", "type": "dashed", "width": 1.0 })
+            }
+            MarkerKind::Action => {
+                json!({ "color": "var(--accent)", "type": "solid", "width": 1.5 })
+            }
         };
-        write_rules(stroke, instants.iter().copied().map(write_marker).collect())
+        let rules: Vec<Value> = instants.iter().copied().map(write_marker).collect();
+        json!({ "silent": true, "symbol": ["none", "none"], "lineStyle": stroke, "data": rules })
     });
     let spans = spans.into_iter().map(|span| {
         // A span often overlaps an episode, with whose shade a fill would mix.
@@ -227,11 +219,9 @@ fn write_shape(line: &Line) -> Value {
         .item_style(fill)
         .line_style(stroke)
         .connect_nulls(false)
-        .show_symbol(line.dots != Dots::None);
-    let mut shape = json!(match line.dots {
-        Dots::Solid => typed.symbol(Symbol::Circle).symbol_size(2.0),
-        _ => typed.symbol_size(4.0),
-    });
+        .show_symbol(line.dots != Dots::None)
+        .symbol_size(4.0);
+    let mut shape = json!(typed);
     if line.kind == LineKind::Measured
         && !line.dashes.is_empty()
         && let Some(stroke) = shape.get_mut("lineStyle")
@@ -273,10 +263,7 @@ fn write_line(line: &Line) -> Value {
 
 /// Whatever draws the option lays out the label, because only it knows the width.
 fn write_marker(marker: &TimeMarker) -> Value {
-    let label = match marker.kind {
-        MarkerKind::Unlabelled => json!({ "show": false }),
-        _ => json!({ "show": true, "formatter": marker.label, "color": "var(--text)" }),
-    };
+    let label = json!({ "show": true, "formatter": marker.label, "color": "var(--text)" });
     let stroke = match marker.kind {
         MarkerKind::Trigger => json!({ "color": "var(--text)", "type": "solid", "width": 1.5 }),
         _ => Value::Null,
@@ -285,11 +272,6 @@ fn write_marker(marker: &TimeMarker) -> Value {
         "name": marker.name, "xAxis": marker.at, "isChange": marker.is_change, "label": label,
         "lineStyle": stroke,
     })])
-}
-
-fn write_rules((ink, dashes, width): (&str, &str, f64), rules: Vec<Value>) -> Value {
-    let stroke = json!({ "color": ink, "type": dashes, "width": width });
-    json!({ "silent": true, "symbol": ["none", "none"], "lineStyle": stroke, "data": rules })
 }
 
 fn write_band(band: &Band) -> Value {
@@ -301,7 +283,7 @@ fn write_band(band: &Band) -> Value {
         Fill::Hatched => json!({ "color": "hatch" }),
         Fill::Tint(tint, opacity) => json!({ "color": tint, "opacity": opacity }),
     };
-    let label = json!({ "show": band.is_labelled, "color": INK, "position": "insideTop" });
+    let label = json!({ "show": !band.name.is_empty(), "color": INK, "position": "insideTop" });
     json!([{ "name": band.name, axis: from, "itemStyle": fill, "label": label }, { axis: to }])
 }
 
@@ -319,30 +301,14 @@ fn write_episode(EpisodeShade { number, window }: EpisodeShade) -> Value {
 
 fn write_bars(plot: &BarPlot) -> Vec<Value> {
     let write_panel = |(side, panel): (usize, &Panel)| {
-        let write_bar = |(row, value): (&Row, &Option<f64>)| {
-            if !plot.is_ranking {
-                return DataPoint::from(*value);
-            }
-            let fill = ItemStyle::new().color(row.colour.unwrap_or(colour(side)));
-            DataPoint::Item(DataPointItem::new(*value).item_style(fill))
-        };
-        let reference = panel.reference.as_ref().map(|(name, at)| {
-            let label = json!({ "show": true, "formatter": name, "color": INK });
-            let rule = json!({ "name": name, "xAxis": at, "label": label });
-            // The rows run downwards, so a label at the line's end would overlap the ticks.
-            let above = json!({ "label": { "position": "start" } });
-            merge([write_rules((INK, "dashed", 1.5), vec![rule]), above])
-        });
-        let mut bars = series::Bar::new()
+        let values: Vec<DataPoint> = panel.values.iter().copied().map(DataPoint::from).collect();
+        let bars = series::Bar::new()
             .name(&panel.name)
             .x_axis_index(side as f64)
             .y_axis_index(side as f64)
             .item_style(ItemStyle::new().color(colour(side)))
-            .data(plot.rows.iter().zip(&panel.values).map(write_bar).collect::<Vec<_>>());
-        if plot.is_ranking {
-            bars = bars.label(Label::new().show(true).position(LabelPosition::Right).color(INK));
-        }
-        merge([json!({ "data": [] }), json!(bars), json!({ "markLine": reference })])
+            .data(values);
+        merge([json!({ "data": [] }), json!(bars)])
     };
     plot.panels.iter().enumerate().map(write_panel).collect()
 }

@@ -1,7 +1,7 @@
 //! Finds what a line cannot show: intervals without samples, and values that are not finite.
 
-use crate::model::{Band, Point, break_before};
-use evidence::reading::Series;
+use crate::model::Band;
+use evidence::reading::{Point, Series};
 use evidence::time::{Micros, Window};
 
 /// Per series.
@@ -26,21 +26,8 @@ pub(crate) fn find_gaps(series: &[Series], window: Window, step_secs: Option<u32
 
 /// The start of each run of NaN or infinite samples.
 pub(crate) fn find_crosses(series: &Series) -> Vec<i64> {
-    let is_finite = |point: &evidence::reading::Point| point.value.value().is_finite();
+    let is_finite = |point: &Point| point.value.value().is_finite();
     let runs = series.points.chunk_by(|one, next| is_finite(one) == is_finite(next));
     let starts = runs.filter_map(<[_]>::first).filter(|first| !is_finite(first));
     starts.take(MAX_CROSSES).map(|first| first.at.millis()).collect()
-}
-
-/// Pairs times with values, and breaks the line before the first sample after each gap.
-pub(crate) fn list_points(
-    times: &[Micros],
-    values: impl Iterator<Item = Option<f64>>,
-    gaps: &[Window],
-) -> Vec<Point> {
-    let list = |(at, value): (&Micros, Option<f64>)| {
-        let gap = gaps.iter().any(|gap| gap.end == *at).then(|| break_before(*at));
-        gap.into_iter().chain([(at.millis(), value.filter(|value| value.is_finite()))])
-    };
-    times.iter().zip(values).flat_map(list).collect()
 }

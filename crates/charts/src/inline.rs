@@ -4,9 +4,7 @@
 pub(crate) mod axis;
 mod bars;
 mod binary;
-mod compat;
 mod figure;
-mod lane_frame;
 mod level_lanes;
 mod over_time;
 mod plot_area;
@@ -23,11 +21,6 @@ pub(crate) use figure::wrap_aligned_plot;
 pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, LeadershipFigure, name_unit};
 pub use level_lanes::{LevelLane, draw_level_lanes};
 pub use over_time::{Overlay, draw_histogram};
-
-#[doc(hidden)]
-pub use crate::compat::released_inline::*;
-#[doc(hidden)]
-pub use compat::lanes::{Lane, LaneChart};
 
 use safe_html::{Html, format_html};
 

@@ -15,7 +15,6 @@
 
 mod bars;
 mod binary;
-mod compat;
 mod crop;
 mod echarts;
 mod effect;
@@ -39,9 +38,6 @@ pub use markers::{Annotation, Marker};
 pub use model::Chart;
 pub use names::{distinguishing_names, list_display_names, name_only_series};
 pub use palette::Palette;
-
-#[doc(hidden)]
-pub use compat::*;
 
 use evidence::display::format_duration;
 use evidence::query::Query;

@@ -88,7 +88,7 @@ impl Chart {
 
 /// Circles the annotated sample, if the chart includes it.
 fn circle_sample(lines: &mut [Line], annotation: &Annotation) {
-    // Entries from earlier versions name their series by more labels than the chart does.
+    // A stored entry may name its series by more labels than the chart does.
     let is_stored = |part: &str| {
         let mut stored = annotation.series.split(", ");
         stored.any(|label| label == part || label.split_once('=').is_some_and(|(_, of)| of == part))

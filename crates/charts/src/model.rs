@@ -4,7 +4,7 @@ use crate::colour;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::rules::episodes::Episode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// A time in Unix milliseconds and a value.
 pub(crate) type Sample = (i64, f64);
@@ -72,8 +72,6 @@ pub(crate) enum Size {
     Full,
     /// Without a legend and a caption.
     Small,
-    /// Also without a title for the values.
-    Bare,
 }
 
 #[derive(Clone, Debug)]
@@ -114,8 +112,6 @@ pub(crate) enum Scale {
     FromZero,
     /// Covers only the values.
     Fitted,
-    /// From zero to an end that several charts share.
-    UpTo(f64),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -176,7 +172,7 @@ pub(crate) enum LineKind {
     Measured,
     /// Counts, each of which covers an interval.
     Bars,
-    /// A dashed guide, such as the even share or a baseline.
+    /// A dashed guide, such as a baseline.
     Reference,
 }
 
@@ -197,8 +193,6 @@ pub(crate) enum Dots {
     #[default]
     None,
     Hollow,
-    /// No wider than the line.
-    Solid,
 }
 
 /// A vertical line, or a band if it has an end. Times are in Unix milliseconds.
@@ -220,23 +214,20 @@ pub(crate) enum MarkerKind {
     Action,
     /// What set the incident off.
     Trigger,
-    /// The text next to the chart lists these.
-    Unlabelled,
 }
 
 /// A shaded part of the plot.
 #[derive(Clone, Debug)]
 pub(crate) struct Band {
+    /// It is also the label, and may be empty.
     pub name: String,
-    pub is_labelled: bool,
     pub extent: Extent,
     pub fill: Fill,
 }
 
 impl Band {
-    /// `name` is also the label, and may be empty.
     pub fn new(name: &str, extent: Extent, fill: Fill) -> Self {
-        Self { name: name.to_owned(), is_labelled: !name.is_empty(), extent, fill }
+        Self { name: name.to_owned(), extent, fill }
     }
 
     pub fn new_gap(name: &str, window: Window) -> Self {
@@ -263,8 +254,6 @@ pub(crate) enum Fill {
 pub(crate) struct BarPlot {
     pub rows: Vec<Row>,
     pub panels: Vec<Panel>,
-    /// Whether each bar has its value beside it, and the colour of its row.
-    pub is_ranking: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -274,7 +263,6 @@ pub(crate) struct Row {
     pub display_name: Option<String>,
     /// It is labelled, so that it does not look like zero.
     pub is_missing: bool,
-    pub colour: Option<&'static str>,
 }
 
 impl Row {
@@ -289,19 +277,17 @@ pub(crate) struct Panel {
     pub caption: String,
     /// One for each row.
     pub values: Vec<Option<f64>>,
-    /// A dashed line with its label.
-    pub reference: Option<(String, f64)>,
 }
 
 impl Panel {
     pub fn new(name: &str, values: impl Iterator<Item = Option<f64>>) -> Self {
         let values = values.map(|value| value.filter(|value| value.is_finite())).collect();
-        Self { name: name.to_owned(), caption: name.to_owned(), values, reference: None }
+        Self { name: name.to_owned(), caption: name.to_owned(), values }
     }
 }
 
 /// Counts what a chart does not show.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, Serialize)]
 pub(crate) struct Omissions {
     /// NaN or infinite samples of lines, which have crosses.
     pub samples: usize,

@@ -1,7 +1,6 @@
 mod fitting;
 
 use super::*;
-use evidence::kafka::{Judgement, Stall};
 use evidence::query::QuerySpec;
 use evidence::reading::{Cell, Column, ColumnRole, Point, Table};
 use evidence::time::Micros;
@@ -48,11 +47,15 @@ fn params(query: &Query) -> ChartParams<'_> {
 }
 
 fn draw(data: &Data, params: &ChartParams<'_>) -> Value {
-    serde_json::from_str(&chart_json(data, params).unwrap()).unwrap()
+    Chart::of_result(data, params).unwrap().to_option()
+}
+
+fn chart(data: &Data) -> Chart {
+    Chart::of_result(data, &params(&range("up"))).unwrap()
 }
 
 fn option(data: &Data) -> Value {
-    draw(data, &params(&range("up")))
+    chart(data).to_option()
 }
 
 fn table(columns: &[(&str, ColumnRole)], rows: Vec<Vec<Cell>>) -> Data {
@@ -296,22 +299,6 @@ fn a_table_with_two_keys_has_no_chart() {
     assert!(!has_chart(&table(&columns, vec![row(), row()])));
 }
 
-fn json(option: Option<String>) -> Value {
-    serde_json::from_str(&option.unwrap()).unwrap()
-}
-
-#[test]
-fn leadership_labels_out_of_sync_brokers_and_counts_leaderless_partitions() {
-    let text = "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1\n\tTopic: t\tPartition: 1\tLeader: none\tReplicas: 2\tIsr: ";
-    let option =
-        json(leadership_json(&evidence::kafka::leadership(&evidence::kafka::partitions(text))));
-    assert_eq!(option["yAxis"]["data"], json!(["1", "2 (not in any ISR)"]));
-    assert_eq!(option["series"][0]["data"], json!([1.0, 0.0]));
-    assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], json!(0.5));
-    assert_eq!(option["series"][0]["markLine"]["label"]["position"], "start");
-    assert_eq!(option["xAxis"]["name"], "partitions led; partitions without a leader: 1");
-}
-
 fn side(from: i64, to: i64, series: &[Series]) -> Side<'_> {
     Side { window: Window { start: START.plus_secs(from), end: START.plus_secs(to) }, series }
 }
@@ -331,6 +318,10 @@ fn effect<'a>(before: Side<'a>, after: Side<'a>) -> EffectChart<'a> {
     }
 }
 
+fn draw_effect(effect: &EffectChart<'_>) -> Value {
+    effect.to_chart().unwrap().to_option()
+}
+
 #[test]
 fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
     let (before, after) = (
@@ -338,11 +329,11 @@ fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
         [series("a", &[(300, "35900"), (360, "36300")])],
     );
     let chart = effect(side(0, 60, &before), side(300, 360, &after));
-    let option = json(effect_json(&EffectChart {
+    let option = draw_effect(&EffectChart {
         noise: Some((11_400.0, 11_870.0)),
         expected: Some(Direction::Up),
         ..chart
-    }));
+    });
     let drawn = &option["series"];
     assert_eq!(
         (drawn[0]["name"].as_str(), drawn[1]["name"].as_str()),
@@ -364,7 +355,7 @@ fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
 #[test]
 fn an_effect_caption_has_both_windows_and_the_step() {
     let values = [series("a", &[(0, "1"), (60, "2")])];
-    let option = json(effect_json(&effect(side(0, 60, &values), side(300, 360, &[]))));
+    let option = draw_effect(&effect(side(0, 60, &values), side(300, 360, &[])));
     let caption = "10 Sep 2026 13:00:00 to 13:01:00 UTC against 10 Sep 2026 13:05:00 to 13:06:00 UTC, a point every 60 s";
     assert_eq!(option["xAxis"]["name"], caption);
 }
@@ -375,7 +366,7 @@ fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
         ["broker-d", "broker-e"].map(|name| series(name, &[(from, "1"), (from + 60, "2")]))
     };
     let (before, after) = (both(0), both(300));
-    let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
+    let option = draw_effect(&effect(side(0, 60, &before), side(300, 360, &after)));
     let drawn: Vec<_> = (0..4)
         .map(|index| &option["series"][index])
         .map(|one| (&one["name"], &one["lineStyle"]))
@@ -389,7 +380,7 @@ fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
 fn an_effect_marks_nan_in_the_colour_of_its_line() {
     let (before, after) =
         ([series("a", &[(0, "1"), (60, "2")])], [series("a", &[(300, "3"), (360, "NaN")])]);
-    let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
+    let option = draw_effect(&effect(side(0, 60, &before), side(300, 360, &after)));
     let (line, cross) = (&option["series"][1], &option["series"][1]["markPoint"]);
     assert_eq!(cross["data"][0]["xAxis"], json!(START.plus_secs(360).millis()));
     assert_eq!([&cross["data"][0]["y"], &cross["data"][0]["relativeTo"]], ["100%", "coordinate"]);
@@ -399,7 +390,7 @@ fn an_effect_marks_nan_in_the_colour_of_its_line() {
 #[test]
 fn an_effect_hatches_a_window_without_a_sample() {
     let before = [series("a", &[(0, "1"), (60, "2")])];
-    let option = json(effect_json(&effect(side(0, 60, &before), side(300, 600, &[]))));
+    let option = draw_effect(&effect(side(0, 60, &before), side(300, 600, &[])));
     let areas = option["series"][0]["markArea"]["data"].as_array().unwrap();
     let silent: Vec<_> = areas
         .iter()
@@ -417,9 +408,7 @@ fn a_small_chart_has_the_range_of_each_line_before_an_action_as_a_band() {
     let busy = series("a", &[(0, "5"), (60, "7"), (120, "6"), (180, "90")]);
     let calm = series("b", &[(0, "1"), (60, "2"), (120, "NaN"), (180, "3")]);
     let before = Window { start: START, end: START.plus_secs(120) };
-    let small =
-        as_small(option(&Data::Series { series: vec![busy, calm] }).to_string(), Some(before));
-    let small: Value = serde_json::from_str(&small).unwrap();
+    let small = chart(&Data::Series { series: vec![busy, calm] }).shrink(Some(before)).to_option();
     let areas = small["series"][0]["markArea"]["data"].as_array().unwrap();
     let bands: Vec<_> = areas
         .iter()
@@ -431,109 +420,13 @@ fn a_small_chart_has_the_range_of_each_line_before_an_action_as_a_band() {
 
 #[test]
 fn an_effect_without_numbers_has_no_chart() {
-    assert_eq!(effect_json(&effect(side(0, 60, &[]), side(300, 360, &[]))), None);
+    assert!(effect(side(0, 60, &[]), side(300, 360, &[])).to_chart().is_none());
 }
 
 #[test]
 fn overlapping_axis_labels_are_hidden() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     assert_eq!(option(&data)["xAxis"]["axisLabel"]["hideOverlap"], true);
-}
-
-#[test]
-fn rankings_share_an_order_and_show_state_by_label_and_colour() {
-    let row =
-        |name: &str, led, value, paint| RankingRow { name: name.to_owned(), led, value, paint };
-    let rows = [
-        row("a, blocked", Some(864), Some(83.996), Some("var(--danger)")),
-        row("h", Some(77), None, None),
-        row("i", None, None, None),
-    ];
-    let option = json(ranking_json(&rows, Some(474.2), "local time (ms)", "in words"));
-    assert_eq!(option["yAxis"][0]["data"], json!(["a, blocked", "h", "i (no data)"]));
-    let values = |series: usize| -> Vec<Value> {
-        option["series"][series]["data"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|point| point["value"].clone())
-            .collect()
-    };
-    assert_eq!(values(0), [json!(864.0), json!(77.0), Value::Null]);
-    assert_eq!(values(1), [json!(84.0), Value::Null, Value::Null]);
-    assert_eq!(option["series"][0]["data"][0]["itemStyle"]["color"], "var(--danger)");
-    assert_eq!(option["xAxis"][1]["name"], "local time (ms)");
-    assert_eq!(option["aria"]["label"]["description"], "in words");
-}
-
-#[test]
-fn a_broker_over_time_has_a_gap_where_it_did_not_report_and_one_scale() {
-    let times = [START, START.plus_secs(300), START.plus_secs(600)];
-    let chart = BrokerChart {
-        times: &times,
-        led: &[Some(981), None, Some(1_649)],
-        balanced: &[981.0, 900.0, 981.0],
-        most: 1_649,
-        silent: &[],
-        stalls: &[Stall {
-            broker: "broker-a".into(),
-            judgement: Judgement::Blocked,
-            window: Window { start: START.plus_secs(300), end: START.plus_secs(900) },
-            begin_seen: true,
-            over_at: None,
-        }],
-        marks: &[Mark { id: "M-3".parse().unwrap(), at: START.plus_secs(300) }],
-        description: "in words",
-    };
-    let option = json(broker_json(&chart));
-    assert_eq!(option["series"][0]["data"][1][1], Value::Null);
-    assert_eq!(option["series"][0]["connectNulls"], false);
-    assert_eq!(option["yAxis"]["max"], 1_700.0);
-    assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(300).millis());
-    assert_eq!(
-        option["series"][0]["markArea"]["data"][0][1]["xAxis"],
-        times[2].millis(),
-        "the stall is clipped to the axis"
-    );
-}
-
-/// The exporter was unreachable between the second and the third reading, and after the last one.
-#[test]
-fn broker_lines_break_where_no_broker_reported() {
-    let [first, second, third, end] = [0, 300, 3_600, 4_800].map(|secs| START.plus_secs(secs));
-    let silent = [Window { start: second, end: third }, Window { start: third, end }];
-    let chart = BrokerChart {
-        times: &[first, second, third],
-        led: &[Some(60), Some(60), Some(40)],
-        balanced: &[50.0; 3],
-        most: 60,
-        silent: &silent,
-        stalls: &[],
-        marks: &[],
-        description: "in words",
-    };
-    let option = json(broker_json(&chart));
-    for line in 0..2 {
-        let values: Vec<bool> = option["series"][line]["data"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|point| point[1].is_null())
-            .collect();
-        assert_eq!(values, [false, false, true, false], "line {line}");
-    }
-    let areas = option["series"][0]["markArea"]["data"].as_array().unwrap();
-    let hatched: Vec<_> = areas
-        .iter()
-        .map(|area| (&area[0]["itemStyle"]["color"], &area[0]["xAxis"], &area[1]["xAxis"]))
-        .collect();
-    let hatch = json!("hatch");
-    let expected = silent.map(|gap| (json!(gap.start.millis()), json!(gap.end.millis())));
-    assert_eq!(
-        hatched,
-        expected.iter().map(|(start, end)| (&hatch, start, end)).collect::<Vec<_>>()
-    );
-    assert_eq!(option["xAxis"]["max"], end.millis());
 }
 
 #[test]
@@ -706,20 +599,18 @@ fn annotations_appear_only_on_time_charts() {
             series: String::new(),
         },
     ];
-    let drawn: Value =
-        serde_json::from_str(&with_annotations(option(&over_time).to_string(), &annotation, 0))
-            .unwrap();
+    let markers = annotation.map(mark);
+    let drawn = chart(&over_time).with_markers(&markers, 0).to_option();
     let first = &drawn["series"][0];
     assert_eq!(
         (&first["markLine"]["data"][0]["name"], &first["markLine"]["data"][0]["xAxis"]),
         (&json!("M-3"), &json!(START.plus_secs(60).millis()))
     );
     assert_eq!(first["markArea"]["data"].as_array().unwrap().last().unwrap()[0]["name"], "M-4");
-    let bars = option(&Data::Series {
+    let bars = Data::Series {
         series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])],
-    })
-    .to_string();
-    assert_eq!(with_annotations(bars.clone(), &annotation, 0), bars);
+    };
+    assert_eq!(chart(&bars).with_markers(&markers, 0).to_option(), option(&bars));
 }
 
 #[test]
@@ -729,7 +620,7 @@ fn a_marker_carries_its_words_and_omitted_ones_are_counted() {
         Annotation { id: "M-1".parse().unwrap(), at: START, until: None, series: "".into() };
     let marker =
         Marker { place, label: "Deploy of orders".to_owned(), is_change: true, is_trigger: false };
-    let drawn = json(Some(with_markers(option(&over_time).to_string(), &[marker], 5)));
+    let drawn = chart(&over_time).with_markers(&[marker], 5).to_option();
     assert_eq!(drawn["series"][0]["markLine"]["data"][0]["label"]["formatter"], "Deploy of orders");
     assert!(drawn["xAxis"]["name"].as_str().unwrap().ends_with("; not drawn: 5 further marks"));
 }
@@ -771,7 +662,7 @@ fn a_series_keeps_its_colour_in_any_order_or_company() {
     let mut pairs = BTreeSet::new();
     for names in charts {
         let series = names.iter().map(|name| series(name, &[(0, "1"), (60, "2")])).collect();
-        let drawn = json(Some(palette.apply(option(&Data::Series { series }).to_string())));
+        let drawn = palette.paint(chart(&Data::Series { series })).to_option();
         let colour = |index: usize| drawn["series"][index]["lineStyle"]["color"].to_string();
         pairs.extend(names.iter().enumerate().map(|(index, name)| (*name, colour(index))));
     }
@@ -794,12 +685,7 @@ fn an_annotation_circles_its_sample() {
         series: series.into(),
     };
     let rings = |series: &str| -> Value {
-        let drawn: Value = serde_json::from_str(&with_annotations(
-            option(&data).to_string(),
-            &[annotation(series)],
-            0,
-        ))
-        .unwrap();
+        let drawn = chart(&data).with_markers(&[mark(annotation(series))], 0).to_option();
         drawn["series"]
             .as_array()
             .unwrap()
@@ -815,16 +701,13 @@ fn an_annotation_circles_its_sample() {
 fn the_time_range_can_be_overridden() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let visible = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
-    let axis = |option: String| serde_json::from_str::<Value>(&option).unwrap()["xAxis"].clone();
-    let moved = axis(with_time_range(option(&over_time).to_string(), Some(visible)));
+    let axis = |range| chart(&over_time).with_time_range(range).to_option()["xAxis"].clone();
+    let moved = axis(Some(visible));
     assert_eq!(
         (&moved["min"], &moved["max"]),
         (&json!(visible.start.millis()), &json!(visible.end.millis()))
     );
-    assert_eq!(
-        axis(with_time_range(option(&over_time).to_string(), None)),
-        option(&over_time)["xAxis"]
-    );
+    assert_eq!(axis(None), option(&over_time)["xAxis"]);
 }
 
 #[test]
@@ -833,19 +716,24 @@ fn two_values_per_row_are_paired_bars_in_the_chart_and_on_its_card() {
         [("pod", ColumnRole::Key), ("led", ColumnRole::Value), ("<ms>", ColumnRole::Value)];
     let row =
         |name: &str, led, ms| vec![Cell::Text(name.into()), Cell::count(led), Cell::count(ms)];
-    let option =
-        option(&table(&columns, vec![row("a", Some(8), Some(70)), row("b", Some(3), None)]));
+    let chart = chart(&table(&columns, vec![row("a", Some(8), Some(70)), row("b", Some(3), None)]));
+    let option = chart.to_option();
     assert_eq!(
         [&option["series"][0]["data"], &option["series"][1]["data"]],
         [&json!([8.0, 3.0]), &json!([70.0, null])]
     );
-    let card = crate::inline::summarize_option(&option.to_string()).unwrap().html;
+    let card = chart.summarize().unwrap().html;
     assert!(card.contains("&lt;ms&gt;") && card.contains("70"), "{card}");
 }
 
-fn entry(label: &str, until: Option<Micros>) -> Marker {
+/// A marker that is labelled with its ID.
+fn mark(place: Annotation) -> Marker {
+    Marker { label: place.id.to_string(), place, is_change: false, is_trigger: false }
+}
+
+fn entry(label: &str) -> Marker {
     let (id, at) = ("M-1".parse().unwrap(), START.plus_secs(60));
-    let place = Annotation { id, at, until, series: "b".to_owned() };
+    let place = Annotation { id, at, until: None, series: "b".to_owned() };
     Marker { place, label: label.to_owned(), is_change: true, is_trigger: false }
 }
 
@@ -855,48 +743,22 @@ fn two_lines() -> Chart {
         series("a", &[(0, "1"), (60, "90"), (120, "NaN")]),
         series("b", &[(0, "7"), (60, "8"), (120, "8")]),
     ];
-    Chart::of_result(&Data::Series { series }, &params(&range("up"))).unwrap()
+    chart(&Data::Series { series })
 }
 
 #[test]
 fn the_words_of_a_marker_do_not_choose_the_key_figure() {
-    let chart = two_lines().with_markers(&[entry("Action done by hand", None)], 0);
+    let chart = two_lines().with_markers(&[entry("Action done by hand")], 0);
     assert_eq!(chart.summarize().unwrap().figure, "90 ms");
 }
 
 #[test]
 fn a_card_notes_what_is_omitted_and_nothing_else() {
-    let html = two_lines().with_markers(&[entry("Deploy", None)], 2).summarize().unwrap().html;
+    let html = two_lines().with_markers(&[entry("Deploy")], 2).summarize().unwrap().html;
     let note = "Not drawn: 1 sample that is NaN or infinite, 2 further marks</p>";
     assert!(html.ends_with(note), "{html}");
     let columns = [("pod", ColumnRole::Key), ("not drawn: frames", ColumnRole::Value)];
     let rows = ["a", "b"].map(|name| vec![Cell::Text(name.into()), Cell::count(Some(3))]);
     let chart = Chart::of_result(&table(&columns, rows.to_vec()), &params(&range("up"))).unwrap();
     assert!(!chart.summarize().unwrap().html.contains("Not drawn"));
-}
-
-#[test]
-fn the_released_functions_change_an_option_as_the_model_does() {
-    let mut palette = Palette::default();
-    palette.add(&["b", "x", "a"].map(str::to_owned));
-    let markers = [entry("Deploy", None), entry("Outage", Some(START.plus_secs(90)))];
-    let zoom = Some(Window { start: START, end: START.plus_secs(100) });
-    let chart = palette.paint(two_lines().with_time_range(zoom)).with_markers(&markers, 2);
-    let option = palette.apply(with_time_range(two_lines().to_json(), zoom));
-    let option = with_markers(option, &markers, 2);
-    assert_eq!(json(Some(option.clone())), chart.to_option());
-    assert_eq!(inline::summarize_option(&option), chart.summarize());
-    assert_eq!(inline::draw_sparkline(&option), chart.draw_sparkline());
-    let small = as_small(two_lines().to_json(), zoom);
-    assert_eq!(json(Some(small)), two_lines().shrink(zoom).to_option());
-}
-
-#[test]
-fn the_released_functions_keep_what_they_do_not_understand() {
-    let mut option =
-        json!({ "title": { "text": "Own" }, "xAxis": { "type": "time" }, "series": [] });
-    let moved = json(Some(with_time_range(option.to_string(), Some(window()))));
-    option["xAxis"]["min"] = json!(window().start.millis());
-    option["xAxis"]["max"] = json!(window().end.millis());
-    assert_eq!(moved, option);
 }

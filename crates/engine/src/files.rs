@@ -86,7 +86,6 @@ impl<'a> StoredFile<'a> {
         let zone = Corrections::find(state, self.record.id).zone;
         let recorded_at = self.record.recorded.at;
         Options {
-            kind: None,
             name: format!("{} {}", self.title, self.name),
             recorded_at,
             zone: read_zone(&zone, |name| zones::zone(name, recorded_at))

@@ -6,7 +6,6 @@
 
 pub mod dumps;
 pub(crate) mod histogram;
-pub(crate) mod kind;
 pub mod readers;
 pub mod report;
 pub mod spans;

@@ -11,7 +11,7 @@ pub use decode::clean_text;
 pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
 pub use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
-pub use options::{FileKind, Options};
+pub use options::Options;
 
 use crate::input::time::TimeReader;
 use evidence::formats::skipped::Skipped;

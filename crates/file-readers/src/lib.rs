@@ -18,4 +18,4 @@ pub mod logs;
 pub use files::histogram::Histogram;
 pub use files::readers::{Reader, UnknownFileKind, analyze, analyze_as};
 pub use files::report::{FileAnalysis, Report, Section, SectionContent};
-pub use input::{FileKind, InputReport, Options};
+pub use input::{InputReport, Options};

@@ -3,8 +3,6 @@
 mod analysis;
 pub(super) mod answer;
 mod cards;
-mod chart;
-mod compat;
 mod disagreement;
 mod display;
 mod dumps;
@@ -14,7 +12,7 @@ mod headline;
 mod history;
 mod kinds;
 mod leaders;
-pub(crate) mod live;
+mod live;
 mod marks;
 mod model;
 mod populations;
@@ -32,9 +30,6 @@ mod tests;
 mod views;
 mod worst_time;
 
-pub use self::chart::build_document_chart;
-#[doc(hidden)]
-pub use self::compat::draw_document_lanes;
 pub use self::display::build_screen;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
@@ -121,7 +116,7 @@ impl Analysis for LeadershipAnalysis {
         let mut result = with_details(&screen)?;
         // A live reading is recorded with the first draft, and its page shows no ranking.
         result.drafts.extend(counts);
-        // Earlier releases drafted findings from the page that was passed over, and those still trace.
+        // Stored findings may be drafted from the page that was passed over, and must still trace.
         let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
         for section in pages().flat_map(|page| &page.sheets) {
             if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
@@ -129,7 +124,7 @@ impl Analysis for LeadershipAnalysis {
                 if !result.drafts.contains(&claim) {
                     result.drafts.push(claim);
                 }
-                // Findings of earlier releases quote the caption's ranking, even of three brokers.
+                // Stored findings may quote the caption's ranking, even of three brokers.
                 result.drafts.push(Draft::new(&section.said, *evidence, None));
             }
         }

@@ -14,8 +14,6 @@
 
 pub mod answers;
 pub mod clusters;
-#[doc(hidden)]
-pub mod compat;
 pub mod consumer_groups;
 pub mod leadership;
 pub mod request_path;

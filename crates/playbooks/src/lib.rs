@@ -26,7 +26,7 @@ pub use definition::{
 pub use evaluate::{Evaluation, Measurement, Status, evaluate_query, measure_query};
 pub use files::{AnalyzedFile, evaluate_files};
 pub use library::{built_in, load_file, load_folder};
-pub use logs::{LogIndex, choose_log_scope, plan_log_searches, plan_log_searches_within};
+pub use logs::{LogIndex, choose_log_scope, plan_log_searches};
 pub use plan::{PlannedCheck, plan_check_queries};
 pub use query::{CheckQuery, metric_pattern};
 pub use rules::alerting_rules;

@@ -66,18 +66,8 @@ pub fn choose_log_scope(state: &State, playbooks: &[&Playbook], matchers: &str) 
 }
 
 /// Plans a search for each check that reads logs. `window` and `matchers` are those of the metric
-/// checks, and tie the searches to their run. The matchers do not filter the lines.
+/// checks, and tie the searches to their run. Only `scope` filters the lines.
 pub fn plan_log_searches(
-    playbooks: &[&Playbook],
-    index: LogIndex<'_>,
-    window: Window,
-    matchers: &str,
-) -> Vec<PlannedCheck> {
-    plan_log_searches_within(playbooks, index, window, matchers, None)
-}
-
-/// Like [`plan_log_searches`], for only the lines of a scope.
-pub fn plan_log_searches_within(
     playbooks: &[&Playbook],
     index: LogIndex<'_>,
     window: Window,

@@ -2,10 +2,9 @@
 
 use super::evaluate::{Measurement, Observation};
 use evidence::time::{Micros, Window};
-use file_readers::files::readers::log::LogDetails;
+use file_readers::files::readers::log::{BROKER_READER, Log};
 use file_readers::files::readers::thread_dump::Dump;
 use file_readers::files::report::{FileAnalysis, Report};
-use file_readers::input::FileKind;
 
 /// A version is assumed to have run for this long before it is first seen.
 const LOOK_BACK_SECS: i64 = 86_400;
@@ -53,7 +52,7 @@ pub(super) fn measure_versions<'a>(
                 report.dumps.iter().filter_map(|dump| observe_dump(dump, minimum)).collect()
             }
             // Clients log their own version in the same words.
-            _ if analysis.kind == FileKind::BrokerLog => observe_log(analysis, minimum),
+            Report::Log(log) if analysis.reader == BROKER_READER => observe_log(log, minimum),
             _ => Vec::new(),
         };
         observations
@@ -62,9 +61,8 @@ pub(super) fn measure_versions<'a>(
     Measurement::from_files(observations, None, "The brokers' version is unknown".to_owned())
 }
 
-fn observe_log(analysis: &FileAnalysis, minimum: Version) -> Vec<Observation> {
-    let Some(details) = analysis.details::<LogDetails>() else { return Vec::new() };
-    let versions = &details.kafka_versions.changes;
+fn observe_log(log: &Log, minimum: Version) -> Vec<Observation> {
+    let versions = &log.kafka_versions.changes;
     let observed = versions.iter().enumerate().filter_map(|(index, (at, text))| {
         let is_met = parse_logged_version(text)? >= minimum;
         let next = versions.get(index + 1).and_then(|(at, _)| *at);

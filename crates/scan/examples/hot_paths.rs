@@ -8,6 +8,7 @@ use api::changes::Windows;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::query::{Query, Statement};
+use evidence::telemetry::Roles;
 use evidence::time::Micros;
 use evidence::traces::BASELINE_SETTING;
 use file_readers::files::readers::analyze_with_patterns;
@@ -16,7 +17,9 @@ use file_readers::{Options, analyze};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, Run, Stamp, State};
 use numbers::checked_numbers::{Check, Cited, Index};
-use scan::changes::{Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan};
+use scan::changes::{
+    CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
+};
 use scan::traces::TracesView;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -143,7 +146,8 @@ fn scan_metrics(windows: Windows, url: &str) -> Value {
     let request = ScanRequest { windows, matchers: String::new() };
     let mut source = CachedPrometheus { url: Some(url), responses: BTreeMap::new() };
     let (report, _) = measure(|| {
-        let scanned = scan(&request, LIMITS, &mut source);
+        let scanned =
+            scan(&request, Roles::default(), &CustomEntries::default(), LIMITS, &mut source);
         source.url = None;
         scanned
     });

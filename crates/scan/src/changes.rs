@@ -50,8 +50,8 @@ pub use interpret::catalog::{
     CatalogError, CustomEntries, describe_metric, find_catalog_title, find_metric_title,
 };
 pub use interpret::spacing::{plan_scrape_probe, read_scrape_probe};
-pub use measure::onset::{Onset, estimate_onset};
-pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
+pub use measure::onset::Onset;
+pub use scan::{Limits, scan};
 pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};
 pub use view::write_commit_search;
 
@@ -117,10 +117,8 @@ impl Analysis for ChangesAnalysis {
             source.submit("", scan.to_query()?).await?
         } else if source.has_language(api::traces::NAME) {
             crate::traces::submit(source, scan.windows, scope.as_ref()).await?
-        } else if let Some(scope) = &scope {
-            source.compare_logs_within(scan.windows, scope).await?
         } else {
-            source.compare_logs(scan.windows).await?
+            source.compare_logs(scan.windows, &scope.unwrap_or_default()).await?
         };
         Ok(vec![started])
     }

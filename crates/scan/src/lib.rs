@@ -16,8 +16,7 @@ pub mod changes;
 mod kafka_cluster;
 pub mod traces;
 
-/// Notes in a scope where particular systems run, which `changes` does not know by name. The released
-/// `ScopeSearch::measure` includes this step, so it cannot be passed in from a later crate.
+/// Notes in a scope where particular systems run, which `changes` does not know by name.
 fn add_specialist_contents(finder: &mut changes::ScopeFinder<'_>) {
     let cluster = kafka_cluster::find_cluster(finder);
     if let Some(cluster) = &cluster {

@@ -124,8 +124,7 @@ fn with_file<T>(
 ) -> Result<T, CliError> {
     let Arguments { file, zone, .. } = arguments;
     let name = file.file_name().unwrap_or_default().display().to_string();
-    let options =
-        Options { kind: None, name, recorded_at: Clock::system().now(), zone: zone.clone() };
+    let options = Options { name, recorded_at: Clock::system().now(), zone: zone.clone() };
     let result = match file.to_str() {
         Some("-") => read(&mut io::stdin().lock(), &options),
         _ => fs::File::open(file).and_then(|mut file| read(&mut file, &options)),

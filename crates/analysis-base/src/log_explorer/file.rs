@@ -114,23 +114,11 @@ impl FileExplorer {
     /// # Errors
     /// Fails only if `source` does.
     pub fn read(self, source: &mut dyn Read, options: &Options) -> io::Result<Exploration> {
-        self.read_until(source, options, &|| false)
+        self.read_input(Input::open(source, options)?, &|| false)
     }
 
-    /// Like [`read`](Self::read), but asks `is_cancelled` before it matches an entry.
-    ///
-    /// # Errors
-    /// Fails if `source` does, or if it was cancelled.
-    pub fn read_until(
-        self,
-        source: &mut dyn Read,
-        options: &Options,
-        is_cancelled: &dyn Fn() -> bool,
-    ) -> io::Result<Exploration> {
-        self.read_input(Input::open(source, options)?, is_cancelled)
-    }
-
-    /// Like [`read_until`](Self::read_until), for a file whose layout is known.
+    /// Like [`read`](Self::read), for a file whose layout is known. Asks `is_cancelled` before it matches
+    /// an entry.
     ///
     /// # Errors
     /// Fails if `source` does, or if it was cancelled.

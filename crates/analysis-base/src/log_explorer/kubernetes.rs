@@ -66,7 +66,7 @@ impl Topic {
     }
 }
 
-/// What the requests of a scan have found so far. A scan of an earlier release made none.
+/// What the requests of a scan have found so far. A stored scan may have made none.
 #[derive(Default)]
 pub struct ClusterLines {
     /// In the order of time.

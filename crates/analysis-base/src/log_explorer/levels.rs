@@ -195,7 +195,7 @@ pub(super) struct CountedLevels {
     pub guessed_lines: u64,
 }
 
-/// `level_field` is set only for requests of version 0.2.0, which counted that field's values.
+/// `level_field` is set only for a stored request that counts that field's values.
 pub(super) fn read_histogram(
     query: &Query,
     reading: &Reading,
@@ -236,7 +236,7 @@ fn read_named_bucket(levels: Option<&Value>, name: &str) -> Option<u64> {
     levels?.get("buckets")?.get(name)?.get("doc_count")?.as_u64()
 }
 
-/// Reads a response of version 0.2.0, which has a bucket for each value of the level field.
+/// Reads a stored response that has a bucket for each value of the level field.
 fn add_terms(levels: Option<&Value>, level_field: &str, severity: Severity) -> u64 {
     list_buckets(levels)
         .iter()

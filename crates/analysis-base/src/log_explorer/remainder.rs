@@ -1,5 +1,5 @@
-//! The single further sample of releases up to 0.7.0, which left out the patterns with over 1% of the
-//! lines. Recordings hold this request instead of those of `rare`, and so do stored results.
+//! A single further sample that leaves out the patterns with over 1% of the lines. Stored results and
+//! recordings may hold this request instead of those of `rare`.
 
 use super::annotation::{Annotation, Part};
 use super::counts::{FoundPatterns, fit_batch};

@@ -6,8 +6,8 @@ use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 
-/// A deploy, a job start or another discrete change. It extends the released [`Change`], which
-/// describes the fields that both have.
+/// A deploy, a job start or another discrete change. [`Change`] describes the fields that both
+/// have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Event {
@@ -75,7 +75,7 @@ pub enum EventKind {
     Commit,
 }
 
-const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
+const CHANGE_KINDS: [(EventKind, ChangeKind); 9] = [
     (EventKind::Deploy, ChangeKind::Deploy),
     (EventKind::Rollout, ChangeKind::Rollout),
     (EventKind::Restart, ChangeKind::Restart),
@@ -127,8 +127,8 @@ impl Event {
         format!("{} at {}", self.write_stable_title(), self.at.rfc3339())
     }
 
-    /// The title that stored keys and the findings of earlier releases have. A setting is titled anew
-    /// whenever its scan is read, and those releases always said that it was logged.
+    /// The title that stored keys and findings have. A setting is titled anew whenever its scan is read,
+    /// and a stored title always says that it was logged.
     pub fn write_stable_title(&self) -> String {
         let lacks_origin = self.kind == EventKind::Setting && !self.title.contains(" (logged");
         if lacks_origin { format!("{} (logged)", self.title) } else { self.title.clone() }
@@ -154,7 +154,7 @@ impl Event {
 
     /// `None` for a kind that [`Change`] cannot express.
     pub fn to_change(&self) -> Option<Change> {
-        let (_, kind) = RELEASED_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
+        let (_, kind) = CHANGE_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
         let Self {
             at, subject, title, detail, before, after, labels, evidence, query, entry, ..
         } = self.clone();
@@ -176,7 +176,7 @@ impl Event {
 
 impl From<Change> for Event {
     fn from(change: Change) -> Self {
-        let found = RELEASED_KINDS.into_iter().find(|(_, kind)| *kind == change.kind);
+        let found = CHANGE_KINDS.into_iter().find(|(_, kind)| *kind == change.kind);
         let kind = found.map(|(kind, _)| kind).unwrap_or_default();
         let Change {
             at,
@@ -210,10 +210,10 @@ impl From<Change> for Event {
 
 #[cfg(test)]
 mod tests {
-    use super::{Change, ChangeKind, Event, EventKind, EvidenceId, Micros};
+    use super::{ChangeKind, Event, EventKind, EvidenceId, Micros};
 
     #[test]
-    fn a_setting_keeps_the_key_by_which_earlier_releases_dismissed_it() {
+    fn a_setting_keeps_the_key_by_which_it_was_dismissed() {
         for title in ["Flag beta 5 → 50", "Flag beta 5 → 50 (logged)"] {
             let event = Event { kind: EventKind::Setting, title: title.into(), ..Event::default() };
             assert!(event.to_key().starts_with("Flag beta 5 → 50 (logged) at "), "{title}");
@@ -233,12 +233,18 @@ mod tests {
             (ChangeKind::Alert, EventKind::Alert),
             (ChangeKind::Timeline, EventKind::Timeline),
         ];
-        for (released, kind) in kinds {
-            let plain = Change::new(released, Micros(7), "api");
-            let change = Change { evidence: Some(EvidenceId(4)), after: "2.0".to_owned(), ..plain };
-            let event = Event::from(change.clone());
-            assert_eq!(event.kind, kind);
-            assert_eq!(event.to_change(), Some(change));
+        for (change_kind, kind) in kinds {
+            let event = Event {
+                kind,
+                at: Micros(7),
+                subject: "api".to_owned(),
+                evidence: Some(EvidenceId(4)),
+                after: "2.0".to_owned(),
+                ..Event::default()
+            };
+            let change = event.to_change().unwrap();
+            assert_eq!(change.kind, change_kind);
+            assert_eq!(Event::from(change), event);
         }
         assert_eq!(Event { kind: EventKind::Scaling, ..Event::default() }.to_change(), None);
     }

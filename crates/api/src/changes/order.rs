@@ -10,8 +10,8 @@ const MAX_HEADLINE_TITLES: usize = 2;
 
 /// The leads that a responder reads first. They are to be checked, and are never causes.
 ///
-/// [`Self::list_group`] gives them as they are shown. The fields have the names of earlier releases,
-/// whose stored leads also fill `failing` and `passing_on` from the scans.
+/// [`Self::list_group`] gives them as they are shown. The names of the fields are stored. Stored leads
+/// may also fill `failing` and `passing_on` from the scans.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct OrderOfEvents {
@@ -21,7 +21,7 @@ pub struct OrderOfEvents {
     pub moved: Vec<Answer>,
     /// The lines of the Kafka analyses about the impact, such as a lag or refused writes.
     pub failing: Vec<Answer>,
-    /// Empty, except in leads that an earlier release stored.
+    /// Only stored leads have any.
     pub passing_on: Vec<Answer>,
     /// How many changes that the scans found are not among the answers.
     pub other_changes: usize,
@@ -44,7 +44,7 @@ impl ResolvedIncident {
     }
 }
 
-/// What a change of settings was about, which the released [`Event`] cannot say.
+/// What a change of settings was about.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ChangedSetting {
@@ -79,13 +79,13 @@ pub struct Answer {
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
     pub change: Option<Event>,
-    /// Set for a changed setting, except in leads that 0.7.0 or an earlier release recorded.
+    /// Set for a changed setting, though stored leads may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub setting: Option<ChangedSetting>,
     /// The instances, callers, topics and the like that it is about, beside its service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub objects: Vec<String>,
-    /// The start that a change is listed before. Leads that earlier releases recorded have none.
+    /// The start that a change is listed before. Stored leads may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub precedes: Option<Start>,
     /// The path of its page within the incident, if another analysis than the scans has found it.

@@ -135,7 +135,7 @@ impl ServicesView {
         Some(format!(" {subject} error rate of {service} reached {text}."))
     }
 
-    /// For rows that an earlier release recorded without a headline.
+    /// For stored rows without a headline.
     fn name_leads(&self, is_shown: &dyn Fn(&str) -> bool) -> String {
         let shown = self.list_leads().filter(|service| is_shown(&service.key));
         let mut names: Vec<String> = shown.map(|service| service.name.clone()).collect();

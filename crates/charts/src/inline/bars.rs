@@ -1,6 +1,6 @@
 //! Bars with direct labels.
 
-use super::axis::{NAME_WIDTH, NameFitter, measure, strip_shared_words};
+use super::axis::{NAME_WIDTH, NameFitter, measure};
 use super::shapes::draw_horizontal_line;
 use super::{wrap_legend, wrap_svg};
 use crate::model::{BarPlot, Chart, Panel, Plot, Row};
@@ -16,7 +16,6 @@ const LABEL_GAP: f64 = 2.0;
 const MAX_COMPACT_ROWS: usize = 10;
 const BASELINE: f64 = 160.0;
 const COLUMN_HEIGHT: f64 = 138.0;
-const LABEL_HEIGHT: f64 = 14.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tone {
@@ -47,7 +46,7 @@ pub struct Status {
 }
 
 impl Status {
-    pub(super) fn to_html(self) -> Html {
+    fn to_html(self) -> Html {
         let (class, shape) = self.tone.style();
         format_html!("<span class=\"status {class}\" data-shape=\"{shape}\">{}</span>", self.label)
     }
@@ -72,8 +71,6 @@ pub struct BarChart {
     pub title: String,
     pub bars: Vec<Bar>,
     pub unit: String,
-    /// A dashed line with its label.
-    pub reference: Option<(String, f64)>,
 }
 
 impl BarChart {
@@ -85,8 +82,8 @@ impl BarChart {
             ..Row::default()
         });
         let values = self.bars.iter().map(|bar| bar.value);
-        let panel = Panel { reference: self.reference.clone(), ..Panel::new(&self.title, values) };
-        let plot = BarPlot { rows: rows.collect(), panels: vec![panel], is_ranking: false };
+        let panel = Panel::new(&self.title, values);
+        let plot = BarPlot { rows: rows.collect(), panels: vec![panel] };
         Chart::new(Plot::Bars(plot), &self.unit, description)
     }
 
@@ -113,24 +110,17 @@ impl BarChart {
             )
         };
         let rows: Html = self.bars.iter().take(limit).map(row).collect();
-        let style =
-            self.reference.as_ref().map(|(_, at)| format!("--reference:{:.1}%", percent(*at)));
-        let style = style.unwrap_or_default();
         let omitted = self.bars.len().saturating_sub(limit);
         let omitted = (omitted > 0).then(|| format_html!("{omitted} more not shown"));
         format_html!(
-            "<ul class=\"bar-rows\" style=\"{style}\" aria-label=\"{}\">{rows}</ul>{}",
+            "<ul class=\"bar-rows\" aria-label=\"{}\">{rows}</ul>{}",
             self.title,
-            wrap_legend(self.reference_legend().into_iter().chain(omitted))
+            wrap_legend(omitted.into_iter())
         )
     }
 
     /// Draws columns if their labels fit a card, and otherwise as many rows as do.
-    pub fn to_compact(&self) -> String {
-        self.to_compact_with(strip_shared_words).into_string()
-    }
-
-    pub(super) fn to_compact_with(&self, fit_names: NameFitter) -> Html {
+    pub(super) fn to_compact(&self, fit_names: NameFitter) -> Html {
         let names = || self.bars.iter().map(|bar| bar.name.as_str()).collect();
         let width = CARD_WIDTH / self.bars.len() as f64 - LABEL_GAP;
         let name_width = width - measure("■ ");
@@ -160,9 +150,6 @@ impl BarChart {
         let range = self.range();
         let top = |value: f64| BASELINE - range.share(value) * COLUMN_HEIGHT;
         let mut shapes = draw_horizontal_line("grid", BASELINE);
-        shapes.extend(
-            self.reference.iter().map(|(_, at)| draw_horizontal_line("reference", top(*at))),
-        );
         let slot = 100.0 / names.len() as f64;
         let width = (slot * 0.62).min(14.0);
         for (index, (bar, name)) in self.bars.iter().zip(names).enumerate() {
@@ -182,32 +169,12 @@ impl BarChart {
                 class = bar.class()
             );
         }
-        let label = self.label_reference(top);
-        let reference = self.reference_legend().filter(|_| label.is_none());
-        let legend = self.list_statuses().chain(reference);
-        shapes.extend(label);
-        wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + wrap_legend(legend)
-    }
-
-    /// Labels the right end of the reference line, unless the columns there would cover it.
-    fn label_reference(&self, top: impl Fn(f64) -> f64) -> Option<Html> {
-        let (label, at) = self.reference.as_ref()?;
-        let (y, mut last) = (top(*at), self.bars.iter().skip(self.bars.len() * 2 / 3));
-        last.all(|bar| top(bar.value.unwrap_or(0.0)) > y + LABEL_HEIGHT).then(|| {
-            format_html!(
-                "<text x=\"100%\" y=\"{y:.1}\" dy=\"-5\" text-anchor=\"end\">{label}</text>"
-            )
-        })
+        wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + wrap_legend(self.list_statuses())
     }
 
     fn list_statuses(&self) -> impl Iterator<Item = Html> {
         let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
         statuses.into_iter().map(Status::to_html)
-    }
-
-    fn reference_legend(&self) -> Option<Html> {
-        let (label, _) = self.reference.as_ref()?;
-        Some(format_html!("<span class=\"swatch dashed neutral\"></span>{label}"))
     }
 
     fn describe(&self) -> String {
@@ -223,7 +190,6 @@ impl BarChart {
     }
 
     fn range(&self) -> ValueRange {
-        let reference = self.reference.iter().map(|(_, at)| *at);
-        ValueRange::with_zero(self.bars.iter().filter_map(|bar| bar.value).chain(reference))
+        ValueRange::with_zero(self.bars.iter().filter_map(|bar| bar.value))
     }
 }

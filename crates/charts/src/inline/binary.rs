@@ -1,7 +1,6 @@
-//! Series of 0 and 1 as lanes, with the markup and styles of the leadership lanes.
+//! Series of 0 and 1 as lanes, with the markers above them and the times below.
 
 use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_series_names};
-use super::lane_frame::LaneFrame;
 use super::shapes::{stretch_paths, trace_rectangle};
 use super::{draw_svg, wrap_legend};
 use crate::binary::{KEY, is_set};
@@ -39,19 +38,18 @@ pub(super) fn draw_lanes(
     let draw = |(position, (line, name)): (usize, (&Line, &str))| {
         draw_lane(axis, line, name, if position == 0 { &strips } else { &no_strips }, &rules)
     };
-    let frame = LaneFrame {
-        axis,
-        class: "lanes binary",
-        style: format!("--name:min({name_width:.0}px,40cqw)"),
-        markers: axis.draw_marker_labels(markers),
-        heading: Html::default(),
-        lanes: format_html!(
-            "<ul>{}</ul>",
-            lines.iter().zip(names).enumerate().map(draw).collect::<Html>()
-        ),
-        legend: wrap_legend(std::iter::once(KEY.into())),
-    };
-    frame.to_html()
+    let lanes: Html = lines.iter().zip(names).enumerate().map(draw).collect();
+    format_html!(
+        "<div class=\"lanes binary\" data-range=\"{} {}\" style=\"--name:min({name_width:.0}px,40cqw)\">\
+         <div class=\"lane lane-head\"><div class=\"lane-markers\">{}</div></div>\
+         <ul>{lanes}</ul><div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\
+         <svg width=\"100%\" height=\"20\">{}</svg></div></div>{}</div>",
+        axis.start,
+        axis.end,
+        axis.draw_marker_labels(markers),
+        axis.draw_ticks(-3.0),
+        wrap_legend(std::iter::once(KEY.into())),
+    )
 }
 
 fn draw_lane(axis: TimeAxis, line: &Line, name: &str, strips: &Html, rules: &Html) -> Html {

@@ -5,7 +5,6 @@
 
 mod bars;
 mod claim;
-mod compat;
 mod description;
 mod drawing;
 mod effect;

@@ -44,11 +44,16 @@ impl Chart {
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+    use crate::model::TimePlot;
+    use evidence::time::{Micros, Window};
+
     #[test]
     fn a_gap_stays_a_gap() {
-        let option = r#"{"xAxis": {"type": "time", "min": 0, "max": 40}, "series": [{
-            "data": [[0, 0], [10, 8], [20, null], [40, 4]]}]}"#;
-        let svg = crate::inline::draw_sparkline(option).unwrap();
+        let points = vec![(0, Some(0.0)), (10, Some(8.0)), (20, None), (40, Some(4.0))];
+        let range = Window { start: Micros(0), end: Micros(40_000) };
+        let plot = TimePlot::new(range, String::new(), vec![Line::new("", 0, points)]);
+        let svg = Chart::new(Plot::Time(plot), "", "").draw_sparkline().unwrap();
         assert!(svg.contains("d=\"M0.0 100 25.0 0 h0M100.0 50 h0\""), "{svg}");
     }
 }

@@ -1,6 +1,6 @@
 //! Draws a chart compactly, with its key figure, for a card.
 
-use super::axis::{TimeAxis, strip_series_names};
+use super::axis::{NameFitter, TimeAxis, strip_series_names, strip_shared_words};
 use super::binary::draw_lanes;
 use super::time::TimeChart;
 use super::{Bar, BarChart, ChartSummary};
@@ -73,14 +73,10 @@ fn summarize_bars(plot: &BarPlot, panel: &Panel, unit: &str) -> Option<ChartSumm
     bars.sort_by(|one, other| size(other).total_cmp(&size(one)));
     let highest = bars.first()?;
     let (figure, detail) = (format_value(highest.value?, unit), format!("on {}", highest.name));
-    let chart =
-        BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned(), reference: None };
+    let chart = BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned() };
     let are_series = plot.rows.iter().any(|row| row.display_name.is_some());
-    let html = if are_series {
-        chart.to_compact_with(strip_series_names).into_string()
-    } else {
-        chart.to_compact()
-    };
+    let fit_names: NameFitter = if are_series { strip_series_names } else { strip_shared_words };
+    let html = chart.to_compact(fit_names).into_string();
     Some(ChartSummary { figure, detail, html })
 }
 

@@ -1,6 +1,6 @@
 use super::*;
-use crate::model::TimeMarker;
-use serde_json::{Value, json};
+use crate::model::{Chart, Line, Plot, Point, TimeMarker, TimePlot};
+use evidence::time::{Micros, Window};
 
 fn bars(values: &[(&str, Option<f64>)]) -> BarChart {
     let bar = |&(name, value): &(&str, _)| Bar { name: name.to_owned(), value, status: None };
@@ -11,17 +11,30 @@ fn mark(at: i64, label: &str, is_change: bool) -> TimeMarker {
     TimeMarker { at, label: label.to_owned(), is_change, ..TimeMarker::default() }
 }
 
+fn draw_compact(chart: &BarChart) -> String {
+    chart.to_compact(axis::strip_shared_words).into_string()
+}
+
 /// A chart of the first 100 seconds of 1970.
-fn summarize(name: &str, data: &Value) -> ChartSummary {
-    let axis = json!({ "type": "time", "min": 0, "max": 100_000 });
-    let option = json!({ "unit": "s", "xAxis": axis, "series": [{ "name": name, "data": data }] });
-    summarize_option(&option.to_string()).unwrap()
+fn summarize_lines(lines: Vec<Line>, unit: &str) -> ChartSummary {
+    let range = Window { start: Micros(0), end: Micros::from_secs(100) };
+    let plot = TimePlot::new(range, String::new(), lines);
+    Chart::new(Plot::Time(plot), unit, "").summarize().unwrap()
+}
+
+fn summarize(name: &str, points: &[Point]) -> ChartSummary {
+    summarize_lines(vec![Line::new(name, 0, points.to_vec())], "s")
+}
+
+/// A thousand samples, of which only the one at 77.7 seconds is not zero.
+fn list_spike() -> Vec<Point> {
+    (0..1_000).map(|index| (index * 100, Some(f64::from(index == 777)))).collect()
 }
 
 #[test]
 fn a_missing_value_differs_from_zero() {
     let chart = bars(&[("a", Some(0.0)), ("b", None)]);
-    let (rows, columns) = (chart.to_rows(2), chart.to_compact());
+    let (rows, columns) = (chart.to_rows(2), draw_compact(&chart));
     assert!(rows.contains(">0<") && rows.contains(">No data<"), "{rows}");
     assert!(columns.contains(">0<") && columns.contains(">n/a<"), "{columns}");
 }
@@ -36,7 +49,7 @@ fn negative_bars_extend_left_and_omitted_bars_are_counted() {
 
 #[test]
 fn columns_drop_shared_words_and_long_names_become_rows() {
-    let draw = |names: [&str; 2]| bars(&names.map(|name| (name, Some(1.0)))).to_compact();
+    let draw = |names: [&str; 2]| draw_compact(&bars(&names.map(|name| (name, Some(1.0)))));
     let hosts =
         ["kafka-1.production-cluster.example:7071", "kafka-2.production-cluster.example:7071"];
     assert!(draw(hosts).contains(">kafka-2<"));
@@ -52,7 +65,7 @@ fn a_card_tells_any_number_of_brokers_apart_and_shows_the_stalled_one() {
             value: Some(f64::from(100 - id)),
             status: (id == count).then_some(Status { tone: Tone::Danger, label: "Blocked" }),
         }));
-        chart.to_compact()
+        draw_compact(&chart)
     };
     assert!(draw("broker ", 2).contains(">broker 102<"));
     assert!(draw("kafkaproductionpaymentsbroker", 9).contains(">109<"));
@@ -65,32 +78,30 @@ fn a_card_tells_any_number_of_brokers_apart_and_shows_the_stalled_one() {
 
 #[test]
 fn a_gap_breaks_the_line_and_an_old_value_is_dated() {
-    let summary = summarize("a", &json!([[0, 2.0], [30_000, null], [60_000, 0.25]]));
+    let summary = summarize("a", &[(0, Some(2.0)), (30_000, None), (60_000, Some(0.25))]);
     assert!(summary.html.contains("h0M60.00 "), "{}", summary.html);
     assert_eq!([summary.figure, summary.detail], ["250 ms", "at 1 Jan 00:01, peak 2 s"]);
-    let ended = summarize("a", &json!([[92_000, 1.0], [93_000, 2.0]]));
+    let ended = summarize("a", &[(92_000, Some(1.0)), (93_000, Some(2.0))]);
     assert_eq!(ended.detail, "at 1 Jan 00:01, peak 2 s");
 }
 
 #[test]
 fn downsampling_keeps_a_spike() {
-    let data = (0..1_000).map(|index| json!([index * 100, u8::from(index == 777)])).collect();
-    assert!(summarize("a", &data).html.contains("77.70 24.0"));
+    assert!(summarize("a", &list_spike()).html.contains("77.70 24.0"));
 }
 
 #[test]
 fn labels_stay_text() {
     let name = "\"><img>";
     let chart = BarChart { unit: name.to_owned(), ..bars(&[(name, Some(1.0))]) };
-    for html in [chart.to_rows(1), chart.to_compact(), summarize(name, &json!([[0, 1]])).html] {
+    for html in [chart.to_rows(1), draw_compact(&chart), summarize(name, &[(0, Some(1.0))]).html] {
         assert!(!html.contains("<img") && html.contains("&quot;&gt;&lt;img"), "{html}");
     }
 }
 
 #[test]
 fn the_values_under_the_pointer_are_formatted_and_keep_a_spike() {
-    let data = (0..1_000).map(|index| json!([index * 100, u8::from(index == 777)])).collect();
-    assert!(summarize("a", &data).html.contains(";77.7|1 s;"));
+    assert!(summarize("a", &list_spike()).html.contains(";77.7|1 s;"));
 }
 
 #[test]
@@ -134,16 +145,19 @@ fn a_marker_label_wraps_and_is_cut_only_between_words() {
 
 #[test]
 fn a_line_that_dropped_is_described_by_its_low() {
-    let summary = summarize("a", &json!([[0, 9.0], [1_000, 10.0], [50_000, 0.0], [100_000, 9.0]]));
+    let summary = summarize(
+        "a",
+        &[(0, Some(9.0)), (1_000, Some(10.0)), (50_000, Some(0.0)), (100_000, Some(9.0))],
+    );
     assert_eq!(summary.detail, "latest, low 0 s");
 }
 
 #[test]
 fn the_key_figure_is_of_the_line_that_varies_most() {
-    let line = |name, values: [f64; 3]| json!({ "name": name, "data": [[0, values[0]], [50_000, values[1]], [100_000, values[2]]] });
-    let axis = json!({ "type": "time", "min": 0, "max": 100_000 });
-    let series = [line("search", [1.0, 9.0, 1.0]), line("cart", [2.0, 2.0, 2.0])];
-    let summary =
-        summarize_option(&json!({ "xAxis": axis, "series": series }).to_string()).unwrap();
+    let line = |name, values: [f64; 3]| {
+        Line::new(name, 0, [0, 50_000, 100_000].into_iter().zip(values.map(Some)).collect())
+    };
+    let lines = vec![line("search", [1.0, 9.0, 1.0]), line("cart", [2.0, 2.0, 2.0])];
+    let summary = summarize_lines(lines, "");
     assert_eq!([summary.figure, summary.detail], ["1", "latest, search, peak 9"]);
 }

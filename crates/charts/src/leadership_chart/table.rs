@@ -13,13 +13,6 @@ use safe_html::{Html, format_html};
 /// A broker that flaps would fill the page with its periods.
 const MAX_PERIODS: usize = 3;
 
-impl LeadershipChart {
-    /// The table alone, for a caller that cannot have the chart drawn.
-    pub fn draw_table(&self) -> Html {
-        draw_table(self, &self.list_intervals())
-    }
-}
-
 /// `intervals` are those of each broker.
 pub(super) fn draw_table(chart: &LeadershipChart, intervals: &[Vec<Interval>]) -> Html {
     let draw_row = |(broker, intervals): (&LeadershipBroker, &Vec<Interval>)| {

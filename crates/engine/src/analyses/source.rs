@@ -226,15 +226,7 @@ impl Source for StreamSource<'_> {
         Ok(started)
     }
 
-    async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError> {
-        self.compare_logs_within(windows, &Scope::default()).await
-    }
-
-    async fn compare_logs_within(
-        &self,
-        windows: Windows,
-        scope: &Scope,
-    ) -> Result<RunStarted, ApiError> {
+    async fn compare_logs(&self, windows: Windows, scope: &Scope) -> Result<RunStarted, ApiError> {
         let Self { engine, actor, ledger, command_id, stream, .. } = self;
         engine.compare_logs(actor, ledger, command_id, stream, windows, scope).await
     }

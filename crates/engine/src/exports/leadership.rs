@@ -48,7 +48,7 @@ impl Engine {
         Ok(Arc::new(View(view)))
     }
 
-    /// The ECharts option of a chart of the Leadership page.
+    /// The ECharts option of the chart of scrapes, the only interactive one on the Leadership page.
     pub async fn leadership_option(
         &self,
         session: &Session,
@@ -56,7 +56,7 @@ impl Engine {
         request: &LeadershipChartRequest,
     ) -> Result<String, ApiError> {
         let view = self.load_requested_view(session, slug, request).await?;
-        Ok(select_chart(&view, request)?.to_json())
+        Ok(chart_scrapes(&view, request)?.to_json())
     }
 
     /// A chart of the Leadership page as SVG, with CSS variables for colours.
@@ -75,10 +75,9 @@ impl Engine {
             view = load(params).await?;
         }
         let caption = request.file.then(|| {
-            let (title, source) = view.caption(&request.part, &request.broker);
+            let (title, source) = view.caption(&request.part);
             Caption { title, source: format!("{source} of {slug}, Inquest") }
         });
-        let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
         if request.file {
             self.audit_export(session, slug, "Leadership chart").await?;
         }
@@ -93,7 +92,7 @@ impl Engine {
                 None => svg,
             });
         }
-        self.render_with_caption(&select_chart(&view, request)?, size, caption).await
+        self.render_with_caption(&chart_scrapes(&view, request)?, Size::WIDE, caption).await
     }
 
     /// A complete table of the Leadership page.
@@ -119,7 +118,9 @@ impl Engine {
     }
 }
 
-fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<Chart, ApiError> {
-    let chart = view.build_chart(&request.part, &request.broker)?;
-    Ok(chart.with_time_range(to_window(request.from, request.to)))
+fn chart_scrapes(view: &View, request: &LeadershipChartRequest) -> Result<Chart, ApiError> {
+    if request.part != "scrapes" {
+        return Err(ApiError::Missing);
+    }
+    Ok(view.chart_scrapes()?.with_time_range(to_window(request.from, request.to)))
 }

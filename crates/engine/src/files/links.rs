@@ -5,7 +5,7 @@ use crate::Engine;
 use analysis_base::framework::selection::captured_at;
 use api::analyses::{Analyses, Params};
 use api::backend::Session;
-use api::changes::{self, ChangesView};
+use api::changes::{self, ChangesView, Event};
 use api::files::FileLinks;
 use evidence::query::code::find_frame;
 use evidence::reading::Cell;
@@ -44,8 +44,9 @@ impl Engine {
             format!("{} {}", file.title, file.name),
             paths.into_iter().collect::<Vec<_>>().join(" "),
         ];
-        let deployed = view.and_then(|view| find_deployment(&view.changes, &clues, at));
-        links.deployment = Some(deployed.unwrap_or_default());
+        let events: Vec<Event> =
+            view.into_iter().flat_map(|view| view.changes).map(Event::from).collect();
+        links.deployment = Some(find_deployment(&events, &clues, at).unwrap_or_default());
         links
     }
 }

@@ -49,7 +49,7 @@ impl Engine {
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         let run = spawn_blocking(move || match search {
             Some(search) => search.run(roles, &custom, limits, &mut transport),
-            None => changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport),
+            None => changes::scan(&scan, roles, &custom, limits, &mut transport),
         });
         let finished = run.await;
         let took_us = i64::try_from(started.elapsed().as_micros()).unwrap_or(i64::MAX);

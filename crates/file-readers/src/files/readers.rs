@@ -22,7 +22,7 @@ pub use kubectl::read_kubernetes_reply;
 
 use crate::files::dumps::Dump;
 use crate::files::report::{Content, FileAnalysis, Report};
-use crate::input::{Decoder, FileKind, Input, Sample};
+use crate::input::{Decoder, Input, Sample};
 use crate::logs::patterns::{Miner, Patterns, mine_while_reading};
 use evidence::logs::entries::Entries;
 use evidence::time::Micros;
@@ -140,15 +140,15 @@ pub fn list_names() -> Vec<&'static str> {
     READERS.iter().map(|reader| reader.name).collect()
 }
 
-/// Decodes a file, detects its kind unless `options` names one, and parses it.
+/// Decodes a file, detects its kind, and parses it.
 ///
 /// # Errors
 /// Fails only if `source` does. Problems with the content are part of the result.
 pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<FileAnalysis> {
-    analyze_as(options.kind.map(FileKind::reader), &mut source, options)
+    analyze_as(None, &mut source, options)
 }
 
-/// Like [`analyze`], but `chosen` takes the place of [`Options::kind`] and can be any reader.
+/// Like [`analyze`], but `chosen` takes the place of the detected reader.
 ///
 /// # Errors
 /// Fails only if `source` does.

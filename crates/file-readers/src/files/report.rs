@@ -4,7 +4,7 @@ use crate::files::histogram::Histogram;
 use crate::files::readers::{
     BINARY, Reader, TEXT, election, entries, gc_log, groups, log, request_log, thread_dump, topics,
 };
-use crate::input::{FileKind, InputReport};
+use crate::input::InputReport;
 use evidence::display::format_count;
 use evidence::logs::entries::Entry;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
@@ -22,8 +22,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct FileAnalysis {
     pub reader: Reader,
-    /// `Text` if `reader` has no variant.
-    pub kind: FileKind,
     /// The main result, in a sentence or two.
     pub summary: String,
     /// What is missing, was skipped or was assumed.
@@ -52,7 +50,7 @@ impl Serialize for FileAnalysis {
     }
 }
 
-/// The results that other crates use by type. This enum and its types cannot grow.
+/// The results that other crates use by type.
 #[derive(Clone, Debug, Serialize)]
 #[serde(untagged)]
 pub enum Report {
@@ -105,7 +103,7 @@ impl<T: Serialize> ToJson for T {
     }
 }
 
-/// Whatever a reader found that [`Report`] has no place for.
+/// The result of a reader without a variant in [`Report`].
 #[derive(Clone, Debug)]
 struct Details(Arc<dyn Present>);
 
@@ -173,8 +171,7 @@ impl FileAnalysis {
             lines => format!("{} of text.", format_count(lines, "line")),
         };
         let Content { report, details } = content.unwrap_or_else(|| Report::Text {}.into());
-        let kind = FileKind::of(reader).unwrap_or(FileKind::Text);
-        let mut analysis = Self { reader, kind, summary, warnings, input, report, details };
+        let mut analysis = Self { reader, summary, warnings, input, report, details };
         let found: String = analysis.results().map(Present::summarize).collect();
         analysis.summary += &found;
         analysis
@@ -187,7 +184,8 @@ impl FileAnalysis {
 
     /// How the lines of a log were read, such as `JSON lines, newest first`.
     pub fn describe_layout(&self) -> Option<&str> {
-        Some(&self.details::<log::LogDetails>()?.layout)
+        let Report::Log(log) = &self.report else { return None };
+        Some(&log.layout)
     }
 
     /// The latest time that the file mentions.

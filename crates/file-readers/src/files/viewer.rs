@@ -2,7 +2,7 @@
 
 mod entries;
 
-pub use entries::{find_entry, find_span};
+pub use entries::find_span;
 
 use crate::input::text::truncate;
 use crate::input::{Input, Line, Options, Prefix};

@@ -5,7 +5,7 @@ use evidence::import::timeline::parse_entries;
 use evidence::logs::entries::entries;
 use evidence::time::Zone;
 use file_readers::input::gunzip;
-use file_readers::{FileKind, Options, analyze};
+use file_readers::{Options, analyze_as};
 use serde_json::{Value, json};
 use std::io::Read;
 
@@ -20,9 +20,10 @@ fn add_prefix(prefix: &str, text: &str) -> String {
     text.lines().flat_map(|line| [prefix, line, "\n"]).collect()
 }
 
-fn read_as(kind: FileKind, text: &str) -> Value {
-    let options = Options { kind: Some(kind), recorded_at: NOW, ..Options::default() };
-    json!(analyze(text.as_bytes(), &options).expect("no I/O"))
+fn read_as(kind: &str, text: &str) -> Value {
+    let options = Options { recorded_at: NOW, ..Options::default() };
+    let reader = kind.parse().expect("a file kind");
+    json!(analyze_as(Some(reader), &mut text.as_bytes(), &options).expect("no I/O"))
 }
 
 #[test]
@@ -41,7 +42,7 @@ fn levels_are_counted_in_each_notation() {
             );
         }
     }
-    let quoted = read_as(FileKind::Log, &load_text("inputs/quoted-columns.tsv"));
+    let quoted = read_as("log", &load_text("inputs/quoted-columns.tsv"));
     assert_eq!(pick(&quoted, "entries levels/warn"), json!([2, 1]));
     for (line, level) in [
         ("[Wed Apr 08 09:10:01.120 2026] [core:error] [pid 7] gone", "error"),
@@ -152,8 +153,8 @@ fn a_failed_command_is_reported_with_its_cause() {
     {
         assert_eq!(read(text)["summary"], expected, "{text}");
     }
-    assert_eq!(read_as(FileKind::Topics, &stdout)["summary"], expected);
-    assert_eq!(read_as(FileKind::Log, &stderr)["kind"], "log");
+    assert_eq!(read_as("topics", &stdout)["summary"], expected);
+    assert_eq!(read_as("log", &stderr)["kind"], "log");
     assert_warns(&read("Error from server (NotFound): pods \"a\" not found"), "command failed");
     assert_warns(&read(load_text("inputs/topics-for-groups.txt") + &stdout), "may be incomplete");
     assert_eq!(read(format!("2026-04-08 09:10:00 INFO setup\n{stdout}"))["kind"], "log");

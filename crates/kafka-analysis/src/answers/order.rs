@@ -113,7 +113,7 @@ pub(super) fn add_lines(
     }
 }
 
-/// Whether the line belongs in the released field `moved` rather than in `failing`.
+/// Whether the line belongs in the field `moved` rather than in `failing`.
 ///
 /// `first_movement` is the time of the scan's earliest answer. A broker that is only under strain,
 /// and only since well after that time, did not move first.

@@ -7,7 +7,7 @@ use api::charts::{ChartCard, ChartLinks};
 use api::records::{LeadershipParams, NOTHING};
 use charts::LeadershipLayout;
 use charts::inline::{Bar, BarChart, Status, Tone};
-use evidence::kafka::{Broker, Condition, Signal, Unavailability};
+use evidence::kafka::{Condition, Signal};
 use evidence::time::Micros;
 use ledger::model::event::Pin;
 use std::cmp::Reverse;
@@ -133,27 +133,6 @@ impl ClusterAnalysis {
         Some(format!("{reporting} of {} reporting", coverage.expected))
     }
 
-    pub(super) fn find_status(
-        &self,
-        broker: &Broker,
-        condition: Option<Condition>,
-    ) -> Option<Status> {
-        if self.snapshot.distribution.has_offline_directory(broker) {
-            return Some(DIRECTORY_OFFLINE);
-        }
-        let label = match (condition, broker.out) {
-            (Some(condition), out) if out.is_none() || condition.stall().is_some() => {
-                return Some(to_status(condition));
-            }
-            (_, Some(Unavailability::InSyncNowhere)) => "Not in any ISR",
-            (_, Some(Unavailability::BeingAdded)) => "Being added",
-            (_, Some(Unavailability::DidNotReport)) => "Not reporting",
-            (_, None) => self.ranking.as_ref().map(|_| "Unknown")?,
-        };
-        let is_silent = matches!(broker.out, Some(Unavailability::DidNotReport));
-        Some(Status { tone: if is_silent { Tone::Danger } else { Tone::Neutral }, label })
-    }
-
     fn signal_card(&self) -> Option<ChartCard> {
         let ranked = self.ranking.as_ref()?;
         let (title, unit, factor) = match &ranked.signal {
@@ -172,7 +151,7 @@ impl ClusterAnalysis {
             status: row.condition.map(describe_condition),
         });
         let (title, unit) = (title.to_owned(), unit.to_owned());
-        let chart = BarChart { title, bars: bars.collect(), unit, reference: None };
+        let chart = BarChart { title, bars: bars.collect(), unit };
         let detail = match ranked.ranking.as_ref().map(|rank| (rank.same_order, rank.spearman)) {
             Some((true, Some(_))) => "Same rank order as partitions led".to_owned(),
             Some((false, Some(rho))) => format!("Rank correlation {rho:.2}"),

@@ -5,8 +5,7 @@ use super::kinds::is_text;
 use analysis_base::framework::registry::EvidenceStore;
 use evidence::kafka::called;
 use evidence::time::Micros;
-use file_readers::files::readers::analyze;
-use file_readers::input::{FileKind, Options};
+use file_readers::{Options, Report, analyze};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
@@ -42,7 +41,8 @@ pub(crate) async fn dumps_near(
 }
 
 fn is_dump(text: &[u8]) -> bool {
-    analyze(text, &Options::default()).is_ok_and(|analysis| analysis.kind == FileKind::ThreadDump)
+    analyze(text, &Options::default())
+        .is_ok_and(|analysis| matches!(analysis.report, Report::ThreadDumps(_)))
 }
 
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker

@@ -2,10 +2,7 @@
 
 use super::reading::LeadershipReading;
 use super::shifts::find_shifts;
-use charts::{BrokerChart, Chart, HistoryChart, HistoryLine, Mark};
-use evidence::kafka::{
-    Broker, Distribution, KnownBrokers, Stall, Totals, Unavailability, describe_stalls,
-};
+use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Unavailability, describe_stalls};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -22,7 +19,6 @@ pub(super) struct BrokerHistory {
     pub sampled: Vec<Option<u64>>,
     /// The times at which its count is an inferred zero.
     pub inferred_at: Vec<Micros>,
-    stalls: Vec<Stall>,
     /// A one-sentence summary.
     pub summary: String,
 }
@@ -42,11 +38,6 @@ pub(super) struct ClusterHistory {
     pub gaps: Vec<Window>,
     pub times: Vec<Micros>,
     pub step_secs: Option<u32>,
-    /// The even share; NaN where the total is unknown.
-    pub balanced: Vec<f64>,
-    /// The share that released drawings have, which divides by missing brokers too.
-    pub released_share: Vec<f64>,
-    max_led: u64,
 }
 
 impl ClusterHistory {
@@ -88,20 +79,9 @@ impl ClusterHistory {
                 name,
                 label,
                 led,
-                stalls,
             }
         };
         let brokers: Vec<BrokerHistory> = all.iter().map(build_history).collect();
-        let max_led =
-            brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
-        let balanced = distributions
-            .iter()
-            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::reporting_share))
-            .collect();
-        let released_share = distributions
-            .iter()
-            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::even_share))
-            .collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
         let gaps = reading
             .range
@@ -119,28 +99,7 @@ impl ClusterHistory {
             brokers,
             times,
             step_secs: reading.range.map(|(_, step_secs)| step_secs),
-            balanced,
-            released_share,
-            max_led,
         }
-    }
-
-    /// The chart of all brokers.
-    pub fn combined_chart(&self) -> Chart {
-        let lines = self.brokers.iter().map(|broker| HistoryLine {
-            name: &broker.label,
-            led: &broker.led,
-            stalls: &broker.stalls,
-        });
-        let chart = HistoryChart {
-            window: self.window,
-            times: &self.times,
-            brokers: lines.collect(),
-            even_share: &self.released_share,
-            gaps: &self.gaps,
-            description: &self.describe(),
-        };
-        chart.to_chart()
     }
 
     pub fn describe(&self) -> String {
@@ -171,22 +130,6 @@ impl ClusterHistory {
             Some(format!("{} {change}: {old} to {new}", broker.label))
         };
         self.brokers.iter().filter_map(describe).collect()
-    }
-
-    /// The small chart of one broker.
-    pub fn chart(&self, broker: &str, marks: &[Mark]) -> Option<Chart> {
-        let broker = self.brokers.iter().find(|one| one.name == broker)?;
-        let chart = BrokerChart {
-            times: &self.times,
-            led: &broker.led,
-            balanced: &self.balanced,
-            most: self.max_led,
-            silent: &self.gaps,
-            stalls: &broker.stalls,
-            marks,
-            description: &broker.summary,
-        };
-        chart.to_chart()
     }
 
     /// One row per timestamp and one column per broker.

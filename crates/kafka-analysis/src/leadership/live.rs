@@ -34,17 +34,13 @@ pub async fn draw_page_reading(
 }
 
 /// The chart of a reading, with the incident's actions as markers.
-pub(crate) fn chart_reading(state: &State, leaders: &Leaders) -> LeadershipChart {
+fn chart_reading(state: &State, leaders: &Leaders) -> LeadershipChart {
     let mut chart = chart_leaders(leaders);
     chart.markers = chart.window.map(|window| mark_actions(state, window)).unwrap_or_default();
     chart
 }
 
-pub(crate) fn describe_reading(
-    leaders: &Leaders,
-    onset: Option<Micros>,
-    html: String,
-) -> PageReading {
+fn describe_reading(leaders: &Leaders, onset: Option<Micros>, html: String) -> PageReading {
     let mut periods = list_periods(leaders);
     let mut reading = PageReading::default();
     reading.at = leaders.at;

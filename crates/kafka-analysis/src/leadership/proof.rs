@@ -1,7 +1,5 @@
 //! The chart of leadership beneath a claim, or in a document.
 
-mod earlier;
-
 use super::analysis::ClusterAnalysis;
 use super::kinds::is_ranking_signal;
 use super::ranked::{RankedBrokers, RankedRow};
@@ -54,7 +52,8 @@ pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof>
     let loader = Loader::new(context.evidence());
     let state = loader.state;
     let settings = find_settings(state, claim, NAME);
-    // The page of earlier releases drafted findings about one time, even if the reading had a history.
+    // In a version that predates the editor, a drafted finding is about one time, even if its reading has
+    // a history.
     let omits_history = settings.is_some() && state.predates_editor();
     let mut params = read_params(&settings.unwrap_or_default());
     if params.signal.is_empty()
@@ -72,9 +71,6 @@ pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof>
             continue;
         };
         let mut options = FigureOptions::for_claim(state, &Wording::of(state, claim).join());
-        if state.predates_editor() {
-            return analysis.rebuild_proof(state, claim, options);
-        }
         if let Some(presentation) = &claim.presentation {
             options.present(state, id, presentation);
         }
@@ -165,8 +161,8 @@ impl ClusterAnalysis {
         chart
     }
 
-    /// The name under which an author left out the broker `label`. The figures of earlier releases
-    /// named a broker with its ID and its state.
+    /// The name under which an author left out the broker `label`. A stored figure may name a broker
+    /// with its ID and its state.
     fn find_hidden_name(&self, label: &str, options: &FigureOptions) -> Option<String> {
         let all = &self.snapshot.distribution.counts().brokers;
         if options.hides(label) {

@@ -152,7 +152,7 @@ pub(super) struct RankedRow {
 }
 
 impl RankedRow {
-    /// The chart label. It includes the state, which must not be shown by colour alone.
+    /// The name with the state, under which a stored figure may hide the broker.
     pub fn label(&self) -> String {
         let state = self
             .condition
@@ -163,14 +163,6 @@ impl RankedRow {
             .flatten()
             .collect::<Vec<_>>()
             .join(", ")
-    }
-
-    pub fn colour(&self) -> Option<&'static str> {
-        match self.condition? {
-            Condition::Blocked => Some("var(--danger-fill)"),
-            Condition::Elevated => Some("var(--warning-fill)"),
-            _ => None,
-        }
     }
 }
 

@@ -1,8 +1,10 @@
-//! Counts the failed scrapes of each broker and exporter.
+//! Counts the failed scrapes of each broker and exporter, and charts how long scrapes took.
 
+use analysis_base::framework::selection::step_of;
+use charts::{Chart, ChartParams};
 use evidence::kafka::{Target, scrapes};
 use evidence::query::Query;
-use evidence::reading::{Cell, Column, ColumnRole, Series, Table};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table};
 use evidence::values::number::Number;
 use std::collections::BTreeMap;
 
@@ -32,6 +34,21 @@ pub(super) fn summarize_scrapes(query: &Query, series: &[Series]) -> (String, Ta
     ];
     let summary = format!("{affected} of {} targets had failed or missing scrapes.", rows.len());
     (summary, Table { columns, rows, total: None })
+}
+
+pub(super) fn chart_durations(query: &Query, series: &[Series]) -> Option<Chart> {
+    let durations =
+        series.iter().filter(|one| one.label("__name__") == Some("scrape_duration_seconds"));
+    let (summary, _) = summarize_scrapes(query, series);
+    let params = ChartParams {
+        query,
+        step_secs: step_of(query),
+        unanswered: None,
+        near: None,
+        unit: "s",
+        description: &summary,
+    };
+    Chart::of_result(&Data::Series { series: durations.cloned().collect() }, &params)
 }
 
 /// Without the query's scrape counts, only the samples of `up` can be counted.

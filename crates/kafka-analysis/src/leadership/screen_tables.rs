@@ -1,5 +1,5 @@
-//! Makes the page's tables agree with its chart. CSV files and REST keep the released names of brokers,
-//! and the released ratios, which divide by missing brokers too.
+//! Makes the page's tables agree with its chart. CSV files and REST have the longer names of brokers, and
+//! ratios that divide by missing brokers too.
 
 use evidence::kafka::{Broker, Distribution};
 use evidence::reading::{Cell, Column, ColumnRole, Table};

@@ -1,5 +1,4 @@
-//! What the page used to draft about a reading. Stored findings quote these sentences, and their
-//! numbers must still trace.
+//! Sentences about a reading that stored findings may quote, whose numbers must still trace.
 
 use super::analysis::ClusterAnalysis;
 use super::views::load_view;

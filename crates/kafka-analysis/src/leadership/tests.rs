@@ -6,6 +6,7 @@ mod sets;
 use super::*;
 use crate::test_store::TestStore;
 use api::records::{MissingMinute, NOTHING};
+use charts::LedSpan;
 use evidence::query::QuerySpec;
 use evidence::reading::Cell;
 use ledger::id::{ActionId, ActorId, LedgerId, StreamKey, TimelineEntryId};
@@ -356,7 +357,7 @@ async fn a_missed_scrape_is_not_a_leadership_shift() {
 /// The report's leadership-only reassignment ends at 15:49; here it ends five minutes after the
 /// start.
 #[tokio::test]
-async fn a_shift_of_leadership_is_named_and_marked() {
+async fn a_shift_of_leadership_is_named() {
     let mut fixture = Fixture::new();
     let of = fixture
         .add_range_result(
@@ -373,8 +374,7 @@ async fn a_shift_of_leadership_is_named_and_marked() {
         "{}",
         history(&page).said
     );
-    let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
-    assert_eq!(chart["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(STEP).millis());
+    assert_eq!(view.shifts()[0].0.end, START.plus_secs(STEP));
 }
 
 /// In the report, broker A blocks at 13:18, between two samples.
@@ -619,8 +619,8 @@ async fn an_exported_chart_has_a_caption() {
     add_even_leadership(&mut fixture).await;
     let of = fixture.paste(BEFORE, START).await.to_string();
     let (_, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
-    let (title, source) = view.caption("broker", "1");
-    assert_eq!(title, "1: Leaders per broker over time");
+    let (title, source) = view.caption("history");
+    assert_eq!(title, "Leaders per broker over time");
     assert!(
         source.ends_with(" E-1, E-2") && source.contains("10 Sep 2026 13:00:00 to 13:10:00 UTC"),
         "{source}"
@@ -642,14 +642,12 @@ async fn periods_without_data_are_hatched_and_labelled_unknown() {
         "{:?}",
         history(&page).remarks
     );
-    let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
-    let ends = |area: &Value| [0, 1].map(|end| area[end]["xAxis"].as_i64().unwrap());
-    let hatched: Vec<[i64; 2]> =
-        chart["series"][0]["markArea"]["data"].as_array().unwrap().iter().map(ends).collect();
-    assert_eq!(
-        hatched,
-        [[1, 4], [5, 7]].map(|gap| gap.map(|index| START.plus_secs(STEP * index).millis()))
-    );
+    let at = |step: i64| START.plus_secs(STEP * step);
+    let spans = [
+        LedSpan { start: at(0), end: at(1), led: 60 },
+        LedSpan { start: at(4), end: at(5), led: 40 },
+    ];
+    assert_eq!(view.to_chart().brokers[0].spans, spans);
 }
 
 #[tokio::test]
@@ -779,7 +777,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
 }
 
 #[tokio::test]
-async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
+async fn a_missing_broker_has_no_bar_and_the_signal_names_its_evidence() {
     const IDLE: &[&str] = &["0.9"; 3];
     let mut fixture = Fixture::new();
     let of = fixture
@@ -798,9 +796,11 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
             ..LeadershipParams::default()
         })
         .await;
-    let chart: Value = serde_json::from_str(&view.chart("ranking", "").unwrap()).unwrap();
-    assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report (no data)"]));
-    assert_eq!(chart["xAxis"][1]["name"], "idle share of network processors, E-2");
+    let brokers = view.to_chart().brokers;
+    let counts: Vec<_> = brokers.iter().map(|broker| broker.led).collect();
+    assert_eq!(counts, [Some(5), Some(4), None]);
+    let signal = &view.analysis.snapshot_cards()[1];
+    assert_eq!(signal.links.pin.evidence.to_string(), "E-2");
 }
 
 #[tokio::test]
@@ -819,13 +819,8 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
         page.said,
         "10 Sep 2026 13:05:00 UTC: 2 of 2 brokers reported. broker 1 leads 6 of 8 partitions, 1.50 times an even share."
     );
-    let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
-    let even_share: Vec<_> = chart["series"][1]["data"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|point| point[1].as_f64())
-        .collect();
+    let chart = view.to_chart();
+    let even_share = [0, 1, 2].map(|step| chart.even_share_at(START.plus_secs(STEP * step)));
     assert_eq!(even_share, [Some(4.0), Some(4.0), None]);
 
     fixture

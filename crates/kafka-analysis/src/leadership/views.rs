@@ -1,6 +1,7 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
 use super::analysis::ClusterAnalysis;
+use super::scrapes::chart_durations;
 use super::{Loader, page};
 use analysis_base::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
@@ -36,9 +37,10 @@ impl View {
         self.analysis.stalls()
     }
 
-    /// Builds the chart named `part`. `broker` selects a per-broker chart.
-    pub fn build_chart(&self, part: &str, broker: &str) -> Result<Chart, ApiError> {
-        self.analysis.chart(part, broker).ok_or(ApiError::Missing)
+    /// The chart of the scrapes' durations.
+    pub fn chart_scrapes(&self) -> Result<Chart, ApiError> {
+        let (_, query, series) = self.analysis.scrapes.as_ref().ok_or(ApiError::Missing)?;
+        chart_durations(query, series).ok_or(ApiError::Missing)
     }
 
     /// The chart that the page shows.
@@ -54,25 +56,14 @@ impl View {
         Ok((!self.analysis.has_lanes).then_some(params))
     }
 
-    /// The history of all brokers as SVG, with CSS variables for colours.
-    pub fn draw_lanes(&self) -> Result<String, ApiError> {
-        self.analysis.draw_file_lanes().ok_or(ApiError::Missing)
-    }
-
     /// A chart's title and attribution, taken from its section.
-    pub fn caption(&self, part: &str, broker: &str) -> (String, String) {
-        let part = if part == "broker" { "history" } else { part };
+    pub fn caption(&self, part: &str) -> (String, String) {
         let query = self.analysis.build_query_string(&[("part", part)]);
         let has_chart =
             |section: &&LeadershipSection| section.charts.iter().any(|chart| chart.query == query);
         let Some(section) = self.sections.iter().find(has_chart) else { return Default::default() };
-        let title = if broker.is_empty() {
-            section.title.clone()
-        } else {
-            format!("{broker}: {}", section.title)
-        };
         let cites = section.cites.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        (title, format!("{} {cites}", section.about))
+        (section.title.clone(), format!("{} {cites}", section.about))
     }
 }
 

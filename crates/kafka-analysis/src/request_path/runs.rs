@@ -7,7 +7,7 @@ use ledger::model::state::{Evidence, EvidenceKind, State};
 
 /// The part of a run that covers the healthy window.
 pub(super) const BASELINE: &str = "healthy";
-/// Version 0.2.0 queued the queries of one run within this time, and did not link them.
+/// Stored queries that are not linked belong to one run if they were queued within this time.
 const SAME_RUN_SECS: i64 = 5;
 
 #[derive(Clone, Copy)]

@@ -41,7 +41,7 @@ impl ResultView for Report {
         })
     }
 
-    /// The rows of the table, in words. A scan of 0.2.0 has only its table.
+    /// The rows of the table, in words. A stored scan may have only its table.
     fn list_rows(&self) -> Vec<Line> {
         if self.events.is_empty() && self.signals.is_empty() && self.departures.is_empty() {
             return Vec::new();

@@ -58,27 +58,9 @@ impl Limits {
     }
 }
 
-/// Scans a source, blocking until it is done. Returns the report, and the body to store.
+/// Scans a source, blocking until it is done. Returns the report, and the body to store. `roles` and
+/// `custom` come from the source's configuration.
 pub fn scan(
-    request: &ScanRequest,
-    limits: Limits,
-    transport: &mut dyn Transport,
-) -> (Report, Vec<u8>) {
-    scan_with_roles(request, Roles::default(), limits, transport)
-}
-
-/// Like [`scan`], for a source whose configuration names its labels.
-pub fn scan_with_roles(
-    request: &ScanRequest,
-    roles: Roles,
-    limits: Limits,
-    transport: &mut dyn Transport,
-) -> (Report, Vec<u8>) {
-    scan_with_entries(request, roles, &CustomEntries::default(), limits, transport)
-}
-
-/// Like [`scan_with_roles`], with the configuration's own entries for the catalog.
-pub fn scan_with_entries(
     request: &ScanRequest,
     roles: Roles,
     custom: &CustomEntries,

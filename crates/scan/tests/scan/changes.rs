@@ -5,10 +5,13 @@ mod conventions;
 mod measurements;
 
 use api::changes::{ChangeKind, EventKind, MetricShift, Windows};
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window, parse_timestamp};
 use lab::prometheus::Prometheus;
 use regex::Regex;
-use scan::changes::{Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan};
+use scan::changes::{
+    CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
+};
 use serde_json::Value;
 use std::fmt::Write;
 use std::path::Path;
@@ -55,8 +58,9 @@ fn scan_with<'a>(
     limits: Limits,
 ) -> (Report, Http<'a>) {
     let mut http = Http { url: &server.url, requests: Vec::new(), published: Vec::new() };
+    let request = ScanRequest { windows, matchers: matchers.to_owned() };
     let (report, _) =
-        scan(&ScanRequest { windows, matchers: matchers.to_owned() }, limits, &mut http);
+        scan(&request, Roles::default(), &CustomEntries::default(), limits, &mut http);
     // Shown if a test fails.
     println!("{} {}", windows.incident.text(), report.coverage);
     for (lead, similar) in &report.leads {

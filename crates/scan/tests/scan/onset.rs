@@ -4,7 +4,7 @@ use evidence::query::promql::{find_threshold, parse};
 use evidence::reading::{Outcome, Point, Series};
 use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
-use scan::changes::{Onset, estimate_onset};
+use scan::changes::Onset;
 
 fn at(minute: i32) -> Micros {
     Micros::from_secs(60 * i64::from(minute))
@@ -21,7 +21,13 @@ fn build_series(value: impl Fn(i32) -> f64) -> Series {
 }
 
 fn estimate(value: impl Fn(i32) -> f64) -> Option<Onset> {
-    estimate_onset(&build_series(value), Window { start: at(0), end: at(50) })
+    Onset::estimate_for_rule(
+        &build_series(value),
+        Window { start: at(0), end: at(50) },
+        0,
+        None,
+        None,
+    )
 }
 
 #[test]

@@ -132,7 +132,7 @@ async fn run_scan(
         .map_err(|refused| explain(context, refused.reason))?;
     let (roles, custom) = (sources.roles(name), custom.clone());
     let mut transport = DirectTransport::new(sources.clone(), name, incident);
-    let run = move || changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport).0;
+    let run = move || changes::scan(&scan, roles, &custom, limits, &mut transport).0;
     tokio::task::spawn_blocking(run)
         .await
         .map_err(|error| CliError::new(context, &error, "Please report this bug."))

@@ -52,15 +52,13 @@ pub trait Context: Sync {
         None
     }
     /// Draws the chart of partition leadership. Viewers of the same chart share one drawing.
-    /// Without a renderer, the chart is only its table of values.
+    /// `Missing` without a renderer.
     async fn draw_leadership(
         &self,
-        chart: &LeadershipChart,
+        _chart: &LeadershipChart,
         _layout: LeadershipLayout,
     ) -> Result<DrawnLeadership, ApiError> {
-        let mut drawn = DrawnLeadership::default();
-        drawn.html = chart.draw_table();
-        Ok(drawn)
+        Err(ApiError::Missing)
     }
     /// Caches a value derived from this state. `key` must include the name of the analysis.
     fn remember(&self, key: String, value: Shared);

@@ -20,17 +20,11 @@ pub trait Source: Sync {
     /// Whether the source answers PromQL.
     fn has_metrics(&self) -> bool;
     /// Whether the source has the query language with this key.
-    fn has_language(&self, _key: &str) -> bool {
-        false
-    }
+    fn has_language(&self, key: &str) -> bool;
     /// Whether the source replays recorded responses, and so answers no other queries.
-    fn is_replayed(&self) -> bool {
-        false
-    }
+    fn is_replayed(&self) -> bool;
     /// The labels and fields that the source's configuration names.
-    fn roles(&self) -> Roles {
-        Roles::default()
-    }
+    fn roles(&self) -> Roles;
     fn now(&self) -> Micros;
     /// Reads the times that the caller typed.
     fn times(&self) -> &TimeContext;
@@ -58,18 +52,9 @@ pub trait Source: Sync {
     /// Records and queues a query. `key` must differ between the queries of one request, and makes
     /// a retry harmless. It may be empty.
     async fn submit(&self, key: &str, query: Query) -> Result<RunStarted, ApiError>;
-    /// Compares the patterns and fields of a search source's lines, as one result of the log
-    /// explorer. A slow comparison goes on after this returns.
-    async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError>;
-    /// Like [`compare_logs`](Self::compare_logs), for the lines of a scope. The default is for
-    /// implementations that predate this method.
-    async fn compare_logs_within(
-        &self,
-        _windows: Windows,
-        _scope: &Scope,
-    ) -> Result<RunStarted, ApiError> {
-        Err(ApiError::Missing)
-    }
+    /// Compares the patterns and fields of a search source's lines within `scope`, as one result of the
+    /// log explorer. A slow comparison goes on after this returns.
+    async fn compare_logs(&self, windows: Windows, scope: &Scope) -> Result<RunStarted, ApiError>;
 }
 
 /// The series that a lookup covers.

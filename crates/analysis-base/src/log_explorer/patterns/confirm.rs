@@ -54,7 +54,7 @@ impl PatternCount {
                 // whatever they count here may belong to other patterns, so only zero is believed.
                 has_control && (is_exact || tally.count == 0)
             } else {
-                // Counts of version 0.2.0 have no times, and served only to confirm an absence.
+                // A stored count without times serves only to confirm an absence.
                 tally.first.is_some()
             };
             if is_reliable {

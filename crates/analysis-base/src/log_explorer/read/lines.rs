@@ -111,7 +111,7 @@ impl Reader<'_> {
         let is_context = matches!(annotation.task, Task::Surrounding { .. } | Task::Trace { .. });
         let is_by_time =
             is_context || sort.field.is_empty() || sort.field == annotation.search.time_field;
-        // Only version 0.2.0 recorded a message field. It did not order the lines of one time, and
+        // A stored result with a message field has no order among the lines of one time, and
         // any of its lines may be cited, so they stay apart.
         if !is_by_time || !annotation.message_field.is_empty() {
             return lines;

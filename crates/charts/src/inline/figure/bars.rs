@@ -38,7 +38,6 @@ pub(super) fn draw_bars(
         name: &row.name,
         unit,
         values: plot.panels.iter().map(|panel| find_value(panel, position)).collect(),
-        is_flagged: row.colour.is_some(),
     });
     let mut rows = rank_entries(&entries.collect::<Vec<_>>(), claim);
     rows.retain(|row| plot.rows.get(row.position).is_some_and(|row| !options.hides(&row.name)));
@@ -76,11 +75,10 @@ impl Bars<'_> {
         value.map_or_else(|| "no data".to_owned(), |value| format_value(value, self.unit))
     }
 
-    /// The first row has the names of the panels, and the last those of their dashed lines.
+    /// The first row has the names of the panels.
     fn draw(&self) -> Drawing {
         let panels = &self.plot.panels;
-        let has_reference = panels.iter().any(|panel| panel.reference.is_some());
-        let height = ROW_HEIGHT * (self.rows.len() + 1 + usize::from(has_reference)) as f64;
+        let height = ROW_HEIGHT * (self.rows.len() + 1) as f64;
         let mut drawing = Drawing { height, ..Drawing::default() };
         for (name, row) in
             strip_shared_words(self.list_names(), MAX_NAME_WIDTH).into_iter().zip(1..)
@@ -109,26 +107,15 @@ impl Bars<'_> {
     /// `left` and `width` are in percent.
     fn draw_panel(&self, panel: &Panel, left: f64, width: f64) -> Html {
         let values = self.rows.iter().filter_map(|row| find_value(panel, row.position));
-        let range = ValueRange::with_zero(values.chain(panel.reference.iter().map(|(_, at)| *at)));
+        let range = ValueRange::with_zero(values);
         let locate = |value: f64| left + range.share(value) * width;
         let mut shapes = Html::default();
-        if let Some((label, at)) = &panel.reference {
-            let bottom = ROW_HEIGHT * (self.rows.len() + 1) as f64;
-            shapes += format_html!(
-                "<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{ROW_HEIGHT}\" y2=\"{bottom}\" \
-                 stroke=\"var(--neutral-fill)\" stroke-dasharray=\"2 3\"/>\
-                 <text x=\"{x:.2}%\" y=\"{bottom}\" dy=\"11\" text-anchor=\"middle\">{}</text>",
-                escape_text(label),
-                x = locate(*at),
-            );
-        }
         let has_cited = self.rows.iter().any(|row| row.is_cited);
         for (row, number) in self.rows.iter().zip(1..) {
             let value = find_value(panel, row.position).unwrap_or(0.0);
             let [start, end] = [value.min(0.0), value.max(0.0)].map(locate);
-            let usual =
+            let fill =
                 if row.is_cited || !has_cited { "var(--series-1)" } else { "var(--neutral-fill)" };
-            let fill = self.plot.rows.get(row.position).and_then(|row| row.colour).unwrap_or(usual);
             let y = find_baseline(number);
             shapes += format_html!(
                 "<rect x=\"{start:.2}%\" width=\"{:.2}%\" y=\"{}\" height=\"{BAR_HEIGHT}\" rx=\"2\" \
@@ -146,9 +133,8 @@ impl Bars<'_> {
     fn describe(&self) -> String {
         let describe_panel = |panel: &Panel| {
             let rows = self.rows.iter().zip(self.list_names());
-            let mut parts: Vec<String> =
+            let parts: Vec<String> =
                 rows.map(|(row, name)| format!("{name}: {}", self.format(panel, row))).collect();
-            parts.extend(panel.reference.iter().map(|(label, _)| label.clone()));
             match panel.caption.as_str() {
                 "" => format!("{}.", parts.join("; ")),
                 caption => format!("{}. {}.", capitalize(caption), parts.join("; ")),

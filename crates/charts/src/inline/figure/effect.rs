@@ -83,14 +83,9 @@ impl<'a> EffectFigure<'a> {
         }
     }
 
-    /// `None` without rows.
-    pub fn to_chart(&self) -> Option<ChartProof> {
-        self.to_chart_with(&FigureOptions::default())
-    }
-
-    /// Like [`Self::to_chart`], with the range and the marks of `options`. The verdict and its
-    /// numbers are still those of the whole measurement.
-    pub fn to_chart_with(&self, options: &FigureOptions) -> Option<ChartProof> {
+    /// `None` without rows. `options` give the range and the marks, while the verdict and its numbers
+    /// are those of the whole measurement.
+    pub fn to_chart(&self, options: &FigureOptions) -> Option<ChartProof> {
         self.rows.first()?;
         let drawn = options.crop(self.axis())?;
         let shared = options.find_shared_axis();

@@ -22,7 +22,7 @@ const MAX_LISTED_FLIPS: usize = 4;
 const LANE_HEIGHT: f64 = 18.0;
 const BAR_HEIGHT: f64 = 14.0;
 const MAX_NAME_WIDTH: f64 = 140.0;
-pub(super) const PADDING: f64 = 6.0;
+const PADDING: f64 = 6.0;
 
 /// Each line that the claim names has a lane of its own, above the others.
 pub(super) fn choose_lanes(lines: &[Line], claim: &ClaimText) -> Lanes {
@@ -52,12 +52,12 @@ pub(super) fn draw_lanes(
 }
 
 /// Shortens the names of lanes to the room at their left.
-pub(super) fn fit_names(names: Vec<&str>, options: &FigureOptions) -> Vec<String> {
+fn fit_names(names: Vec<&str>, options: &FigureOptions) -> Vec<String> {
     let room = options.find_shared_axis().map_or(MAX_NAME_WIDTH, |_| SHARED_MARGIN - PADDING);
     strip_shared_words(names, room).into_iter().map(|name| shorten(name, room)).collect()
 }
 
-pub(super) fn add_marks_and_times(drawing: &mut Drawing, axis: TimeAxis, options: &FigureOptions) {
+fn add_marks_and_times(drawing: &mut Drawing, axis: TimeAxis, options: &FigureOptions) {
     let marks = &list_marks(options, axis);
     let bottom = drawing.height;
     drawing.shapes.extend(marks.iter().map(|mark| mark.draw_rule(bottom)));

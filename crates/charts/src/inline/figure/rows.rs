@@ -20,8 +20,6 @@ pub(super) struct Entry<'a> {
     pub unit: &'a str,
     /// The first one orders the entries.
     pub values: Vec<Option<f64>>,
-    /// Whether its state is unhealthy.
-    pub is_flagged: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -37,7 +35,7 @@ pub(super) fn keep_first_and_named(rows: &mut Vec<ChosenRow>, limit: usize) {
     rows.extend(rest.into_iter().filter(|row| row.is_named));
 }
 
-/// All entries: the cited ones first, then the flagged ones, then the largest. An entry is cited if the
+/// All entries: the cited ones first, then the largest. An entry is cited if the
 /// claim names it as fully as any, or has its value and does not name only others.
 pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<ChosenRow> {
     let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
@@ -59,7 +57,7 @@ pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<Chos
         entries.iter().zip(&mentions).map(is_cited).enumerate().map(rate).zip(entries).collect();
     let size = |entry: &Entry<'_>| entry.values.first().copied().flatten().map_or(-1.0, f64::abs);
     rows.sort_by(|(_, one), (_, other)| size(other).total_cmp(&size(one)));
-    rows.sort_by_cached_key(|(row, entry)| (!row.is_cited, !has_value(entry), !entry.is_flagged));
+    rows.sort_by_cached_key(|(row, entry)| (!row.is_cited, !has_value(entry)));
     rows.into_iter().map(|(row, _)| row).collect()
 }
 
@@ -81,7 +79,6 @@ pub(super) fn tabulate(
         name: &line.name,
         unit: &metric.unit,
         values: vec![line.samples().next().map(|(_, value)| value)],
-        is_flagged: false,
     });
     let mut chosen = rank_entries(&entries.collect::<Vec<_>>(), claim);
     let cited = chosen.iter().filter(|row| row.is_cited).count();

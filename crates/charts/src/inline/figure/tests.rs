@@ -339,7 +339,8 @@ fn an_effect_has_its_verdict_its_medians_and_its_windows() {
             medians: [Some(0.47), None],
         }],
     };
-    let ChartProof { html, svg, description, .. } = figure.to_chart().unwrap();
+    let ChartProof { html, svg, description, .. } =
+        figure.to_chart(&FigureOptions::default()).unwrap();
     assert_eq!(
         description,
         "Inconclusive. Median: 47% before (from 03:00:00 to 03:01:10), no data after (from 03:02:00 to 03:03:10)."

@@ -15,8 +15,7 @@ use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
 use playbooks::{
-    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries,
-    plan_log_searches_within,
+    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries, plan_log_searches,
 };
 use std::collections::BTreeSet;
 
@@ -149,6 +148,6 @@ impl Engine {
             time_field: &logs.time_field,
             message_field: roles.message.as_deref(),
         };
-        Ok(plan_log_searches_within(playbooks, index, window, matchers, scope.as_ref()))
+        Ok(plan_log_searches(playbooks, index, window, matchers, scope.as_ref()))
     }
 }

@@ -100,12 +100,6 @@ impl DocumentCharts<'_> {
 
     pub async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {
         let StoredEvidence { blobs, ledger, state } = self.stored;
-        if let AnyId::EvidenceId(id) = id
-            && let Some(chart) =
-                kafka_analysis::leadership::build_document_chart(&self.stored, id).await
-        {
-            return Ok(chart);
-        }
         let chart = self.palette.paint(build_chart(blobs, ledger, state, id, None).await?);
         let AnyId::EvidenceId(id) = id else { return Ok(chart) };
         let (markers, omitted) = self.list_markers(id);

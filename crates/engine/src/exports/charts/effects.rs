@@ -99,7 +99,7 @@ pub(crate) async fn prove_effect(
         0 => String::new(),
         omitted => format!("{omitted} other series not shown"),
     };
-    let content = ProofContent::Chart(figure.to_chart_with(options).ok_or(ApiError::Missing)?);
+    let content = ProofContent::Chart(figure.to_chart(options).ok_or(ApiError::Missing)?);
     let mut proof = Proof::new(after.evidence, title_evidence(state, record), detail, content);
     proof.series = series;
     Ok(proof)

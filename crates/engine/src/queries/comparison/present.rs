@@ -94,7 +94,7 @@ impl Comparison {
             let values = self.name_sides().into_iter().zip([row.value, row.baseline]);
             let bars = values.map(|(name, value)| Bar { name, value, status: None }).collect();
             let (title, unit) = (row.name.clone(), self.unit().to_owned());
-            BarChart { title, bars, unit, reference: None }.to_rows(usize::MAX)
+            BarChart { title, bars, unit }.to_rows(usize::MAX)
         };
         Figure { caption: format!("{}: {}", row.name, self.describe_change(row)), html }
     }

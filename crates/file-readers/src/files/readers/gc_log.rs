@@ -37,6 +37,8 @@ pub struct GcLog {
     /// The longest pause in each interval, in milliseconds.
     #[serde(serialize_with = "serialize_chart")]
     pub over_time: Option<Histogram>,
+    #[serde(flatten)]
+    stops: stops::Stops,
 }
 
 fn serialize_chart<S: Serializer>(chart: &Option<Histogram>, out: S) -> Result<S::Ok, S::Error> {
@@ -105,12 +107,12 @@ fn parse(input: &mut Input<'_>, mut parser: Parser<'_>) -> io::Result<Option<Con
     parser.log.longest_safepoint_ms =
         parser.stops.longest_safepoint.as_ref().map(|it| it.duration_ms);
     let is_uptime = parser.log.over_time.as_ref().is_some_and(Histogram::is_uptime);
-    let stops = parser.stops.finish(is_uptime);
+    parser.log.stops = parser.stops.finish(is_uptime);
     if parser.is_gc_log && parser.log.pauses == 0 {
         input.warn("ZGC logs its pauses only with -Xlog:gc*, and other collectors with -Xlog:gc.");
     }
     parser.log.total_pause_ms = round_ms(parser.log.total_pause_ms);
-    Ok(parser.is_gc_log.then(|| Content::new(stops).with_report(Report::GcLog(parser.log))))
+    Ok(parser.is_gc_log.then(|| Report::GcLog(parser.log).into()))
 }
 
 #[derive(Default)]
@@ -285,7 +287,7 @@ impl Present for GcLog {
                 format_count(self.allocation_stalls, "allocation stall")
             );
         }
-        summary
+        summary + &self.stops.describe()
     }
 
     fn last_time(&self) -> Option<Micros> {

@@ -7,9 +7,9 @@ mod totals;
 pub use totals::LagTotals;
 
 use super::Reader;
-use crate::files::readers::analyze;
+use crate::files::readers::analyze_as;
 use crate::files::report::{Present, Report, Section, row};
-use crate::input::{FileKind, Options};
+use crate::input::Options;
 use evidence::display::format_count;
 use parser::{detect, read};
 use serde::{Serialize, Serializer};
@@ -65,8 +65,8 @@ pub struct PartitionOffset {
 
 /// Parses tool output. The result is empty for any other text.
 pub fn parse(text: &str) -> Groups {
-    let options = Options { kind: Some(FileKind::Groups), ..Options::default() };
-    match analyze(text.as_bytes(), &options).map(|analysis| analysis.report) {
+    let analysis = analyze_as(Some(READER), &mut text.as_bytes(), &Options::default());
+    match analysis.map(|analysis| analysis.report) {
         Ok(Report::Groups(groups)) => groups,
         _ => Groups::default(),
     }

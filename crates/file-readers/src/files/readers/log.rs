@@ -1,13 +1,11 @@
 //! Any log with timestamps: entries by level and, for Kafka brokers, rebalances and restarts.
 
-mod details;
 mod detect;
 mod quorum;
 mod rebalances;
 mod versions;
 
 pub use crate::logs::level::Level;
-pub use details::LogDetails;
 pub(super) use detect::has_time_and_level;
 pub use rebalances::{GroupRebalances, Rebalance};
 pub use rebalances::{START_PHRASES, find_rebalancing_group};
@@ -52,9 +50,19 @@ pub struct Log {
     pub broker_starts: Vec<BrokerStart>,
     /// The group with the most rebalances comes first.
     pub groups: Vec<GroupRebalances>,
+    /// How the lines were read.
+    pub layout: String,
     /// The first entries.
     #[serde(skip)]
     pub preview: Vec<reading::Line>,
+    /// For playbooks; not shown with the log.
+    #[serde(skip)]
+    pub kafka_versions: KafkaVersions,
+    #[serde(skip)]
+    quorum: Quorum,
+    /// Whether the entries are records such as JSON, whose text is hard to read.
+    #[serde(skip)]
+    has_records: bool,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -164,14 +172,8 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
         input.warnings.clear();
         return Ok(None);
     }
-    let details = LogDetails {
-        layout: layout.describe(),
-        kafka_versions,
-        quorum,
-        records: if layout.has_records() { log.preview.clone() } else { Vec::new() },
-        has_more_records: log.entries > log.preview.len() as u64,
-    };
-    Ok(Some(Content::new(details).with_report(Report::Log(log))))
+    let (layout, has_records) = (layout.describe(), layout.has_records());
+    Ok(Some(Report::Log(Log { layout, kafka_versions, quorum, has_records, ..log }).into()))
 }
 
 impl Log {
@@ -194,6 +196,21 @@ impl Log {
             }
             self.preview.push(row);
         }
+    }
+
+    fn tabulate_preview(&self) -> Section<'_> {
+        let rows = self.preview.iter().map(|line| {
+            let (level, others) = match line.fields.split_first() {
+                Some(((name, level), others)) if name == "level" => (level.as_str(), others),
+                _ => ("", line.fields.as_slice()),
+            };
+            let fields: Vec<_> =
+                others.iter().map(|(name, value)| format!("{name}={value}")).collect();
+            row![line.at, level, line.message, fields.join(" "), line.index]
+        });
+        let has_more = self.entries > self.preview.len() as u64;
+        let title = if has_more { "First entries" } else { "Entries" };
+        Section::table(title, ["Time", "Level", "Message", "Fields", "Line"], rows)
     }
 
     fn describe_missing_levels(&self) -> Option<String> {
@@ -239,6 +256,7 @@ impl Present for Log {
                 group.group, group.rebalances, group.stabilized
             );
         }
+        summary.extend(self.quorum.describe_loss().map(|sentence| format!(" {sentence}")));
         summary
     }
 
@@ -278,7 +296,9 @@ impl Present for Log {
             Section::chart("Warnings and errors", &self.warnings_and_errors),
             Section::table("Rebalances", ["Time", "Group", "Reason", "Member", "Line"], events),
             Section::table("Broker starts", ["Time", "Line"], starts),
+            self.quorum.build_section(),
         ]);
+        sections.extend(self.has_records.then(|| self.tabulate_preview()));
         sections
     }
 }

@@ -69,6 +69,8 @@ pub struct Dump {
     /// Threads with identical stacks: waiting ones first, then by size.
     #[serde(serialize_with = "output::serialize_stacks")]
     pub stacks: Vec<StackGroup>,
+    #[serde(skip)]
+    sources: page::Sources,
 }
 
 pub(crate) const READER: Reader = Reader {
@@ -92,10 +94,9 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
         input.read_lines(|line| parser.read_line(line))?;
         parser.finish_dump();
     }
-    let (dumps, sources, warnings) = collector.finish();
+    let (dumps, warnings) = collector.finish();
     input.warnings.extend(warnings);
-    let content = Content::new(page::FileSources { sources });
-    Ok((!dumps.is_empty()).then(|| content.with_report(Report::ThreadDumps(ThreadDumps { dumps }))))
+    Ok((!dumps.is_empty()).then(|| Report::ThreadDumps(ThreadDumps { dumps }).into()))
 }
 
 impl Dump {

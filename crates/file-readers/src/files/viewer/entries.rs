@@ -30,29 +30,6 @@ fn read_span(input: &mut Input<'_>) -> io::Result<Option<Window>> {
         .and_then(|(first, last)| Window::new(round(first), round(last).plus_secs(1))))
 }
 
-/// The entry that starts at a line.
-///
-/// # Errors
-/// Fails only if `source` does.
-pub fn find_entry(
-    source: &mut dyn Read,
-    options: &Options,
-    id: LineRef,
-) -> io::Result<Option<LogLine>> {
-    read_entry(&mut Input::open(source, options)?, id)
-}
-
-fn read_entry(input: &mut Input<'_>, id: LineRef) -> io::Result<Option<LogLine>> {
-    let mut found = None;
-    let is_past = |number| number >= id.index;
-    visit_entries(input, &is_past, &mut |mut entry| {
-        if entry.number == id.index && found.is_none() {
-            found = Some(entry.read(id.evidence));
-        }
-    })?;
-    Ok(found)
-}
-
 impl FileLayout {
     /// Like [`find_span`], for the file and the options that were surveyed.
     pub fn find_span(
@@ -63,13 +40,20 @@ impl FileLayout {
         read_span(&mut self.open(source, options)?)
     }
 
-    /// Like [`find_entry`], for the file and the options that were surveyed.
+    /// The entry that starts at a line of the surveyed file.
     pub fn find_entry(
         &self,
         source: &mut dyn Read,
         options: &Options,
         id: LineRef,
     ) -> io::Result<Option<LogLine>> {
-        read_entry(&mut self.open(source, options)?, id)
+        let mut found = None;
+        let is_past = |number| number >= id.index;
+        visit_entries(&mut self.open(source, options)?, &is_past, &mut |mut entry| {
+            if entry.number == id.index && found.is_none() {
+                found = Some(entry.read(id.evidence));
+            }
+        })?;
+        Ok(found)
     }
 }

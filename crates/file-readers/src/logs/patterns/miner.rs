@@ -38,7 +38,7 @@ pub enum Period {
 pub enum Grouping {
     /// What went wrong, including its code.
     ByHeadline,
-    /// Version 0.2.0 stored samples but no rows. Dividing their patterns further would move cited rows.
+    /// For stored samples without rows. Dividing their patterns further would move cited rows.
     ByFirstLine,
 }
 

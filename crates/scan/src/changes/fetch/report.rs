@@ -23,20 +23,20 @@ pub struct Report {
     pub skipped: Vec<String>,
     /// Why the scan ended early.
     pub stopped: Option<Reason>,
-    /// The `events` that the older `Change` type can represent.
+    /// The `events` that a [`Change`] can express. A stored scan may have only these.
     pub changes: Vec<Change>,
     /// Each lead, with the other label sets of its metric that moved.
     pub leads: Vec<(MetricShift, Vec<MetricShift>)>,
     pub weaker: Vec<MetricShift>,
-    /// `events` and `signals` are both empty in scans of 0.2.0.
+    /// A stored scan may lack both `events` and `signals`.
     pub events: Vec<Event>,
     pub signals: Vec<Signal>,
-    /// Empty in scans of 0.3.0 and earlier.
+    /// A stored scan may lack these.
     pub instances: Vec<Instance>,
-    /// The seconds between the times at which the queries of figures were evaluated. Zero in scans of
-    /// 0.3.0 and earlier.
+    /// The seconds between the times at which the queries of figures were evaluated. Zero if a stored
+    /// scan does not say.
     pub step_secs: i64,
-    /// How the source was read. Absent from results so far, and from scans of 0.3.0 and earlier.
+    /// How the source was read. Results so far lack it, and a stored scan may.
     pub interpretation: Option<Interpretation>,
     /// The sentence with which the overview says that something could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,12 +1,12 @@
 //! Finds the revision that a stack trace comes from, among the deploys that scans have found.
 
-use api::changes::Change;
+use api::changes::Event;
 use api::files::Deployment;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 /// The revision at `at` of the service in the first of `clues` that names exactly one.
-pub fn find_deployment(changes: &[Change], clues: &[String], at: Micros) -> Option<Deployment> {
+pub fn find_deployment(changes: &[Event], clues: &[String], at: Micros) -> Option<Deployment> {
     let mut deploys: Vec<_> =
         changes.iter().filter_map(|change| Some((change, change.find_revisions()?))).collect();
     let services: BTreeSet<&str> = deploys.iter().map(|(change, _)| &*change.subject).collect();
@@ -30,14 +30,17 @@ fn mark_words(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::changes::ChangeKind;
+    use api::changes::EventKind;
 
     #[test]
     fn the_named_service_has_the_revision_of_its_last_deploy() {
-        let deploy = |at, service, before: &str, after: &str| Change {
+        let deploy = |at, service: &str, before: &str, after: &str| Event {
+            kind: EventKind::Deploy,
+            at: Micros(at),
+            subject: service.to_owned(),
             before: before.to_owned(),
             after: after.to_owned(),
-            ..Change::new(ChangeKind::Deploy, Micros(at), service)
+            ..Event::default()
         };
         let changes = [
             deploy(20, "cart", "2", "3"),

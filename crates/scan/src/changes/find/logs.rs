@@ -357,7 +357,7 @@ fn mask_pattern(pattern: &mut PatternRow) {
     }
 }
 
-/// Keys of releases up to 0.3.0 lack the exception. Such a key stays in use while it is dismissed.
+/// A stored key may lack the exception. Such a key stays in use while it is dismissed.
 fn choose_key(state: &State, PatternRow { exception, frame, template, .. }: &PatternRow) -> String {
     let earlier = to_key(&format!("pattern {frame} {template}"));
     if state.is_lead_dismissed(&earlier) {

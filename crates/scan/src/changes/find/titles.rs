@@ -207,8 +207,8 @@ fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) 
 }
 
 /// Lists the prefixes that identify a timeline entry or action made from this change. The first is
-/// the title without the instances and the end, since a later scan may see more. The rest are the
-/// titles that earlier releases used.
+/// the title without the instances and the end, since a later scan may see more. The rest are
+/// titles that stored items may have.
 pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
     let endings: &[&str] = match event.kind {
         EventKind::Deploy => &[" deployed", " rolled back"],

@@ -55,20 +55,12 @@ pub struct Onset {
     pub ended: Option<Micros>,
 }
 
-/// `window` ends when the alert started. `None` if the series shows no clear change before that.
-pub fn estimate_onset(series: &Series, window: Window) -> Option<Onset> {
-    Onset::estimate(series, window, 0)
-}
-
 impl Onset {
-    /// Like [`estimate_onset`], for an expression whose ranges can hide a fault for `hidden_secs`.
-    /// The healthy time ends at least that long before a symptom.
-    pub fn estimate(series: &Series, window: Window, hidden_secs: i64) -> Option<Self> {
-        Self::estimate_among_alerts(series, window, hidden_secs, None)
-    }
-
-    /// Like [`Self::estimate_among_alerts`], but a level beyond the rule's threshold is not taken as
-    /// normal. If an earlier episode fills the start of the chart, the search begins after it.
+    /// `window` ends when the alert started. `None` if the series shows no clear change before that.
+    ///
+    /// The expression's ranges can hide a fault for `hidden_secs`, so the healthy time ends at least that
+    /// long before a symptom. A level beyond the rule's threshold is not taken as normal. If an earlier
+    /// episode fills the start of the chart, the search begins after it.
     pub fn estimate_for_rule(
         series: &Series,
         window: Window,
@@ -96,9 +88,9 @@ impl Onset {
         Self::estimate_among_alerts(&later, Window { start, ..window }, hidden_secs, firing)
     }
 
-    /// Like [`Self::estimate`], where `firing` counts the alerts at the times of the series. The
-    /// healthy time avoids an unusual number of them, if that leaves one.
-    pub fn estimate_among_alerts(
+    /// `firing` counts the alerts at the times of the series. The healthy time avoids an unusual number
+    /// of them, if that leaves one.
+    fn estimate_among_alerts(
         series: &Series,
         window: Window,
         hidden_secs: i64,

@@ -28,7 +28,7 @@ pub(in crate::changes) use sentences::draft_clause;
 pub(in crate::changes) use times::Times;
 
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
-use crate::changes::word::wording::write_sentence;
+use crate::changes::word::wording::{Wording, write_sentence};
 use api::changes::{
     Event, Instance, PatternLead, Service, ServiceState, ServicesView, Signal, SignalKind,
 };
@@ -56,7 +56,7 @@ pub(super) fn complete_signals(findings: &mut Findings, times: Times) {
         signal.scanned = Some(times.windows.incident);
     }
     for signal in findings.signals.iter_mut().filter(|signal| signal.text.is_empty()) {
-        // A scan of an earlier release recorded its unit only as part of a figure.
+        // A stored signal without a sentence has its unit only as part of a figure.
         signal.is_share = signal.shift.after_text.ends_with('%');
         signal.text = word_stored_signal(signal);
     }
@@ -80,10 +80,10 @@ pub(super) fn describe_rows<'a>(findings: &Findings, rows: &'a Rows<'a>) -> Serv
     view
 }
 
-/// A scan of an earlier release has no sentences, and has the route or instance only in its scope.
+/// A stored signal without a sentence has the route or instance only in its scope.
 fn word_stored_signal(signal: &Signal) -> String {
     let place = signal.shift.scope.strip_prefix(&signal.service).unwrap_or_default();
-    write_sentence(signal) + place
+    write_sentence(signal, &Wording::default()) + place
 }
 
 fn describe(row: &Row<'_>, state: ServiceState, rows: &Rows<'_>) -> Service {

@@ -33,7 +33,7 @@ impl Drafts {
         let totals = service.overall.iter().flatten();
         for signal in service.signals.iter().chain(&service.charts).chain(totals) {
             self.add(signal.draft_clause(), signal.evidence, signal.row);
-            // The findings of earlier releases have these wordings.
+            // Stored findings may have these wordings.
             if signal.ended.is_some() {
                 self.add(quote_text(&signal.text), signal.evidence, signal.row);
             }
@@ -67,7 +67,7 @@ impl Details {
         }
         for mut lead in leads.patterns.iter().cloned() {
             drafts.add(lead.draft_finding(), Some(lead.evidence), None);
-            // The findings of earlier releases name no service.
+            // A stored finding may name no service.
             lead.pattern.services.clear();
             drafts.add(lead.draft_finding(), Some(lead.evidence), None);
         }

@@ -9,7 +9,7 @@ use super::naming::{
     fill_in, find_unit, is_better_named_by_service, is_of_requests, write_qualifier, write_route,
     write_title,
 };
-use super::wording::{Wording, drop_repeated_parts, format_figure, write_sentence_with};
+use super::wording::{Wording, drop_repeated_parts, format_figure, write_sentence};
 use crate::changes::fetch::labels::Labels;
 use crate::changes::find::key::to_key;
 use crate::changes::interpret::directory::find_only;
@@ -93,7 +93,7 @@ impl Describer<'_> {
             place,
             window: Some(self.grid.to_window()),
         };
-        signal.text = write_sentence_with(&signal, &wording);
+        signal.text = write_sentence(&signal, &wording);
         // An alert often watches a percentile of the same requests, which has other figures.
         let statistic =
             if is_of_requests(track) && key.measure == Measure::Mean { "mean" } else { "" };

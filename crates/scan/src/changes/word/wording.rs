@@ -51,11 +51,7 @@ enum Trend {
     New,
 }
 
-pub(crate) fn write_sentence(signal: &Signal) -> String {
-    write_sentence_with(signal, &Wording::default())
-}
-
-pub(crate) fn write_sentence_with(signal: &Signal, wording: &Wording<'_>) -> String {
+pub(crate) fn write_sentence(signal: &Signal, wording: &Wording<'_>) -> String {
     let Signal { shift, kind, .. } = signal;
     let own_instance = if signal.callee.is_none() { signal.instance.as_deref() } else { None };
     let mut place =
@@ -300,17 +296,23 @@ mod tests {
     fn a_sentence_has_the_value_then_the_baseline_and_then_the_place() {
         let mut slow = measure(SignalKind::Latency, Some(0.021), 4.0, "s");
         slow.callee = Some("db".to_owned());
-        assert_eq!(write_sentence(&slow), "Calls to db take 4 s, up from 21 ms");
+        assert_eq!(
+            write_sentence(&slow, &Wording::default()),
+            "Calls to db take 4 s, up from 21 ms"
+        );
         let mut queue = measure(SignalKind::Gauge, Some(0.0), 50.0, "");
         queue.instance = Some("web-02".to_owned());
-        assert_eq!(write_sentence(&queue), "Queued tasks rose to 50, from 0, on web-02");
+        assert_eq!(
+            write_sentence(&queue, &Wording::default()),
+            "Queued tasks rose to 50, from 0, on web-02"
+        );
     }
 
     #[test]
     fn a_share_of_few_new_requests_has_their_number_and_no_baseline() {
         let failing = measure(SignalKind::Errors, None, 1.0, "ratio");
         let wording = Wording { route: "GET /a", requests: Some(3.0), ..Wording::default() };
-        let text = write_sentence_with(&failing, &wording);
+        let text = write_sentence(&failing, &wording);
         assert_eq!(text, "100% of requests to GET /a fail (about 3 requests)");
     }
 
@@ -319,10 +321,7 @@ mod tests {
         let write = |count| {
             let mut down = measure(SignalKind::Down, Some(0.0), count, "");
             down.shift.began = Some(evidence::time::Micros::from_secs(60));
-            write_sentence_with(
-                &down,
-                &Wording { template: "{instance} left", ..Wording::default() },
-            )
+            write_sentence(&down, &Wording { template: "{instance} left", ..Wording::default() })
         };
         assert_eq!(write(1.0), "1 instance left at 00:01:00");
         assert_eq!(write(4.0), "4 instances left, the first at 00:01:00");
@@ -331,7 +330,7 @@ mod tests {
     #[test]
     fn what_sets_a_series_apart_is_in_the_subject() {
         let write = |signal: &Signal, route, qualifier| {
-            write_sentence_with(signal, &Wording { route, qualifier, ..Wording::default() })
+            write_sentence(signal, &Wording { route, qualifier, ..Wording::default() })
         };
         let queue = measure(SignalKind::Gauge, Some(0.0), 50.0, "");
         assert_eq!(

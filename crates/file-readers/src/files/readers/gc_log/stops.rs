@@ -1,7 +1,6 @@
 //! The share of time that the application was paused, and its longest stop for any reason.
 
 use super::{Pause, round_ms};
-use crate::files::report::Present;
 use evidence::display::format_percent;
 use evidence::time::Micros;
 use serde::Serialize;
@@ -13,7 +12,7 @@ const MINUTE_SECS: i64 = 60;
 const MAX_MINUTES: usize = 500_000;
 const LISTED_MINUTES: usize = 5;
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Stops {
     /// Its `name` is the JVM's operation, or empty if the log omits that.
     longest_safepoint: Option<Pause>,
@@ -82,9 +81,9 @@ fn describe_time(at: Option<Micros>, uptime_secs: Option<impl Display>) -> Optio
     clock.or(uptime_secs.map(|secs| format!("{secs} s of uptime")))
 }
 
-impl Present for Stops {
+impl Stops {
     /// The sentences that continue the summary, each with a space before it.
-    fn summarize(&self) -> String {
+    pub fn describe(&self) -> String {
         let mut text = String::new();
         if let Some(percent) = self.paused_percent {
             let worst = self.worst_minutes.first().filter(|it| it.paused_percent > percent);

@@ -57,7 +57,7 @@ impl Clock {
         let (timestamp, rest) = times.parser.parse(&stated)?;
         let is_chosen = input.options.zone.is_some();
         if timestamp.zoned && rest.is_empty() {
-            // Released output has `assumed_utc` set for a crash in UTC.
+            // The output of `inquest read` has `assumed_utc` set for a crash in UTC.
             let is_default = zone == "UTC" && !is_chosen;
             return Some((
                 if is_default { times.to_utc(timestamp.at) } else { timestamp.at },

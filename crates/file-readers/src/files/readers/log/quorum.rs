@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 /// Bounds the memory. A quorum that fails an election every second takes a day to reach it.
 const MAX_EPOCHS: usize = 100_000;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Quorum {
     epochs: BTreeMap<u64, Epoch>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Epoch {
     at: Option<Micros>,
     line: u32,

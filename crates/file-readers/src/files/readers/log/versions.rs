@@ -6,7 +6,7 @@ use evidence::time::Micros;
 
 const MAX_VERSIONS: usize = 100;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct KafkaVersions {
     /// In the order of the file.
     pub changes: Vec<(Option<Micros>, String)>,

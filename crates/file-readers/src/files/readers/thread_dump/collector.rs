@@ -33,8 +33,6 @@ pub(super) struct Draft {
 pub(super) struct Collector {
     pub current: Draft,
     dumps: Vec<Dump>,
-    /// One for each dump.
-    sources: Vec<Sources>,
     stacks: HashMap<Arc<str>, Call>,
     source_lists: HashSet<Arc<str>>,
     kept_bytes: usize,
@@ -90,7 +88,7 @@ impl Collector {
         }
         let is_detailed = self.dumps.len() < MAX_DETAILED_DUMPS;
         let detail_bytes = if is_detailed { draft.bytes } else { 0 };
-        let (dump, sources) = draft.analyze(is_detailed);
+        let dump = draft.analyze(is_detailed);
         let locks = dump
             .contended_locks
             .iter()
@@ -98,11 +96,10 @@ impl Collector {
         let deadlocks = dump.deadlocks.iter().map(|it| ITEM_BYTES + measure(&it.threads));
         self.kept_bytes += 4 * ITEM_BYTES + detail_bytes + locks.chain(deadlocks).sum::<usize>();
         self.dumps.push(dump);
-        self.sources.push(sources);
     }
 
-    /// Returns the dumps, their sources and the warnings for the whole file.
-    pub fn finish(self) -> (Vec<Dump>, Vec<Sources>, Vec<String>) {
+    /// Returns the dumps, and the warnings for the whole file.
+    pub fn finish(self) -> (Vec<Dump>, Vec<String>) {
         let is_single = self.dumps.len() == 1;
         let of_dumps = (1..).zip(&self.dumps).flat_map(|(number, dump)| {
             dump.warnings.iter().map(move |text| {
@@ -121,7 +118,7 @@ impl Collector {
                 format_count(self.dropped_threads, "thread")
             ));
         }
-        (self.dumps, self.sources, warnings)
+        (self.dumps, warnings)
     }
 }
 
@@ -130,18 +127,18 @@ fn measure(texts: &[String]) -> usize {
 }
 
 impl Draft {
-    fn analyze(mut self, is_detailed: bool) -> (Dump, Sources) {
+    fn analyze(mut self, is_detailed: bool) -> Dump {
         self.assess_coverage();
         let Self { mut dump, threads, lists_synchronizers, .. } = self;
         let pools = pools::assign(&threads);
         locks::analyze(&threads, &pools, lists_synchronizers, &mut dump);
         dump.broker_id = pools::find_broker_id(&threads);
-        let mut sources = Sources::of_worst_lock(&dump, &threads);
+        dump.sources = Sources::of_worst_lock(&dump, &threads);
         if is_detailed {
             dump.pools = pools.into_sorted();
-            (dump.stacks, sources.stacks) = pools::group_stacks(threads);
+            (dump.stacks, dump.sources.stacks) = pools::group_stacks(threads);
         }
-        (dump, sources)
+        dump
     }
 
     fn assess_coverage(&mut self) {

@@ -3,11 +3,10 @@
 use super::thread::Thread;
 use super::{Activity, ContendedLock, Dump, Series, StackGroup, locate_frame, shorten_frame};
 use crate::files::dumps::{self, Changes, MAX_ROWS, downcast};
-use crate::files::report::{FileAnalysis, Present, Report};
+use crate::files::report::{FileAnalysis, Report};
 use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use serde::Serialize;
 use std::any::Any;
 use std::sync::Arc;
 
@@ -16,25 +15,12 @@ const MAX_FRAMES: usize = 300;
 
 /// The [files and lines](super::Frames::sources) of the stacks that the page shows. They belong to
 /// one thread each, because stacks are compared without them.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Sources {
     /// In the order of [`Dump::stacks`].
     pub stacks: Vec<Arc<str>>,
     waiter: Arc<str>,
     holder: Arc<str>,
-}
-
-#[derive(Debug, Serialize)]
-pub(super) struct FileSources {
-    /// One for each dump.
-    #[serde(skip)]
-    pub sources: Vec<Sources>,
-}
-
-impl Present for FileSources {
-    fn summarize(&self) -> String {
-        String::new()
-    }
 }
 
 impl Sources {
@@ -54,24 +40,14 @@ impl Sources {
     }
 }
 
-struct LocatedDump<'a> {
-    dump: &'a Dump,
-    sources: &'a Sources,
-}
-
 pub(super) fn list_dumps(analysis: &FileAnalysis) -> Vec<Box<dyn dumps::Dump + '_>> {
-    let (Report::ThreadDumps(report), Some(FileSources { sources })) =
-        (&analysis.report, analysis.details::<FileSources>())
-    else {
-        return Vec::new();
-    };
-    let all = report.dumps.iter().zip(sources).map(|(dump, sources)| LocatedDump { dump, sources });
-    all.map(|dump| Box::new(dump) as Box<dyn dumps::Dump>).collect()
+    let Report::ThreadDumps(report) = &analysis.report else { return Vec::new() };
+    report.dumps.iter().map(|dump| Box::new(dump) as Box<dyn dumps::Dump>).collect()
 }
 
-impl dumps::Dump for LocatedDump<'_> {
+impl dumps::Dump for &Dump {
     fn taken_at(&self) -> Option<Micros> {
-        self.dump.taken_at
+        self.taken_at
     }
 
     fn max_gap_secs(&self) -> i64 {
@@ -79,19 +55,19 @@ impl dumps::Dump for LocatedDump<'_> {
     }
 
     fn identify_process(&self) -> (Option<u32>, Option<&str>) {
-        (self.dump.broker_id, self.dump.jvm.as_deref())
+        (self.broker_id, self.jvm.as_deref())
     }
 
     fn name_process(&self) -> Option<String> {
-        self.dump.broker_id.map(|id| format!("Broker {id}"))
+        self.broker_id.map(|id| format!("Broker {id}"))
     }
 
     fn severity(&self) -> (usize, usize) {
-        self.dump.severity()
+        Dump::severity(self)
     }
 
     fn build_card(&self, evidence: EvidenceId) -> DumpCard {
-        let dump = self.dump;
+        let dump = *self;
         DumpCard {
             key: String::new(),
             evidence,
@@ -107,7 +83,7 @@ impl dumps::Dump for LocatedDump<'_> {
     }
 
     fn build_details(&self, evidence: EvidenceId) -> DumpDetails {
-        let Self { dump, sources } = *self;
+        let (dump, sources) = (*self, &self.sources);
         let lock = dump.contended_locks.first();
         let pools = dump.pools.iter().take(MAX_ROWS).map(|it| PoolRow {
             name: it.name.clone(),
@@ -144,7 +120,7 @@ impl dumps::Dump for LocatedDump<'_> {
     }
 
     fn match_frames(&self, text: &str) -> (Vec<String>, Vec<String>) {
-        self.dump.match_frames(text)
+        Dump::match_frames(self, text)
     }
 
     fn compare(&self, series: &[&dyn dumps::Dump]) -> Changes {
@@ -158,7 +134,7 @@ impl dumps::Dump for LocatedDump<'_> {
     }
 
     fn as_any(&self) -> &dyn Any {
-        self.dump
+        *self
     }
 }
 

@@ -29,7 +29,7 @@ pub(super) struct Step<'a> {
 }
 
 impl<'a> Step<'a> {
-    /// Reads `Scaled up replica set a from 1 to 2`, which earlier versions write as `to 2 from 1`.
+    /// Reads `Scaled up replica set a from 1 to 2`, which older Kubernetes writes as `to 2 from 1`.
     pub fn read(event: &'a ClusterEvent) -> Option<Self> {
         if (event.object, event.reason) != (Object::Deployment, Reason::Scaled) {
             return None;
