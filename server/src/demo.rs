@@ -148,9 +148,9 @@ pub fn people() -> Vec<DemoPerson> {
 pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
     let mut queries = Vec::new();
     for script in SCRIPTS {
-        for entry in parse_script(script)? {
-            if let (Command::AskQuery { source, query, .. }, false) =
-                (entry.command, entry.unanswered)
+        let answered = parse_script(script)?.into_iter().filter(|entry| !entry.unanswered);
+        for command in answered.flat_map(|entry| entry.commands) {
+            if let Command::AskQuery { source, query, .. } = command
                 && !query.ask.is_tally()
                 && query.ask.statement_in(story::FORM).is_none()
                 && !queries.contains(&(source.clone(), query.clone()))

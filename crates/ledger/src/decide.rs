@@ -11,8 +11,8 @@ use crate::access::agents::gives_too_many_streams;
 use crate::access::authorization::{Act, Permit, describe_act};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::{ActorKind, AuthMethod};
-use crate::model::command::{ActionCommand, Command, CommandResult, SystemCommand};
-use crate::model::event::{Cite, Event};
+use crate::model::command::{ActionCommand, Command, CommandResult, StreamCommand, SystemCommand};
+use crate::model::event::{Attribute, Cite, Event};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Progress, State};
 use evidence::time::Micros;
@@ -20,6 +20,7 @@ use std::collections::BTreeSet;
 
 mod action;
 mod assignee;
+mod attributes;
 mod broad_question;
 mod check;
 mod conclusion;
@@ -27,6 +28,7 @@ mod contradiction;
 mod document;
 mod duplicates;
 mod edit;
+mod field;
 mod finding;
 mod finding_links;
 mod hypothesis;
@@ -69,6 +71,12 @@ pub struct Decision {
 impl From<Event> for Decision {
     fn from(event: Event) -> Self {
         Self { events: vec![event], hint: None }
+    }
+}
+
+impl From<Vec<Event>> for Decision {
+    fn from(events: Vec<Event>) -> Self {
+        Self { events, hint: None }
     }
 }
 
@@ -179,6 +187,19 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::SetVisibility { .. }
             | Command::SetSourceMode { .. }
             | Command::SetAttributes { .. }
+            | Command::Hypothesis(..)
+            | Command::Question(..)
+            | Command::Stream(_)
+            | Command::Resolution(_)
+            | Command::SetTitle { .. }
+            | Command::SetNextStep { .. }
+            | Command::ShowKafkaViews { .. }
+            | Command::DismissLead { .. }
+            | Command::MarkImpact { .. }
+            | Command::NameAnalysis { .. }
+            | Command::ChooseProof { .. }
+            | Command::SetUnit { .. }
+            | Command::CorrectFile { .. }
             | Command::EditText { .. }
             | Command::EditIncident { .. }
             | Command::PinChart { .. }
@@ -202,6 +223,8 @@ fn is_allowed_while_closed(command: &Command) -> bool {
                     | ActionCommand::Confirm { .. }
                     | ActionCommand::ChooseMetric { .. }
                     | ActionCommand::Measure { .. }
+                    | ActionCommand::Assign { .. }
+                    | ActionCommand::ReportOutcome { .. }
             )
             | Command::ReviseParagraph { .. }
             | Command::EndPass(_)
@@ -242,7 +265,41 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::EditIncident { title, onset, description, call_link } => {
             incident::edit_details(context, title, *onset, description, call_link)
         }
-        Command::SetAttributes { item, values } => edit::set_attributes(context, *item, values),
+        Command::SetAttributes { item, values } => attributes::decide(context, *item, values),
+        Command::Hypothesis(id, command) => revision::decide(context, *id, command),
+        Command::Question(id, command) => question::decide(context, *id, command),
+        Command::Stream(StreamCommand::Request { stream }) => {
+            stream_request::request(context, stream)
+        }
+        Command::Stream(StreamCommand::DeclineRequest { stream, member }) => {
+            stream_request::decline(context, stream, member)
+        }
+        Command::Stream(StreamCommand::Dismiss { streams }) => incident::dismiss(context, streams),
+        Command::Resolution(command) => resolution::decide(context, command),
+        Command::SetTitle { item, title } => field::set_title(context, *item, title),
+        Command::SetNextStep { text } => field::set(context, None, Attribute::NextStep, text),
+        Command::ShowKafkaViews { is_shown } => field::show_kafka_views(context, *is_shown),
+        Command::DismissLead { key, is_dismissed } => {
+            field::dismiss_lead(context, key, *is_dismissed)
+        }
+        Command::MarkImpact { finding, describes_impact } => field::set_flag(
+            context,
+            (*finding).into(),
+            Attribute::DescribesImpact,
+            *describes_impact,
+        ),
+        Command::NameAnalysis { item, request } => {
+            field::set_json(context, *item, Attribute::AnalysisRequest, request)
+        }
+        Command::ChooseProof { owner, view } => {
+            field::set_json(context, *owner, Attribute::ProofView, view)
+        }
+        Command::SetUnit { evidence, unit } => {
+            field::set(context, Some((*evidence).into()), Attribute::Unit, unit)
+        }
+        Command::CorrectFile { evidence, kind, taken_at, zone } => {
+            field::correct_file(context, *evidence, kind, *taken_at, zone)
+        }
         Command::EditText { item, text } => edit::edit_text(context, *item, text),
         Command::PinChart { pin, pinned } => edit::pin_chart(context, pin, *pinned),
         Command::EndSolo { streams_to } => incident::end_solo(context, streams_to.as_ref()),

@@ -16,6 +16,7 @@ pub mod result_views;
 pub mod search;
 pub mod simulated;
 pub mod state;
+pub mod step;
 pub mod system_event;
 pub mod transfers;
 pub mod trap;

@@ -2,7 +2,7 @@
 //! earlier versions recorded without fields. No other module knows these encodings.
 //!
 //! Version 2 of `attribute.set` stores such a value as JSON. In memory it is the text of that JSON,
-//! except for steps. Those keep the form of version 1, which commands still accept: one line of
+//! except for steps. Those keep the form of version 1: one line of
 //! `role | time | finding | text` each.
 
 use crate::model::event::{Attribute, Event};
@@ -57,14 +57,6 @@ fn to_text(attribute: Attribute, stored: &Value) -> serde_json::Result<String> {
 }
 
 impl Step {
-    pub(crate) const FORM_HINT: &str = "Write it as: role | time | finding | text.";
-
-    /// The error is the number of the first line that is not a step.
-    pub(crate) fn parse_all(text: &str) -> Result<Vec<Self>, usize> {
-        let lines = text.trim().lines().zip(1_usize..);
-        lines.map(|(line, number)| Self::parse(line).ok_or(number)).collect()
-    }
-
     /// Gives each step whose text is `old` the text `new`. Other lines stay as they are.
     pub(crate) fn replace_text(stored: &str, old: &str, new: &str) -> String {
         let replace = |line: &str| match Self::parse(line) {
@@ -76,7 +68,8 @@ impl Step {
         stored.lines().map(replace).collect::<Vec<_>>().join("\n")
     }
 
-    pub(crate) fn parse(line: &str) -> Option<Self> {
+    /// Reads `role | time | finding | text`.
+    pub fn parse(line: &str) -> Option<Self> {
         let mut fields = line.splitn(4, '|').map(str::trim);
         let name = fields.next()?;
         let inferred = name.strip_prefix(INFERRED);

@@ -18,7 +18,7 @@ use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::id::{ActorId, AnyId, BlobId, CommandId, EvidenceId, LedgerId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{ActionCommand, Command, SystemCommand};
-use ledger::model::event::{Attribute, BlobRef, Event, Replayed};
+use ledger::model::event::{BlobRef, Event, Replayed};
 use ledger::model::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::{EvidenceKind, State};
@@ -93,7 +93,7 @@ pub fn replay(
         ReplayedIncident { records: Vec::new(), state: State::default(), bodies: Vec::new() };
     let mut replayer = Replayer { ledger, recording, sources, incident };
     for entry in entries {
-        replayer.apply_entry(entry)?;
+        replayer.apply_entry(&entry)?;
     }
     Ok(replayer.incident)
 }
@@ -106,28 +106,42 @@ struct Replayer<'a> {
 }
 
 impl Replayer<'_> {
-    fn apply_entry(&mut self, entry: Entry) -> Result<(), ReplayError> {
+    fn apply_entry(&mut self, entry: &Entry) -> Result<(), ReplayError> {
+        if let Some(choice) = &entry.level {
+            may(&self.incident.state, &find_actor(entry), Act::SetLevel).map_err(refuse(entry))?;
+            self.write_entry(entry, &self.decide_level(entry.place, choice)?)?;
+        }
+        entry.commands.iter().try_for_each(|command| self.apply_command(entry, command))
+    }
+
+    /// Writes the events of an entry, and checks that they create the item that it declares.
+    fn write_entry(&mut self, entry: &Entry, events: &[Event]) -> Result<(), ReplayError> {
+        self.write(entry.place, &entry.actor, self.incident.state.at.max(entry.at), events)?;
+        let makes = summarize_events(&self.incident.state, events).ids.first().copied();
+        if makes != entry.makes {
+            return Err(ReplayError::OtherId { place: entry.place, says: entry.makes, makes });
+        }
+        Ok(())
+    }
+
+    fn apply_command(&mut self, entry: &Entry, command: &Command) -> Result<(), ReplayError> {
         let place = entry.place;
-        if let Command::AskQuery { stream, query, .. } = &entry.command
+        if let Command::AskQuery { stream, query, .. } = command
             && let Some(form) = query.ask.statement_in(FORM)
         {
-            return self.submit_form(&entry, stream, &form.text);
+            return self.submit_form(entry, stream, &form.text);
         }
         let at = self.incident.state.at.max(entry.at);
-        let mut command = self.complete(&entry)?;
+        let mut command = self.complete(entry, command.clone())?;
         let comparison = match &mut command {
             Command::AskQuery { query, .. } if query.ask.is_tally() => {
                 Some(self.compare(place, query)?)
             }
             _ => None,
         };
-        let events = self.decide_entry(&entry, &command, at)?;
-        self.write(place, &entry.actor, at, &events)?;
-        let makes = summarize_events(&self.incident.state, &events).ids.first().copied();
-        if makes != entry.makes {
-            return Err(ReplayError::OtherId { place, says: entry.makes, makes });
-        }
-        match (command, makes) {
+        let events = self.decide_entry(entry, &command, at)?;
+        self.write_entry(entry, &events)?;
+        match (command, entry.makes) {
             (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence)))
                 if !entry.unanswered =>
             {
@@ -149,21 +163,9 @@ impl Replayer<'_> {
         command: &Command,
         at: Micros,
     ) -> Result<Vec<Event>, ReplayError> {
-        let place = entry.place;
-        let is_agent = super::AGENTS.contains(&entry.actor.0.as_str());
-        let actor = Actor {
-            id: entry.actor.clone(),
-            nature: if is_agent { ActorKind::Agent } else { ActorKind::Person },
-            via: AuthMethod::Account { admin: false },
-        };
-        let refused = |refusal| ReplayError::Refused { place, refusal: Box::new(refusal) };
-        let permit = may(&self.incident.state, &actor, Act::Write(command)).map_err(refused)?;
-        if let Command::SetAttributes { values, .. } = command
-            && let [(Attribute::Level, choice)] = values.as_slice()
-        {
-            return self.decide_level(place, choice);
-        }
-        Ok(decide(&self.incident.state, &permit, command, at).map_err(refused)?.events)
+        let (state, actor) = (&self.incident.state, find_actor(entry));
+        let permit = may(state, &actor, Act::Write(command)).map_err(refuse(entry))?;
+        Ok(decide(state, &permit, command, at).map_err(refuse(entry))?.events)
     }
 
     fn describe_policy(&self, source: &str) -> String {
@@ -173,9 +175,8 @@ impl Replayer<'_> {
     }
 
     /// Fills in the command fields that depend on the state or the sources.
-    fn complete(&mut self, entry: &Entry) -> Result<Command, ReplayError> {
+    fn complete(&mut self, entry: &Entry, mut command: Command) -> Result<Command, ReplayError> {
         let place = entry.place;
-        let mut command = entry.command.clone();
         match &mut command {
             Command::AskQuery { source, query, policy, .. } if !query.ask.is_tally() => {
                 self.sources
@@ -329,6 +330,19 @@ impl Replayer<'_> {
         }
         Ok(())
     }
+}
+
+fn find_actor(entry: &Entry) -> Actor {
+    let is_agent = super::AGENTS.contains(&entry.actor.0.as_str());
+    Actor {
+        id: entry.actor.clone(),
+        nature: if is_agent { ActorKind::Agent } else { ActorKind::Person },
+        via: AuthMethod::Account { admin: false },
+    }
+}
+
+fn refuse(entry: &Entry) -> impl Fn(Refusal) -> ReplayError {
+    move |refusal| ReplayError::Refused { place: entry.place, refusal: Box::new(refusal) }
 }
 
 fn raise_traps(evidence: EvidenceId, query: &Query, reading: &Reading) -> Vec<Event> {

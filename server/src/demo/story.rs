@@ -10,6 +10,7 @@ mod header;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, StreamKey};
 use ledger::model::command::Command;
+use ledger::rules::episodes::LevelChoice;
 
 /// The language of the query that stands for a submitted form until the replay.
 pub(super) const FORM: &str = "form";
@@ -23,7 +24,9 @@ pub struct Entry {
     /// The ID the entry is expected to create.
     pub makes: Option<AnyId>,
     /// The policy, failure reason, blob reference and base versions are filled in during replay.
-    pub command: Command,
+    pub commands: Vec<Command>,
+    /// The level to set, in an entry that has no commands.
+    pub level: Option<LevelChoice>,
     /// Content to store as a blob.
     pub attached: Option<Attached>,
     /// The query is cancelled while queued, so it has no result.
@@ -161,7 +164,7 @@ mod tests {
     fn lines_of_a_text_are_joined_and_items_stay_lines() {
         let entry =
             parse_first("c by c\n2026-09-10T13:00:00Z summary\n    One\n    two.\n    - three\n");
-        assert_eq!(entry.command, Command::WriteStand { text: "One two.\n- three".to_owned() });
+        assert_eq!(entry.commands, [Command::WriteStand { text: "One two.\n- three".to_owned() }]);
     }
 
     #[test]

@@ -18,8 +18,7 @@ use evidence::time::{Micros, Window};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::Attribute;
+use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 use ledger::rules::episodes::{ChartLevel, Crossings, LevelChoice, Side};
 use ledger::text::printable;
@@ -160,7 +159,7 @@ impl Engine {
 }
 
 fn check_incident(state: &State, actor: &Actor) -> Result<(), ApiError> {
-    may(state, actor, Act::Write(&Command::set_attribute(None, Attribute::Level, "")))?;
+    may(state, actor, Act::SetLevel)?;
     if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
         return Err(refuse(OPERATION, "the incident is closed", "Reopen the incident first."));
     }

@@ -6,7 +6,7 @@ use evidence::time::Micros;
 use ledger::access::absence::{plan_attendance, sets_status};
 use ledger::access::authorization::{Permit, may_write_at};
 use ledger::model::actor::Actor;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, TimelineEntryCommand};
 use ledger::model::event::Event;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
@@ -45,9 +45,14 @@ impl Engine {
         command: &Command,
         now: Micros,
     ) -> Option<Event> {
-        let may_be_from_webhook = self.token().is_some()
-            && matches!(command, Command::ChangeSeverity { .. } | Command::Moment(_));
-        if may_be_from_webhook {
+        let may_be_from_webhook = matches!(
+            command,
+            Command::ChangeSeverity { .. }
+                | Command::Moment(
+                    TimelineEntryCommand::Correct { .. } | TimelineEntryCommand::Name { .. }
+                )
+        );
+        if may_be_from_webhook && self.token().is_some() {
             return None;
         }
         plan_attendance(state, actor, command, now)

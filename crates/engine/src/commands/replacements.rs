@@ -10,7 +10,7 @@ use evidence::display::shorten;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, LedgerId};
 use ledger::model::actor::Names;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, HypothesisCommand};
 use ledger::model::event::{Attribute, Event};
 use ledger::model::record::decode;
 use ledger::model::state::State;
@@ -139,8 +139,7 @@ pub(super) fn check_redactions(state: &State, base: u64) -> Result<(), ApiError>
 /// Adding or removing one step stores the whole list, but builds it from the current one.
 fn amends_steps(event: &Event, commands: &[Command]) -> bool {
     let writes_list = |command: &Command| {
-        matches!(command, Command::SetAttributes { values, .. }
-            if values.iter().any(|(attribute, _)| *attribute == Attribute::Steps))
+        matches!(command, Command::Hypothesis(_, HypothesisCommand::WriteSteps(_)))
     };
     matches!(event, Event::AttributeSet { attribute: Attribute::Steps, .. })
         && !commands.iter().any(writes_list)

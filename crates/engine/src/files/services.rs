@@ -18,7 +18,6 @@ use file_readers::Reader;
 use futures::FutureExt;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 
 #[async_trait]
@@ -98,32 +97,24 @@ impl Files for Engine {
     ) -> Result<CommandResult, ApiError> {
         self.authorize_read(session, slug).await?;
         let taken_at = self.event_times(session).parse_optional("taken_at", &settings.taken_at)?;
-        let values = parse_settings(&settings, taken_at, self.clock.now()).map_err(|reason| {
+        let (kind, zone) = (settings.kind.trim().to_owned(), settings.zone.trim().to_owned());
+        check_settings(&kind, &zone, self.clock.now()).map_err(|reason| {
             refuse(
                 format!("could not change how {evidence} is read"),
                 reason,
                 "Correct it, or leave it empty.",
             )
         })?;
-        let command = Command::SetAttributes { item: Some(evidence.into()), values };
+        let command = Command::CorrectFile { evidence, kind, taken_at, zone };
         self.execute_batch(session, slug, command_id, Batch::from(command).based_on(base)).await
     }
 }
 
-fn parse_settings(
-    settings: &FileSettings,
-    taken_at: Option<Micros>,
-    now: Micros,
-) -> Result<Vec<(Attribute, String)>, String> {
-    let (kind, zone) = (settings.kind.trim(), settings.zone.trim());
+fn check_settings(kind: &str, zone: &str, now: Micros) -> Result<(), String> {
     if !kind.is_empty() {
         kind.parse::<Reader>().map_err(|error| error.to_string())?;
     }
     read_zone(zone, |name| zones::zone(name, now))
         .ok_or_else(|| format!("\"{zone}\" is not a time zone such as +02:00 or Europe/Berlin"))?;
-    Ok(vec![
-        (Attribute::FileKind, kind.to_owned()),
-        (Attribute::CaptureTime, taken_at.map(Micros::rfc3339).unwrap_or_default()),
-        (Attribute::TimeZone, zone.to_owned()),
-    ])
+    Ok(())
 }

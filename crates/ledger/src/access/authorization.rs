@@ -10,7 +10,8 @@ use crate::access::solo::was_replaced;
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::model::command::{
-    ActionCommand, Command, DocumentCommand, FixCommand, NewStream, NewTimelineEntry,
+    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, HypothesisCommand,
+    NewStream, NewTimelineEntry, QuestionCommand, ReportField, ResolutionCommand, StreamCommand,
     TimelineEntryCommand, WatchCommand,
 };
 use crate::model::event::{Attribute, Material, Role, TimelineEntryKind};
@@ -42,6 +43,8 @@ pub enum Act<'a> {
     MakeLink,
     MakeUploadToken(&'a StreamKey),
     Redact,
+    /// Sets a level on a chart. It is no command, because its events need the chart's data.
+    SetLevel,
     /// Administers users and sources.
     RunHouse,
 }
@@ -170,6 +173,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
         Act::RunHouse => Rule::Admin,
         Act::MakeLink | Act::Redact => Rule::Coordinate,
         Act::MakeUploadToken(_) => Rule::Contribute,
+        Act::SetLevel => Rule::Judge,
         Act::GetHelp(stream) => Rule::Ask(stream),
         Act::Write(command) => match command {
             Command::OpenIncident(_) | Command::OpenPrivateIncident(_) => Rule::PersonWithAccount,
@@ -189,16 +193,22 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::SetVisibility { .. }
             | Command::HandOver { .. }
             | Command::EndSolo { .. }
-            | Command::Document(DocumentCommand::SetAlias { .. })
-            | Command::Action(ActionCommand::Decide { .. }) => Rule::Coordinate,
+            | Command::ShowKafkaViews { .. }
+            | Command::Stream(StreamCommand::DeclineRequest { .. }) => Rule::Coordinate,
             Command::StartPass { .. }
             | Command::EndPass(_)
             | Command::ReassignQuestion { .. }
             | Command::WriteImpact { .. }
             | Command::WriteStand { .. }
             | Command::SetSourceMode { .. }
+            | Command::SetNextStep { .. }
+            | Command::Stream(StreamCommand::Dismiss { .. })
             | Command::SetUpdateDue { .. } => Rule::Direct,
             Command::SetAttributes { item, values } => rule_for_attributes(*item, values),
+            Command::Action(command) => rule_for_action(command),
+            Command::Document(command) => rule_for_document(command),
+            Command::Hypothesis(_, command) => rule_for_hypothesis(command),
+            Command::Moment(command) => rule_for_timeline_entry(command),
             // Rewording an action would let an agent change what a person approved.
             Command::EditText { item: AnyId::ActionId(_), .. } => Rule::Judge,
             Command::AffirmClaims { .. }
@@ -207,13 +217,10 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ScorePrediction { .. }
             | Command::ExcuseAbsence { .. }
             | Command::ExplainContradiction { .. }
-            | Command::Document(DocumentCommand::Publish { .. } | DocumentCommand::Sign { .. })
-            | Command::Mend(FixCommand::Check { .. })
-            | Command::Action(
-                ActionCommand::Done { .. }
-                | ActionCommand::Correct { .. }
-                | ActionCommand::Confirm { .. },
-            ) => Rule::Judge,
+            | Command::Resolution(
+                ResolutionCommand::NameFixes(_) | ResolutionCommand::ChoosePeriods(_),
+            )
+            | Command::Mend(FixCommand::Check { .. }) => Rule::Judge,
             Command::Trap(TrapCommand::Save(_)) => Rule::Contribute,
             Command::Trap(TrapCommand::Mute { .. }) => Rule::Judge,
             Command::Trap(TrapCommand::Share { .. }) => Rule::PersonWithAccount,
@@ -252,24 +259,25 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ExpectAnswer { .. }
             | Command::SealPrediction(_)
             | Command::NoteContradiction { .. }
-            | Command::Action(
-                ActionCommand::Propose { .. }
-                | ActionCommand::Expect { .. }
-                | ActionCommand::ChooseMetric { .. }
-                | ActionCommand::Measure { .. },
+            | Command::SetTitle { .. }
+            | Command::DismissLead { .. }
+            | Command::MarkImpact { .. }
+            | Command::NameAnalysis { .. }
+            | Command::ChooseProof { .. }
+            | Command::SetUnit { .. }
+            | Command::CorrectFile { .. }
+            | Command::Stream(StreamCommand::Request { .. })
+            | Command::Question(_, QuestionCommand::Dispute { .. })
+            | Command::FollowUp(
+                FollowUpCommand::Record { .. }
+                | FollowUpCommand::Assign { .. }
+                | FollowUpCommand::Prioritize { .. }
+                | FollowUpCommand::Close { .. },
             )
-            | Command::Document(
-                DocumentCommand::Write { .. }
-                | DocumentCommand::Pin { .. }
-                | DocumentCommand::Comment { .. },
-            )
-            | Command::FollowUp(_)
             | Command::WriteParagraph { .. }
-            | Command::ReviseParagraph { .. }
-            | Command::Moment(TimelineEntryCommand::Name { .. }) => Rule::Contribute,
-            Command::Moment(TimelineEntryCommand::Correct { moment: entry, .. }) => {
-                Rule::CorrectMoment(*entry)
-            }
+            | Command::ReviseParagraph { .. } => Rule::Contribute,
+            // `decide` also requires the right to close the question.
+            Command::Question(_, QuestionCommand::Withdraw { .. }) => Rule::Contribute,
             Command::AddMoments { moments: entries } => Rule::AddMoments(entries),
         },
     }
@@ -299,6 +307,72 @@ fn rule_for_attributes(item: Option<AnyId>, values: &[(Attribute, String)]) -> R
         (true, false) => Rule::Direct,
         (false, true) => Rule::Judge,
         (false, false) => Rule::Contribute,
+    }
+}
+
+fn rule_for_action(command: &ActionCommand) -> Rule<'_> {
+    match command {
+        ActionCommand::Decide { .. } => Rule::Coordinate,
+        ActionCommand::Assign { action, assignee } => {
+            Rule::Assign(*action, assignee.as_ref().map_or("", |person| &person.0))
+        }
+        ActionCommand::Done { .. }
+        | ActionCommand::Correct { .. }
+        | ActionCommand::Confirm { .. }
+        | ActionCommand::ReportOutcome { .. } => Rule::Judge,
+        ActionCommand::Propose { .. }
+        | ActionCommand::Expect { .. }
+        | ActionCommand::ChooseMetric { .. }
+        | ActionCommand::Measure { .. } => Rule::Contribute,
+    }
+}
+
+fn rule_for_document(command: &DocumentCommand) -> Rule<'_> {
+    match command {
+        DocumentCommand::SetAlias { .. } => Rule::Coordinate,
+        DocumentCommand::Publish { .. }
+        | DocumentCommand::Sign { .. }
+        | DocumentCommand::Edit(_) => Rule::Judge,
+        DocumentCommand::Write { .. }
+        | DocumentCommand::Pin { .. }
+        | DocumentCommand::Comment { .. }
+        | DocumentCommand::Suggest(_)
+        | DocumentCommand::ChooseAppendices(_) => Rule::Contribute,
+        DocumentCommand::SetField { field, .. } => match field {
+            ReportField::Title
+            | ReportField::RootCause
+            | ReportField::CustomerTitle
+            | ReportField::CustomerText => Rule::Judge,
+            ReportField::Owner | ReportField::KeyFigures | ReportField::Resolution => {
+                Rule::Contribute
+            }
+        },
+    }
+}
+
+fn rule_for_hypothesis(command: &HypothesisCommand) -> Rule<'_> {
+    match command {
+        HypothesisCommand::Merge { .. } | HypothesisCommand::Conclude { .. } => Rule::Judge,
+        HypothesisCommand::Support(_)
+        | HypothesisCommand::RuleOut(_)
+        | HypothesisCommand::Unlink(_)
+        | HypothesisCommand::AddStep(_)
+        | HypothesisCommand::WriteSteps(_)
+        | HypothesisCommand::Reopen { .. }
+        | HypothesisCommand::MarkContributing { .. }
+        | HypothesisCommand::Supersede { .. }
+        | HypothesisCommand::DraftConclusion { .. } => Rule::Contribute,
+    }
+}
+
+fn rule_for_timeline_entry(command: &TimelineEntryCommand) -> Rule<'_> {
+    match command {
+        TimelineEntryCommand::Correct { moment: entry, .. } => Rule::CorrectMoment(*entry),
+        TimelineEntryCommand::SetAside { .. } => Rule::Judge,
+        TimelineEntryCommand::Name { .. }
+        | TimelineEntryCommand::SetType { .. }
+        | TimelineEntryCommand::Merge { .. }
+        | TimelineEntryCommand::MarkFurtherOnset { .. } => Rule::Contribute,
     }
 }
 

@@ -1,15 +1,15 @@
 //! Decides action commands. Agents may propose actions; only people approve and perform them.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision};
+use super::{Context, Decision, assignee, field};
 use crate::id::{ActionId, EvidenceId};
 use crate::model::command::ActionCommand;
-use crate::model::event::{Effect, Event, Measurement};
+use crate::model::event::{Attribute, Effect, Event, Measurement, StatedOutcome};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Action, Done, EvidenceKind, Progress, State};
 use crate::rules::stale::{check_action, list_action_invalidations};
 use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
-use evidence::query::{Query, QueryKind, QuerySpec};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 
 /// Upper limit for an effect's comparison windows and settling time.
@@ -41,7 +41,31 @@ pub(super) fn decide(context: &Context<'_>, command: &ActionCommand) -> Result<D
         ActionCommand::Measure { action, before, after } => {
             measure(context, *action, before, after)
         }
+        ActionCommand::Assign { action, assignee } => {
+            assignee::assign(context, *action, assignee.as_ref()).map(Decision::from)
+        }
+        ActionCommand::ReportOutcome { action, outcome, note } => {
+            report_outcome(context, *action, *outcome, note.as_deref())
+        }
     }
+}
+
+fn report_outcome(
+    context: &Context<'_>,
+    id: ActionId,
+    outcome: Option<StatedOutcome>,
+    note: Option<&str>,
+) -> Result<Decision, Refusal> {
+    let item = Some(id.into());
+    let name = outcome.map_or("", StatedOutcome::as_str);
+    let mut decision = field::set(context, item, Attribute::Outcome, name)?;
+    if outcome.is_some() {
+        context.done(id)?;
+    }
+    if let Some(note) = note {
+        decision.events.extend(field::set(context, item, Attribute::OutcomeNote, note)?.events);
+    }
+    Ok(decision)
 }
 
 fn propose(
@@ -303,10 +327,10 @@ fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
 
 /// Short windows need a finer step than the one recorded with the metric.
 pub(crate) fn is_metric(effect: &Effect, spec: &QuerySpec) -> bool {
-    match (effect.ask.kind(), spec.kind()) {
+    match (&effect.ask, spec) {
         (
-            QueryKind::PromqlRange { text, step_secs: coarsest, .. },
-            QueryKind::PromqlRange { text: asked, step_secs, .. },
+            QuerySpec::PromqlRange { text, step_secs: coarsest, .. },
+            QuerySpec::PromqlRange { text: asked, step_secs, .. },
         ) => text == asked && step_secs <= coarsest,
         _ => effect.ask == *spec,
     }

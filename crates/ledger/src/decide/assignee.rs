@@ -7,36 +7,37 @@ use crate::model::actor::ActorKind;
 use crate::model::event::{Attribute, Event, Role};
 use crate::model::refusal::Refusal;
 
-/// An empty `person` leaves the action unassigned. Returns no event if nothing would change.
+/// `None` leaves the action unassigned. Returns no event if nothing would change.
 pub(super) fn assign(
     context: &Context<'_>,
     id: ActionId,
-    person: &str,
+    person: Option<&ActorId>,
 ) -> Result<Vec<Event>, Refusal> {
+    context.require_item(id)?;
     let action = context.action(id)?;
     if action.done.is_some() {
         return Err(context.conflict(format!("{id} is already done"), "Add another action."));
     }
-    let person = ActorId(person.trim().to_owned());
     let item = Some(id.into());
-    let is_unchanged = if person.0.is_empty() {
-        context.state.attribute(item, Attribute::Assignee).is_none()
-    } else {
+    let is_unchanged = if let Some(person) = person {
         if matches!(action.decided, Some((_, false, _))) {
             let next_step = "Ask the coordinator to approve it first.";
             return Err(context.conflict(format!("{id} was declined"), next_step));
         }
-        check_can_perform(context, &person)?;
-        let is_taking = person == context.permit.actor().id;
+        check_can_perform(context, person)?;
+        let is_taking = *person == context.permit.actor().id;
         let current = context.state.assignee(id);
         current
-            .is_some_and(|current| current.person == person && (current.is_taken() || !is_taking))
+            .is_some_and(|current| current.person == *person && (current.is_taken() || !is_taking))
+    } else {
+        context.state.attribute(item, Attribute::Assignee).is_none()
     };
     if is_unchanged {
         return Ok(Vec::new());
     }
     let attribute = Attribute::Assignee;
-    Ok(vec![Event::AttributeSet { item, attribute, value: person.0, cites: Vec::new() }])
+    let value = person.map(|person| person.0.clone()).unwrap_or_default();
+    Ok(vec![Event::AttributeSet { item, attribute, value, cites: Vec::new() }])
 }
 
 fn check_can_perform(context: &Context<'_>, person: &ActorId) -> Result<(), Refusal> {

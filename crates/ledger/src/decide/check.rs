@@ -9,7 +9,6 @@ use crate::model::state::{
 };
 use crate::text::{citations, is_ambiguous};
 use evidence::reading::Outcome;
-use std::str::FromStr;
 
 pub(super) const MAX_TITLE_CHARS: usize = 200;
 /// Applies to claims, questions and reasons.
@@ -54,13 +53,10 @@ impl Context<'_> {
         Ok(text.to_owned())
     }
 
-    /// Parses the ID in an attribute's value. `expected` names its kind, such as "a hypothesis".
-    pub(super) fn parse_id<T: FromStr>(&self, text: &str, expected: &str) -> Result<T, Refusal> {
-        let text = self.text("the ID", text, MAX_TITLE_CHARS)?;
-        text.parse().ok().ok_or_else(|| {
-            let why = format!("\"{text}\" is not the ID of {expected}");
-            self.invalid(why, format!("Choose {expected} of this incident."))
-        })
+    /// Accepts an item in any condition, even a retracted one.
+    pub(super) fn require_item(&self, id: impl Into<AnyId>) -> Result<(), Refusal> {
+        let id = id.into();
+        if self.state.has(id) { Ok(()) } else { Err(self.not_found(id)) }
     }
 
     pub(super) fn stream(&self, key: &StreamKey) -> Result<&Stream, Refusal> {

@@ -1,7 +1,7 @@
 //! Decides post-mortem and follow-up commands.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision};
+use super::{Context, Decision, field, report};
 use crate::id::{AnyId, FollowUpId};
 use crate::model::command::{DocumentCommand, FollowUpCommand};
 use crate::model::event::{Attribute, Event, Part, Profile};
@@ -24,6 +24,14 @@ pub(super) fn decide(
         DocumentCommand::SetAlias { name, alias } => set_alias(context, name, alias),
         DocumentCommand::Publish { profile, why } => publish(context, *profile, why),
         DocumentCommand::Sign { version } => sign(context, *version),
+        DocumentCommand::Edit(edit) => report::edit(context, edit),
+        DocumentCommand::Suggest(change) => report::suggest(context, change),
+        DocumentCommand::SetField { field, text } => {
+            field::set(context, None, field.attribute(), text)
+        }
+        DocumentCommand::ChooseAppendices(appendices) => {
+            field::set(context, None, Attribute::Appendices, &encode_appendices(appendices))
+        }
     }
 }
 
@@ -149,6 +157,9 @@ pub(super) fn decide_follow_up(
             let same = matches!(&event, Event::FollowUpAssigned { owner, due, ticket, .. }
                 if *owner == before.owner && *due == before.due && *ticket == before.ticket);
             if same { Ok(Decision::default()) } else { Ok(event.into()) }
+        }
+        FollowUpCommand::Prioritize { follow_up, priority } => {
+            field::set(context, Some((*follow_up).into()), Attribute::Priority, priority)
         }
         FollowUpCommand::Close { follow_up, done, why } => {
             require_open(context, *follow_up)?;

@@ -1,31 +1,34 @@
 //! Decides the merging of duplicate timeline entries.
 
-use super::Context;
-use super::edit::set_attribute;
-use crate::id::{ActionId, TimelineEntryId};
+use super::{Context, field};
+use crate::id::TimelineEntryId;
+use crate::model::command::Original;
 use crate::model::event::{Attribute, Cite, Event, TimelineEntryKind};
 use crate::model::refusal::Refusal;
 use crate::model::state::TimelineEntry;
 use crate::rules::impact::mark_further_onset;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
-/// post-mortem. An action gains nothing. An empty `original` shows the entry again.
+/// post-mortem. An action gains nothing. `None` shows the entry again.
 pub(super) fn merge(
     context: &Context<'_>,
     id: TimelineEntryId,
-    original: &str,
+    original: Option<Original>,
 ) -> Result<Vec<Event>, Refusal> {
     let state = context.state;
-    let mark = |value: &str| set_attribute(context, Some(id.into()), Attribute::MergedInto, value);
-    if original.trim().is_empty() {
-        return Ok(mark("")?.into_iter().collect::<Vec<_>>());
-    }
+    let mark = |value: &str| {
+        field::set(context, Some(id.into()), Attribute::MergedInto, value)
+            .map(|marked| marked.events)
+    };
+    let Some(original) = original else { return mark("") };
     let duplicate = active_entry(context, id)?;
-    if let Ok(action) = original.trim().parse::<ActionId>() {
-        context.done(action)?;
-        return Ok(mark(&action.to_string())?.into_iter().collect::<Vec<_>>());
-    }
-    let original = active_entry(context, context.parse_id(original, "a timeline entry")?)?;
+    let original = match original {
+        Original::Entry(entry) => active_entry(context, entry)?,
+        Original::Action(action) => {
+            context.done(action)?;
+            return mark(&action.to_string());
+        }
+    };
     // Requiring a visible original also rules out cycles.
     if let Some(other) = state.find_original(original.id) {
         let why = format!("{} was merged into {other}", original.id);
@@ -35,7 +38,7 @@ pub(super) fn merge(
         let why = "an entry cannot be merged into itself";
         return Err(context.invalid(why, "Choose another entry."));
     }
-    let mut events: Vec<_> = mark(&original.id.to_string())?.into_iter().collect();
+    let mut events = mark(&original.id.to_string())?;
     let mut cites = original.cites.clone();
     let is_new = |cite: &&Cite| !original.cites.contains(cite);
     cites

@@ -12,9 +12,8 @@ pub(super) fn link(
     context: &Context<'_>,
     id: HypothesisId,
     attribute: Attribute,
-    value: &str,
+    finding: FindingId,
 ) -> Result<Decision, Refusal> {
-    let finding: FindingId = context.parse_id(value, "a finding")?;
     let mut decision = Decision::default();
     if attribute == Attribute::UnlinkedFinding {
         context.finding(finding)?;
@@ -70,7 +69,8 @@ pub(super) fn replace_steps(
     id: HypothesisId,
     new_steps: &[Step],
 ) -> Result<Decision, Refusal> {
-    let mut decision = Decision { events: steps::write(context, id, new_steps)?, hint: None };
+    context.active_hypothesis(id)?;
+    let mut decision = Decision::from(steps::write(context, id, new_steps)?);
     if !new_steps.is_empty() {
         warn_of_dismissal(context, id, &mut decision)?;
     }

@@ -1,7 +1,7 @@
 //! Decides commands for incident details, members and streams.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, edit};
+use super::{Context, Decision, field};
 use crate::access::agents::find_stream_to_give_up;
 use crate::access::authorization::{Act, Audience, may};
 use crate::id::{ActorId, StreamKey, slug_of};
@@ -95,7 +95,7 @@ pub(super) fn edit_details(
         onset.filter(|_| onset != incident.onset),
         (description.trim() != incident.description).then_some(description),
     )?;
-    decision.events.extend(edit::set_attribute(context, None, Attribute::CallLink, call_link)?);
+    decision.events.extend(field::set(context, None, Attribute::CallLink, call_link)?.events);
     Ok(decision)
 }
 
@@ -116,7 +116,7 @@ pub(super) fn resolve(
     let mut events = change_state(context, IncidentState::Resolved, "")?.events;
     events.extend(at.map(|at| Event::StatusBackdated { at }));
     events.extend(texts);
-    events.extend(edit::set_attribute(context, None, Attribute::NextStep, "")?);
+    events.extend(field::set(context, None, Attribute::NextStep, "")?.events);
     events.extend(set_update_due(context, None)?.events);
     Ok(Decision { events, hint: describe_pending_actions(state) })
 }
@@ -338,14 +338,13 @@ fn check_past(context: &Context<'_>, name: &str, at: Option<Micros>) -> Result<(
 }
 
 /// Tells the agents of the streams in `keys` to stop. Streams dismissed earlier stay dismissed.
-pub(super) fn dismiss(context: &Context<'_>, keys: &str) -> Result<Event, Refusal> {
-    let keys: Vec<StreamKey> = keys.split_whitespace().map(StreamKey::from).collect();
-    for key in &keys {
+pub(super) fn dismiss(context: &Context<'_>, keys: &[StreamKey]) -> Result<Decision, Refusal> {
+    for key in keys {
         context.stream(key)?;
     }
     let streams = context.state.streams.iter().map(|stream| &stream.key);
     let dismissed = streams.filter(|key| keys.contains(key) || context.state.is_dismissed(key));
     let value = dismissed.map(|key| key.0.as_str()).collect::<Vec<_>>().join(" ");
     let attribute = Attribute::DismissedStreams;
-    Ok(Event::AttributeSet { item: None, attribute, value, cites: Vec::new() })
+    Ok(Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }.into())
 }

@@ -13,17 +13,14 @@ use crate::rules::root_causes;
 use crate::rules::steps::Step;
 use serde_json::json;
 
-/// Merges `id` into `survivor`. An empty `survivor` undoes that.
+/// Merges `id` into `survivor`. `None` undoes that.
 pub(super) fn merge(
     context: &Context<'_>,
     id: HypothesisId,
-    survivor: &str,
+    survivor: Option<HypothesisId>,
 ) -> Result<Vec<Event>, Refusal> {
-    if survivor.trim().is_empty() {
-        return undo(context, id);
-    }
+    let Some(survivor_id) = survivor else { return undo(context, id) };
     let state = context.state;
-    let survivor_id: HypothesisId = context.parse_id(survivor, "a hypothesis")?;
     if state.absorbed_by(id) == Some(survivor_id) {
         return Ok(Vec::new());
     }

@@ -1,10 +1,10 @@
 //! Decides question commands.
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, broad_question};
+use super::{Context, Decision, broad_question, revision};
 use crate::access::authorization::{Act, may};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::model::command::Command;
+use crate::model::command::{Command, QuestionCommand};
 use crate::model::event::{Attribute, Event, QuestionEnd};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Question, State};
@@ -118,12 +118,20 @@ pub(super) fn close(
     Ok(Event::QuestionClosed { question, how, why }.into())
 }
 
-/// Closes a question that needs no answer any more. Whoever may close it may withdraw it.
-pub(super) fn withdraw(
+pub(super) fn decide(
     context: &Context<'_>,
-    question: QuestionId,
-    why: &str,
-) -> Result<Vec<Event>, Refusal> {
+    id: QuestionId,
+    command: &QuestionCommand,
+) -> Result<Decision, Refusal> {
+    context.require_item(id)?;
+    match command {
+        QuestionCommand::Dispute { why } => revision::dispute(context, id, why).map(Decision::from),
+        QuestionCommand::Withdraw { why } => withdraw(context, id, why).map(Decision::from),
+    }
+}
+
+/// Closes a question that needs no answer any more. Whoever may close it may withdraw it.
+fn withdraw(context: &Context<'_>, question: QuestionId, why: &str) -> Result<Vec<Event>, Refusal> {
     let how = QuestionEnd::Unproven;
     let closing = Command::CloseQuestion { question, how, why: String::new() };
     may(context.state, context.permit.actor(), Act::Write(&closing))?;

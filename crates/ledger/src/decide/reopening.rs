@@ -48,7 +48,7 @@ pub(super) fn reopen(
             }
         }
         if state.superseded_by(id).is_some() {
-            events.extend(revision::supersede(context, id, "")?);
+            events.extend(revision::supersede(context, id, None)?);
         }
     }
     let item = Some(id.into());

@@ -8,20 +8,22 @@ mod sections;
 mod suggestions;
 
 use super::{Context, Decision};
-use crate::model::authoring::ReportEdit;
+use crate::model::authoring::{ReportEdit, SuggestedChange};
 use crate::model::event::Event;
 use crate::model::refusal::Refusal;
 use replacing::Rewording;
-use serde::de::DeserializeOwned;
 
-pub(super) fn edit(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
-    let decision = decide_edit(context, parse(context, json)?)?;
+pub(super) fn edit(context: &Context<'_>, edit: &ReportEdit) -> Result<Decision, Refusal> {
+    let decision = decide_edit(context, edit.clone())?;
     limits::check_editor_size(context, &decision.events)?;
     Ok(decision)
 }
 
-pub(super) fn suggest(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
-    let events = suggestions::suggest(context, parse(context, json)?)?;
+pub(super) fn suggest(
+    context: &Context<'_>,
+    change: &SuggestedChange,
+) -> Result<Decision, Refusal> {
+    let events = suggestions::suggest(context, change.clone())?;
     limits::check_editor_size(context, &events)?;
     Ok(Decision { events, hint: None })
 }
@@ -72,10 +74,4 @@ fn decide_edit(context: &Context<'_>, edit: ReportEdit) -> Result<Decision, Refu
         ReportEdit::FinishReview => suggestions::finish_review(context),
     };
     Ok(Decision { events, hint: None })
-}
-
-fn parse<T: DeserializeOwned>(context: &Context<'_>, json: &str) -> Result<T, Refusal> {
-    serde_json::from_str(json).map_err(|error| {
-        context.invalid(format!("the change cannot be read: {error}"), "Reload the page.")
-    })
 }

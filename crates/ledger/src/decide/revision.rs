@@ -1,13 +1,39 @@
 //! Decides disputes of tests, and the roles that a hypothesis can have besides being a cause.
 
-use super::Context;
 use super::check::MAX_SENTENCE_CHARS;
-use super::edit::set_attribute;
+use super::{Context, Decision, conclusion, field, finding_links, merge, reopening};
 use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::ActorKind;
+use crate::model::command::HypothesisCommand;
 use crate::model::event::{Attribute, Event};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::{HypothesisState, state_of};
+
+pub(super) fn decide(
+    context: &Context<'_>,
+    id: HypothesisId,
+    command: &HypothesisCommand,
+) -> Result<Decision, Refusal> {
+    context.require_item(id)?;
+    // A finding for a hypothesis that was merged meanwhile joins the others of its survivor.
+    let holder = context.state.find_survivor(id);
+    let link = |attribute, finding| finding_links::link(context, holder, attribute, finding);
+    Ok(match command {
+        HypothesisCommand::Support(finding) => link(Attribute::SupportedBy, *finding)?,
+        HypothesisCommand::RuleOut(finding) => link(Attribute::RuledOutBy, *finding)?,
+        HypothesisCommand::Unlink(finding) => link(Attribute::UnlinkedFinding, *finding)?,
+        HypothesisCommand::AddStep(step) => finding_links::add_step(context, holder, step.clone())?,
+        HypothesisCommand::WriteSteps(steps) => finding_links::replace_steps(context, id, steps)?,
+        HypothesisCommand::Reopen { why } => reopening::reopen(context, id, why)?.into(),
+        HypothesisCommand::MarkContributing { how } => mark_contributing(context, id, how)?.into(),
+        HypothesisCommand::Supersede { successor } => supersede(context, id, *successor)?.into(),
+        HypothesisCommand::Merge { survivor } => merge::merge(context, id, *survivor)?.into(),
+        HypothesisCommand::DraftConclusion { text } => {
+            field::set(context, Some(id.into()), Attribute::DraftConclusion, text)?
+        }
+        HypothesisCommand::Conclude { text } => conclusion::conclude(context, id, text)?.into(),
+    })
+}
 
 /// A dispute cannot be withdrawn: the test is answered again instead.
 pub(super) fn dispute(
@@ -34,7 +60,7 @@ pub(super) fn dispute(
 }
 
 /// An empty `how` removes the mark.
-pub(super) fn mark_contributing(
+fn mark_contributing(
     context: &Context<'_>,
     id: HypothesisId,
     how: &str,
@@ -53,22 +79,19 @@ pub(super) fn mark_contributing(
         return Err(context.conflict(why, next_step));
     }
     let mut events = clear(context, id, Attribute::SupersededBy)?;
-    events.extend(set_attribute(context, Some(id.into()), Attribute::ContributingFactor, how)?);
+    events.extend(field::set(context, Some(id.into()), Attribute::ContributingFactor, how)?.events);
     Ok(events)
 }
 
-/// An empty `successor` restores the hypothesis.
+/// Without a `successor`, it restores the hypothesis.
 pub(super) fn supersede(
     context: &Context<'_>,
     id: HypothesisId,
-    successor: &str,
+    successor: Option<HypothesisId>,
 ) -> Result<Vec<Event>, Refusal> {
     context.active_hypothesis(id)?;
     check_may_revise(context, id)?;
-    if successor.trim().is_empty() {
-        return clear(context, id, Attribute::SupersededBy);
-    }
-    let successor: HypothesisId = context.parse_id(successor, "a hypothesis")?;
+    let Some(successor) = successor else { return clear(context, id, Attribute::SupersededBy) };
     context.active_hypothesis(successor)?;
     // Requiring a current successor also rules out cycles.
     if successor == id || context.state.superseded_by(successor).is_some() {
@@ -77,7 +100,7 @@ pub(super) fn supersede(
     }
     let mut events = clear(context, id, Attribute::ContributingFactor)?;
     let value = successor.to_string();
-    events.extend(set_attribute(context, Some(id.into()), Attribute::SupersededBy, &value)?);
+    events.extend(field::set(context, Some(id.into()), Attribute::SupersededBy, &value)?.events);
     Ok(events)
 }
 
@@ -100,5 +123,5 @@ pub(super) fn check_may_revise(context: &Context<'_>, id: HypothesisId) -> Resul
 }
 
 fn clear(context: &Context<'_>, id: HypothesisId, role: Attribute) -> Result<Vec<Event>, Refusal> {
-    Ok(set_attribute(context, Some(id.into()), role, "")?.into_iter().collect::<Vec<_>>())
+    Ok(field::set(context, Some(id.into()), role, "")?.events)
 }

@@ -1,22 +1,10 @@
 //! Decides the steps of a hypothesis.
 
-use super::Context;
-use super::edit::set_attribute;
+use super::{Context, field};
 use crate::id::HypothesisId;
 use crate::model::event::{Attribute, Event};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::steps::{MAX_STEP_CHARS, Step, StepRole};
-
-/// Reads the steps of a command, which can hold only text.
-pub(super) fn read(context: &Context<'_>, value: &str) -> Result<Vec<Step>, Refusal> {
-    Step::parse_all(value)
-        .map_err(|number| context.invalid(format!("step {number} cannot be read"), Step::FORM_HINT))
-}
-
-/// Like [`read`], for a command that adds one step.
-pub(super) fn read_one(context: &Context<'_>, value: &str) -> Result<Step, Refusal> {
-    Step::parse(value).ok_or_else(|| context.invalid("the step cannot be read", Step::FORM_HINT))
-}
 
 /// Inserts a step after the steps with the same or an earlier role.
 pub(super) fn insert(steps: &mut Vec<Step>, step: Step) {
@@ -36,9 +24,7 @@ pub(super) fn write(
         check_step(context, step, number)?;
     }
     let value = Step::write_all(steps);
-    Ok(set_attribute(context, Some(id.into()), Attribute::Steps, &value)?
-        .into_iter()
-        .collect::<Vec<_>>())
+    Ok(field::set(context, Some(id.into()), Attribute::Steps, &value)?.events)
 }
 
 fn check_step(context: &Context<'_>, step: &Step, number: usize) -> Result<(), Refusal> {

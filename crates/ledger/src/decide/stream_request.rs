@@ -1,32 +1,34 @@
 //! Decides [requests for a stream](crate::access::stream_requests).
 
-use super::Context;
+use super::{Context, Decision};
 use crate::access::stream_requests::{list_applicants, name_request};
 use crate::id::{ActorId, StreamKey};
 use crate::model::event::{Attribute, Event, Role};
 use crate::model::refusal::Refusal;
 
 /// Asking again changes nothing while the first request waits.
-pub(super) fn request(context: &Context<'_>, key: &str) -> Result<Option<Event>, Refusal> {
-    let (key, me) = (StreamKey::from(key), &context.permit.actor().id);
-    let stream = context.stream(&key)?;
+pub(super) fn request(context: &Context<'_>, key: &StreamKey) -> Result<Decision, Refusal> {
+    let me = &context.permit.actor().id;
+    let stream = context.stream(key)?;
     if context.permit.role() != Role::Investigator || stream.source.is_none() {
         let why = "only an investigator can ask for a stream, and only for one with a source";
         return Err(context.invalid(why, "Ask the stream a question instead."));
     }
-    let is_new =
-        stream.owner.as_ref() != Some(me) && !list_applicants(context.state, &key).contains(me);
-    Ok(is_new.then(|| record(Attribute::StreamRequest, &key, me)))
+    if stream.owner.as_ref() == Some(me) || list_applicants(context.state, key).contains(me) {
+        return Ok(Decision::default());
+    }
+    Ok(record(Attribute::StreamRequest, key, me).into())
 }
 
-/// `request` is the stored value of a request.
-pub(super) fn decline(context: &Context<'_>, request: &str) -> Result<Event, Refusal> {
-    let (key, member) = request.split_once(':').unwrap_or_default();
-    let (key, member) = (StreamKey::from(key), ActorId::from(member));
-    if !list_applicants(context.state, &key).contains(&member) {
+pub(super) fn decline(
+    context: &Context<'_>,
+    key: &StreamKey,
+    member: &ActorId,
+) -> Result<Decision, Refusal> {
+    if !list_applicants(context.state, key).contains(member) {
         return Err(context.conflict("no such request is waiting", "Check your inbox again."));
     }
-    Ok(record(Attribute::DeclinedStreamRequest, &key, &member))
+    Ok(record(Attribute::DeclinedStreamRequest, key, member).into())
 }
 
 fn record(attribute: Attribute, stream: &StreamKey, member: &ActorId) -> Event {

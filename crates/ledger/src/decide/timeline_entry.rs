@@ -2,12 +2,14 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::onset::{Candidate, name_onsets};
-use super::{Context, Decision};
+use super::{Context, Decision, duplicates, field, set_aside};
 use crate::id::TimelineEntryId;
+use crate::model::actor::ActorKind;
 use crate::model::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
-use crate::model::event::{CitationKind, Cite, Event, Milestone, Precision};
+use crate::model::event::{Attribute, CitationKind, Cite, EntryType, Event, Milestone, Precision};
 use crate::model::refusal::Refusal;
 use crate::rules::find_similar;
+use crate::rules::impact::FURTHER_ONSET;
 use crate::text::one_line;
 
 /// Adds all entries, or none if any is invalid.
@@ -113,7 +115,43 @@ pub(super) fn decide(
         TimelineEntryCommand::Name { milestone, moment: entry } => {
             assign_milestone(context, *milestone, *entry)
         }
+        TimelineEntryCommand::SetType { moment: entry, entry_type } => {
+            set_type(context, *entry, *entry_type)
+        }
+        TimelineEntryCommand::Merge { moment: entry, original } => {
+            duplicates::merge(context, *entry, *original).map(Decision::from)
+        }
+        TimelineEntryCommand::MarkFurtherOnset { moment: entry, is_marked: true } => {
+            field::set(context, Some((*entry).into()), Attribute::FurtherOnset, FURTHER_ONSET)
+        }
+        TimelineEntryCommand::MarkFurtherOnset { moment: entry, is_marked: false } => {
+            context.require_item(*entry)?;
+            Ok(super::onset::withdraw(context.state, *entry).into())
+        }
+        TimelineEntryCommand::SetAside { rule, choice } => {
+            set_aside::choose(context, *rule, choice)
+        }
     }
+}
+
+/// The state does not tell an agent from a person, so an agent's Recovery entry gets a mark. The
+/// mark comes first, so that no state in between shows a confirmation.
+fn set_type(
+    context: &Context<'_>,
+    id: TimelineEntryId,
+    entry_type: Option<EntryType>,
+) -> Result<Decision, Refusal> {
+    let item = Some(id.into());
+    let name = entry_type.map_or("", EntryType::as_str);
+    let mut decision = field::set(context, item, Attribute::EntryType, name)?;
+    let becomes_recovery = entry_type == Some(EntryType::Recovery) && !decision.events.is_empty();
+    if becomes_recovery && context.permit.actor().nature == ActorKind::Agent {
+        let (attribute, value) = (Attribute::AgentRecovery, true.to_string());
+        decision
+            .events
+            .insert(0, Event::AttributeSet { item, attribute, value, cites: Vec::new() });
+    }
+    Ok(decision)
 }
 
 fn correct(

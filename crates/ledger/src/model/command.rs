@@ -8,28 +8,38 @@ use crate::model::event::{
     Amendment, Attribute, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
     Relation, Role, Score, SourceMode,
 };
+use crate::model::linked_runs::AnalysisRequest;
 use crate::model::trap::TrapCommand;
+use crate::proof::ProofView;
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
-use serde::{Deserialize, Serialize};
 
 mod action;
 mod document;
+mod hypothesis;
 mod parts;
+mod question;
+mod resolution;
+mod stream;
 mod system;
+mod timeline_entry;
 
 pub use action::ActionCommand;
-pub use document::{DocumentCommand, FollowUpCommand};
+pub use document::{DocumentCommand, FollowUpCommand, ReportField};
+pub use hypothesis::HypothesisCommand;
 pub use parts::{
     CommandResult, Expectation, FixCommand, MAX_TIMELINE_ENTRIES, NewIncident, NewPrediction,
-    NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand, WatchCommand,
+    NewRefuter, NewStream, NewTimelineEntry, PassEnd, WatchCommand,
 };
+pub use question::QuestionCommand;
+pub use resolution::ResolutionCommand;
+pub use stream::StreamCommand;
 pub use system::SystemCommand;
+pub use timeline_entry::{Original, SetAside, TimelineEntryCommand};
 
-/// A request to change one incident.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "command", rename_all = "snake_case")]
+/// A request to change one incident. It is never stored.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
     /// Valid only on an empty ledger. The actor becomes the coordinator.
     OpenIncident(NewIncident),
@@ -296,15 +306,65 @@ pub enum Command {
         bases: Vec<u64>,
         text: String,
     },
-    /// Corrects a timeline entry or assigns a milestone.
     Moment(TimelineEntryCommand),
     /// Adds timeline entries atomically, allocating IDs in order.
     AddMoments {
         /// The timeline entries to add.
         moments: Vec<NewTimelineEntry>,
     },
-    /// Sets optional fields of an item, or of the incident if `item` is `None`. An empty value
-    /// clears its field.
+    Hypothesis(HypothesisId, HypothesisCommand),
+    Question(QuestionId, QuestionCommand),
+    Stream(StreamCommand),
+    Resolution(ResolutionCommand),
+    /// Gives an item a short name for lists and chart headings. An empty title removes it.
+    SetTitle {
+        item: AnyId,
+        title: String,
+    },
+    /// An empty text clears the next step.
+    SetNextStep {
+        text: String,
+    },
+    /// Overrides whether the evidence suggests the Kafka pages.
+    ShowKafkaViews {
+        is_shown: bool,
+    },
+    /// Hides a lead of "What changed" from everyone, or shows it again.
+    DismissLead {
+        key: String,
+        is_dismissed: bool,
+    },
+    /// Says whether a finding describes the incident's impact, whichever hypothesis is right.
+    MarkImpact {
+        finding: FindingId,
+        describes_impact: bool,
+    },
+    /// Names the analysis that a question asks for, or that drafted a finding.
+    NameAnalysis {
+        item: AnyId,
+        request: AnalysisRequest,
+    },
+    /// Chooses the proof of a finding, or of the claims that have none and cite this evidence first.
+    ChooseProof {
+        owner: AnyId,
+        view: Box<ProofView>,
+    },
+    /// Replaces the inferred unit in the charts of a result.
+    SetUnit {
+        evidence: EvidenceId,
+        /// One of [`UNITS`](crate::model::event::Attribute::UNITS), or empty for the inferred one.
+        unit: String,
+    },
+    /// Replaces what was detected about a file. An empty field restores that.
+    CorrectFile {
+        evidence: EvidenceId,
+        /// The name of a reader.
+        kind: String,
+        taken_at: Option<Micros>,
+        /// Applies to the timestamps that have no offset.
+        zone: String,
+    },
+    /// Sets optional fields of an item, or of the incident if `item` is `None`.
     SetAttributes {
         item: Option<AnyId>,
         values: Vec<(Attribute, String)>,
@@ -369,7 +429,6 @@ pub enum Command {
 }
 
 impl Command {
-    /// Builds a [`Self::SetAttributes`] for one field.
     pub fn set_attribute(
         item: Option<AnyId>,
         attribute: Attribute,

@@ -5,6 +5,7 @@ mod appendix;
 mod current;
 mod stored;
 
+use crate::model::command::ReportField;
 use crate::model::event::{Attribute, Part};
 use crate::model::state::{AuthoredText, State};
 use std::sync::Arc;
@@ -61,11 +62,7 @@ pub fn restore_edition(state: &mut State) {
 /// The attribute that holds the root cause or the resolution. Text written for the part itself
 /// stands in for it, except in the draft for customers.
 pub fn attribute_for(part: Part) -> Option<Attribute> {
-    match part {
-        Part::Hypotheses => Some(Attribute::RootCause),
-        Part::Actions => Some(Attribute::Resolution),
-        _ => None,
-    }
+    ReportField::of_part(part).map(ReportField::attribute)
 }
 
 /// The text of a section, unless it is generated.

@@ -1,5 +1,7 @@
 //! The error type for rejected commands.
 
+use crate::id::AnyId;
+use crate::model::event::Attribute;
 use serde::{Deserialize, Serialize};
 
 /// Why a command was refused. Nothing was written.
@@ -38,5 +40,12 @@ impl Refusal {
         hint: impl Into<String>,
     ) -> Self {
         Self { kind, what: what.into(), why: why.into(), todo: hint.into() }
+    }
+
+    /// Refuses a field that does not exist for the kind of `item`.
+    pub fn misplaced(field: Attribute, item: AnyId) -> Self {
+        let why = format!("the {} cannot be set on {item}", field.label());
+        let what = format!("editing {}", item.mention());
+        Self::new(RefusalKind::Invalid, what, why, "Choose another item.")
     }
 }

@@ -16,19 +16,22 @@ pub fn encode_period(period: Window) -> String {
     format!("{}/{}", period.start.rfc3339(), period.end.rfc3339())
 }
 
-/// `None` unless each period has a length, and they follow one another.
-pub(crate) fn parse_periods(value: &str) -> Option<Vec<Window>> {
+/// The reverse of [`encode_period`].
+pub fn parse_period(word: &str) -> Option<Window> {
     let parse_time = |text: &str| parse_timestamp(text, Micros(0)).ok();
-    let mut periods: Vec<Window> = Vec::new();
-    for word in value.split_whitespace() {
-        let (start, end) = word.split_once('/')?;
-        let (start, end) = (parse_time(start)?, parse_time(end)?);
-        if end <= start || periods.last().is_some_and(|last| start < last.end) {
-            return None;
-        }
-        periods.push(Window { start, end });
-    }
-    Some(periods)
+    let (start, end) = word.split_once('/')?;
+    Some(Window { start: parse_time(start)?, end: parse_time(end)? })
+}
+
+/// Whether each period has a length, and they follow one another.
+pub(crate) fn are_in_order(periods: &[Window]) -> bool {
+    periods.iter().all(|period| period.start < period.end)
+        && periods.is_sorted_by(|earlier, later| earlier.end <= later.start)
+}
+
+pub(crate) fn parse_periods(value: &str) -> Option<Vec<Window>> {
+    let periods: Vec<_> = value.split_whitespace().map(parse_period).collect::<Option<_>>()?;
+    are_in_order(&periods).then_some(periods)
 }
 
 pub(crate) fn parse_fixes(value: &str) -> Option<Vec<ActionId>> {

@@ -1,13 +1,13 @@
 //! An action's windows stop at its neighbours and at the onset, and it has one outcome.
 
-use crate::fixture::{Fixture, START, answer, names, person};
+use crate::fixture::{Fixture, START, answer, names, person, report_outcome};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, EvidenceId};
 use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
 use ledger::model::event::{
-    Attribute, Direction, Effect, Measurement, Occurred, Precision, Profile, TimelineEntryKind,
+    Direction, Effect, Measurement, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
 };
 use ledger::model::refusal::Refusal;
 use ledger::post_mortem::{NumberPoints, build_report};
@@ -175,7 +175,7 @@ fn a_measurement_loses_its_verdict_when_its_windows_turn_out_wrong() {
 fn a_measured_action_is_never_called_not_measured() {
     let mut fixture = with_actions("errors", &[1_000]);
     measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 3, "35").expect("measured");
-    let report = Command::set_attribute(Some(A1.into()), Attribute::Outcome, "no_effect");
+    let report = report_outcome(A1, Some(StatedOutcome::NoEffect));
     fixture.execute(&person("max"), report);
     assert_eq!(status(&fixture), "Still failing (reported: No effect)");
 }
@@ -190,7 +190,7 @@ fn an_improvement_names_a_later_change_and_a_differing_report() {
     };
     let entries = vec![change(1_005), change(1_200), change(1_700)];
     fixture.execute(&person("max"), Command::AddMoments { moments: entries });
-    let report = Command::set_attribute(Some(A1.into()), Attribute::Outcome, "no_effect");
+    let report = report_outcome(A1, Some(StatedOutcome::NoEffect));
     fixture.execute(&person("max"), report);
     let doubts = format!("another change followed at {}; reported: No effect", at(1_200).clock());
     assert_eq!(status(&fixture), format!("Improved (metric chosen afterwards; {doubts})"));

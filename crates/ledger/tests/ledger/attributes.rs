@@ -1,17 +1,17 @@
 //! Optional fields, rewording, pins and the outcome of an action that was recorded afterwards.
 
-use crate::fixture::{Fixture, START, person, query, record};
+use crate::fixture::{Fixture, START, person, query, record, report_outcome};
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command};
+use ledger::model::command::{ActionCommand, Command, ReportField};
 use ledger::model::event::{Attribute, Direction, Effect, Measurement, Pin, StatedOutcome};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
 use ledger::view::chip::{ItemStatus, chip};
 
 const ROLLBACK: ActionId = ActionId(1);
 
-fn set(fixture: &mut Fixture, item: Option<AnyId>, attribute: Attribute, value: &str) {
-    fixture.execute(&person("carla"), Command::set_attribute(item, attribute, value));
+fn set(fixture: &mut Fixture, command: Command) {
+    fixture.execute(&person("carla"), command);
 }
 
 fn refuse(fixture: &mut Fixture, command: &Command) -> String {
@@ -45,11 +45,11 @@ fn a_field_is_set_once_and_cleared_by_an_empty_value() {
     let mut fixture = Fixture::open();
     let before = fixture.state.seq;
     for _ in 0..2 {
-        set(&mut fixture, None, Attribute::KeyFigures, "12% | Failed\r\n\r\n40 min|Outage");
+        set(&mut fixture, ReportField::KeyFigures.to_command("12% | Failed\r\n\r\n40 min|Outage"));
     }
     assert_eq!(fixture.state.key_figures(), [("12%", "Failed"), ("40 min", "Outage")]);
     assert_eq!(fixture.state.seq, before + 1);
-    set(&mut fixture, None, Attribute::KeyFigures, " ");
+    set(&mut fixture, ReportField::KeyFigures.to_command(" "));
     assert_eq!(fixture.state.attribute(None, Attribute::KeyFigures), None);
 }
 
@@ -57,18 +57,33 @@ fn a_field_is_set_once_and_cleared_by_an_empty_value() {
 fn an_invalid_field_is_refused_with_its_cause() {
     let mut fixture = with_rollback();
     fixture.run_query(Outcome::Value, "1");
-    for (item, attribute, value, cause) in [
-        ("", Attribute::CallLink, "javascript:alert(1)", "is not a valid call link"),
-        ("", Attribute::KeyFigures, "12%", "is not a valid list of key figures"),
-        ("", Attribute::NextStep, "See F-9", "F-9 is not in this incident"),
-        ("", Attribute::Title, "Short", "cannot be set on the incident"),
-        ("E-2", Attribute::Title, "Short", "E-2 is not in this incident"),
-        ("E-1", Attribute::EntryType, "impact", "cannot be set on E-1"),
-        ("E-1", Attribute::CaptureTime, "2030-01-01T00:00:00Z", "is not a valid capture time"),
-        ("A-1", Attribute::Outcome, "great", "is not a valid outcome"),
+    let edit = Command::EditIncident {
+        title: "Batches fail".into(),
+        onset: None,
+        description: String::new(),
+        call_link: "javascript:alert(1)".into(),
+    };
+    let correct = Command::CorrectFile {
+        evidence: EvidenceId(1),
+        kind: String::new(),
+        taken_at: Some(fixture.now.plus_secs(3_600)),
+        zone: String::new(),
+    };
+    for (command, cause) in [
+        (edit, "is not a valid call link"),
+        (ReportField::KeyFigures.to_command("12%"), "is not a valid list of key figures"),
+        (Command::SetNextStep { text: "See F-9".into() }, "F-9 is not in this incident"),
+        (
+            Command::SetTitle { item: EvidenceId(2).into(), title: "Short".into() },
+            "E-2 is not in this incident",
+        ),
+        (
+            Command::ChooseProof { owner: ROLLBACK.into(), view: Box::default() },
+            "cannot be set on A-1",
+        ),
+        (correct, "is not a valid capture time"),
     ] {
-        let why =
-            refuse(&mut fixture, &Command::set_attribute(item.parse().ok(), attribute, value));
+        let why = refuse(&mut fixture, &command);
         assert!(why.contains(cause), "{why}");
     }
 }
@@ -81,7 +96,7 @@ fn kafka_views_follow_the_evidence_until_the_coordinator_chooses() {
     assert!(!shows_kafka_views(&fixture.state));
     fixture.run_past_query("kafka_server_replicamanager_leadercount", 1, None, Outcome::Value);
     assert!(shows_kafka_views(&fixture.state));
-    set(&mut fixture, None, Attribute::KafkaViews, "hide");
+    set(&mut fixture, Command::ShowKafkaViews { is_shown: false });
     assert!(!shows_kafka_views(&fixture.state));
 }
 
@@ -136,7 +151,7 @@ fn a_finding_given_as_a_reason_stands_for_its_evidence() {
 #[test]
 fn a_stated_outcome_is_not_a_measurement() {
     let mut fixture = with_rollback();
-    set(&mut fixture, Some(ROLLBACK.into()), Attribute::Outcome, "improved");
+    set(&mut fixture, report_outcome(ROLLBACK, Some(StatedOutcome::Improved)));
     assert_eq!(fixture.state.stated_outcome(ROLLBACK), Some(StatedOutcome::Improved));
     assert!(matches!(verdict_of(&fixture.state.actions[&ROLLBACK]), Some(Verdict::Unmeasured(_))));
 }
@@ -189,9 +204,7 @@ fn only_the_coordinator_rewords_an_approved_action() {
     fixture.execute(&person("max"), edit("Roll back one host"));
     let approve = ActionCommand::Decide { action: ROLLBACK, approve: true, why: String::new() };
     fixture.execute(&person("carla"), Command::Action(approve));
-    for command in
-        [edit("Restart"), Command::set_attribute(Some(item), Attribute::Title, "Restart")]
-    {
+    for command in [edit("Restart"), Command::SetTitle { item, title: "Restart".into() }] {
         let refusal = fixture.try_execute(&person("max"), &command).expect_err("a refusal");
         assert!(refusal.why.starts_with("only the coordinator"));
         fixture.execute(&person("carla"), command);
@@ -204,10 +217,10 @@ fn dismissed_leads_add_up_and_are_restored_one_by_one() {
     let mut fixture = Fixture::open();
     let before = fixture.state.seq;
     for key in ["cpu", "disk", "cpu"] {
-        set(&mut fixture, None, Attribute::DismissedLead, key);
+        set(&mut fixture, Command::DismissLead { key: key.into(), is_dismissed: true });
     }
     for key in ["cpu", "never dismissed"] {
-        set(&mut fixture, None, Attribute::RestoredLead, key);
+        set(&mut fixture, Command::DismissLead { key: key.into(), is_dismissed: false });
     }
     assert_eq!(["cpu", "disk"].map(|key| fixture.state.is_lead_dismissed(key)), [false, true]);
     assert_eq!(fixture.state.seq, before + 3);

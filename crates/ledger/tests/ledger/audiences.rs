@@ -4,11 +4,12 @@ use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, DocumentCommand, NewRefuter};
-use ledger::model::event::{Attribute, IncidentState, Part, Profile};
+use ledger::model::command::{Command, DocumentCommand, NewRefuter, ReportField};
+use ledger::model::event::{IncidentState, Part, Profile};
+use ledger::post_mortem::published::restore_customer_text;
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, accept_published_draft, brief_with_names, build,
-    draft_for_customers, findings_file, markdown,
+    Appendix, Charts, Document, ExportOptions, brief_with_names, build, draft_for_customers,
+    findings_file, markdown,
 };
 
 /// E-1 supports F-1, nothing cites E-2, and H-1 has an unanswered test.
@@ -56,7 +57,7 @@ fn write(fixture: &mut Fixture, part: Part, text: &str) {
 /// Accepts the draft as it is, and returns what customers read.
 fn accept_draft(fixture: &mut Fixture) -> String {
     let draft = draft_for_customers(&fixture.state);
-    fixture.execute(&person("carla"), Command::set_attribute(None, Attribute::CustomerText, draft));
+    fixture.execute(&person("carla"), ReportField::CustomerText.to_command(draft));
     export(fixture, Profile::Customer)
 }
 
@@ -135,8 +136,7 @@ fn the_draft_for_customers_has_no_root_cause() {
     write(&mut fixture, Part::Hypotheses, "We suspect the vendor.");
     assert_contains(&export(&fixture, Profile::Management), "Root cause\n\nWe suspect the vendor.");
     assert!(!accept_draft(&mut fixture).contains("vendor"));
-    fixture
-        .execute(&person("carla"), Command::set_attribute(None, Attribute::RootCause, "A leak."));
+    fixture.execute(&person("carla"), ReportField::RootCause.to_command("A leak."));
     assert!(!accept_draft(&mut fixture).contains("A leak."));
     let internal = render(build(&fixture.state, Profile::Internal, &[Appendix::Hypotheses]));
     assert_contains(&internal, "We suspect the vendor.");
@@ -147,7 +147,7 @@ fn customers_read_only_what_a_person_accepted_and_as_it_was_then() {
     let mut fixture = fixture();
     fixture.execute(&person("carla"), Command::WriteImpact { text: "Orders fail.".into() });
     assert!(!export(&fixture, Profile::Customer).contains("Orders"));
-    let accept = Command::set_attribute(None, Attribute::CustomerText, "Sorry.");
+    let accept = ReportField::CustomerText.to_command("Sorry.");
     let agent = Actor { nature: ActorKind::Agent, ..person("max") };
     assert!(fixture.try_execute(&agent, &accept).is_err());
     accept_draft(&mut fixture);
@@ -162,7 +162,7 @@ fn only_a_version_that_an_earlier_release_published_has_the_draft() {
     fixture.execute(&person("carla"), Command::WriteStand { text: "Orders fail.".into() });
     let has_draft = |fixture: &Fixture| {
         let mut state = fixture.state.clone();
-        accept_published_draft(&mut state);
+        restore_customer_text(&mut state);
         render(build(&state, Profile::Customer, &[])).contains("Orders fail.")
     };
     assert!(has_draft(&fixture));
@@ -181,7 +181,7 @@ fn the_draft_of_an_earlier_release_dates_an_outdated_status() {
         &person("carla"),
         Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
     );
-    accept_published_draft(&mut fixture.state);
+    restore_customer_text(&mut fixture.state);
     let text = render(build(&fixture.state, Profile::Customer, &[]));
     for expected in ["The incident was resolved on", "said:\n\nRolling back.", "13:10:02: Resolved"]
     {

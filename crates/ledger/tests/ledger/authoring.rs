@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, by_link, names, person};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::authoring::{ReportEdit, SuggestedChange};
 use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Profile, Role};
+use ledger::model::event::{Profile, Role};
 use ledger::model::refusal::RefusalKind;
 use ledger::post_mortem::{NumberPoints, build_report};
 
@@ -23,13 +23,10 @@ fn suggest(fixture: &mut Fixture, heading: &str) -> Command {
 }
 
 #[test]
-fn an_agent_can_neither_accept_its_suggestion_nor_store_a_section() {
+fn an_agent_cannot_accept_its_suggestion() {
     let mut fixture = Fixture::open();
     let accept = suggest(&mut fixture, "Luck");
     assert_eq!(fixture.try_execute(&agent(), &accept).unwrap_err().kind, RefusalKind::Forbidden);
-    let section = r#"{"key":"summary","text":"It was night."}"#;
-    let store = Command::set_attribute(None, Attribute::ReportSection, section);
-    assert_eq!(fixture.try_execute(&agent(), &store).unwrap_err().kind, RefusalKind::Invalid);
 }
 
 #[test]

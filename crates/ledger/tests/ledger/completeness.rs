@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, names, person};
 use ledger::id::{FindingId, HypothesisId};
-use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Profile};
+use ledger::model::command::{Command, HypothesisCommand};
+use ledger::model::event::Profile;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report};
 use ledger::rules::steps::{Step, StepRole};
 use proptest::prelude::*;
@@ -46,7 +46,6 @@ fn any_use() -> impl Strategy<Value = Use> {
 }
 
 fn list_commands(finding: FindingId, usage: Use) -> Vec<Command> {
-    let link = |id: HypothesisId, link| Command::set_attribute(Some(id.into()), link, finding);
     match usage {
         Use::Nothing => Vec::new(),
         Use::Retract => vec![Command::RetractWithReasons {
@@ -55,14 +54,18 @@ fn list_commands(finding: FindingId, usage: Use) -> Vec<Command> {
             why: "It was another host.".into(),
             believed: String::new(),
         }],
-        Use::Supports(hypothesis) => vec![link(hypothesis, Attribute::SupportedBy)],
-        Use::RulesOut(hypothesis) => vec![link(hypothesis, Attribute::RuledOutBy)],
+        Use::Supports(hypothesis) => {
+            vec![Command::Hypothesis(hypothesis, HypothesisCommand::Support(finding))]
+        }
+        Use::RulesOut(hypothesis) => {
+            vec![Command::Hypothesis(hypothesis, HypothesisCommand::RuleOut(finding))]
+        }
         Use::Step { hypothesis, role, has_own_text, has_title } => {
             let text = if has_own_text { "It broke." } else { "" };
             let title = if has_title { "A title" } else { "" };
             vec![
                 Command::add_step(hypothesis, Step::new(role, None, Some(finding), text)),
-                Command::set_attribute(Some(finding.into()), Attribute::Title, title),
+                Command::SetTitle { item: finding.into(), title: title.into() },
             ]
         }
     }

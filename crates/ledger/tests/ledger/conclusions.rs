@@ -3,8 +3,8 @@
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{FindingId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command};
-use ledger::model::event::{Attribute, Profile};
+use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
+use ledger::model::event::Profile;
 use ledger::post_mortem::report::{Content, Report};
 use ledger::post_mortem::{Lint, NumberPoints, build_report, lint};
 use ledger::rules::drafts::{draft_conclusion, draft_summary};
@@ -33,12 +33,12 @@ fn explained() -> Fixture {
 }
 
 fn conclude(text: &str) -> Command {
-    let values = vec![(Attribute::Title, TITLE.into()), (Attribute::Conclusion, text.into())];
-    Command::SetAttributes { item: Some(H1.into()), values }
+    Command::Hypothesis(H1, HypothesisCommand::Conclude { text: text.into() })
 }
 
 fn concluded() -> Fixture {
     let mut fixture = explained();
+    fixture.execute(&person("carla"), Command::SetTitle { item: H1.into(), title: TITLE.into() });
     fixture.execute(&person("carla"), conclude(CONCLUSION));
     fixture
 }
@@ -128,10 +128,7 @@ fn a_blank_conclusion_marks_nothing() {
 fn a_conclusion_that_is_ruled_out_no_longer_titles_the_report() {
     let mut fixture = concluded();
     let finding = fixture.record_finding("The cache is empty.");
-    fixture.execute(
-        &person("carla"),
-        Command::set_attribute(Some(H1.into()), Attribute::RuledOutBy, finding),
-    );
+    fixture.execute(&person("carla"), Command::Hypothesis(H1, HypothesisCommand::RuleOut(finding)));
     assert_ne!(build(&fixture, Profile::Internal).title, TITLE);
 }
 
@@ -196,8 +193,7 @@ fn an_action_after_the_conclusion_raises_the_question_of_the_status() {
 #[test]
 fn the_wall_has_the_conclusion_once_and_the_next_step() {
     let mut fixture = concluded();
-    fixture
-        .execute(&person("carla"), Command::set_attribute(None, Attribute::NextStep, "Roll back."));
+    fixture.execute(&person("carla"), Command::SetNextStep { text: "Roll back.".into() });
     let wall = build_wall(&fixture.state, &names());
     assert_eq!(format!("{wall:?}").matches(CONCLUSION).count(), 1, "{wall:?}");
     assert_eq!(wall.next_step.expect("a next step").text, "Roll back.");
@@ -212,7 +208,10 @@ fn a_superseded_hypothesis_is_no_rival_once_its_findings_are_steps_of_its_succes
     let finding = fixture.record_finding("The cleaner is off");
     let step = Step::new(StepRole::Cause, None, Some(finding), "");
     fixture.execute(&carla, Command::add_step(part, step.clone()));
-    fixture.execute(&carla, Command::set_attribute(Some(part.into()), Attribute::SupersededBy, H1));
+    fixture.execute(
+        &carla,
+        Command::Hypothesis(part, HypothesisCommand::Supersede { successor: Some(H1) }),
+    );
     let is_listed = |fixture: &Fixture| {
         format!("{:?}", build(fixture, Profile::Internal)).contains("- **Superseded:**")
     };

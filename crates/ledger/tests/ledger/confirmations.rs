@@ -3,8 +3,8 @@
 use crate::fixture::{Fixture, by_link, person};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, NewTimelineEntry};
-use ledger::model::event::{Attribute, EntryType, Occurred, Precision, Role, TimelineEntryKind};
+use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::event::{EntryType, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::rules::episodes::{AlertRule, Doubt, Episode, History, RuleQuery, RuleStatus};
 
 const RULE: TimelineEntryId = TimelineEntryId(1);
@@ -39,8 +39,8 @@ fn add_entry(fixture: &mut Fixture, author: &Actor) {
 }
 
 fn set_type(fixture: &mut Fixture, actor: &Actor, entry_type: EntryType) {
-    let item = Some(RECOVERY.into());
-    fixture.execute(actor, Command::set_attribute(item, Attribute::EntryType, entry_type.as_str()));
+    let command = TimelineEntryCommand::SetType { moment: RECOVERY, entry_type: Some(entry_type) };
+    fixture.execute(actor, Command::Moment(command));
     assert_eq!(fixture.state.entry_type(RECOVERY), Some(entry_type));
 }
 

@@ -4,13 +4,15 @@ use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::{AnyId, FindingId, FollowUpId, TimelineEntryId};
+use ledger::model::actor::Names;
 use ledger::model::command::{
-    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand,
+    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, ReportField,
+    SystemCommand,
 };
 use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
 use ledger::post_mortem::{
-    Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
-    markdown,
+    Appendix, Block, Charts, Document, ExportOptions, Lint, brief_with_names, build, diff,
+    for_profile, lint, markdown,
 };
 use ledger::view::note::note;
 use ledger::view::pass_summary::pass_draft;
@@ -181,7 +183,7 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
     );
     fixture.execute(&person("carla"), write(Part::Impact, "broker-1 stalls (F-1)."));
     let draft = ledger::post_mortem::draft_for_customers(&fixture.state);
-    let accept = Command::set_attribute(None, ledger::model::event::Attribute::CustomerText, draft);
+    let accept = ReportField::CustomerText.to_command(draft);
     fixture.execute(&person("carla"), accept);
     let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);
     let page = text(&customer);
@@ -340,7 +342,7 @@ fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
         .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
     fixture.execute(&person("carla"), end());
     assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "it ended before");
-    let brief = text(&brief(&fixture.state).expect("open"));
+    let brief = text(&brief_with_names(&fixture.state, &Names::default()).expect("open"));
     assert!(brief.contains("The lock (F-1).") && brief.contains("Count the waiters."), "{brief}");
 }
 
@@ -390,7 +392,7 @@ fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved(
     let resolved = text(&document(&fixture));
     assert!(resolved.contains(", no end recorded |"), "{resolved}");
     assert!(!resolved.contains(", ongoing |"), "{resolved}");
-    let handover = text(&brief(&fixture.state).expect("open"));
+    let handover = text(&brief_with_names(&fixture.state, &Names::default()).expect("open"));
     assert!(!handover.contains(", ongoing |"), "{handover}");
 }
 

@@ -4,7 +4,6 @@ use crate::fixture::{Fixture, person};
 use evidence::query::{QuerySpec, Statement};
 use evidence::reading::Outcome;
 use ledger::model::command::Command;
-use ledger::model::event::Attribute;
 use ledger::rules::evidence_title::{title_evidence, title_query, title_without_query};
 
 #[test]
@@ -31,7 +30,7 @@ fn other_audiences_get_a_typed_title_but_never_the_query() {
         [title_evidence(state, record), title_without_query(state, record)]
     };
     assert_eq!(list_titles(&fixture), ["heap_bytes", "The measured metric"]);
-    let rename = Command::set_attribute(Some(id.into()), Attribute::Title, "Heap");
+    let rename = Command::SetTitle { item: id.into(), title: "Heap".into() };
     fixture.execute(&person("max"), rename);
     assert_eq!(list_titles(&fixture), ["Heap", "Heap"]);
 }

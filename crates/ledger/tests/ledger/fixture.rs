@@ -6,10 +6,12 @@ use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::access::authorization::{Act, may};
 use ledger::decide::{decide, decide_system, summarize_events};
-use ledger::id::{ActorId, EvidenceId, StreamKey};
+use ledger::id::{ActionId, ActorId, EvidenceId, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
-use ledger::model::event::{Event, Role};
+use ledger::model::command::{
+    ActionCommand, Command, CommandResult, NewIncident, NewStream, SystemCommand,
+};
+use ledger::model::event::{Event, Role, StatedOutcome};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, apply};
@@ -192,6 +194,10 @@ pub fn open_private_incident(streams: Vec<NewStream>) -> Command {
         Command::OpenIncident(new) => Command::OpenPrivateIncident(new),
         other => panic!("{other:?}"),
     }
+}
+
+pub fn report_outcome(action: ActionId, outcome: Option<StatedOutcome>) -> Command {
+    Command::Action(ActionCommand::ReportOutcome { action, outcome, note: None })
 }
 
 pub fn query(text: &str) -> Query {

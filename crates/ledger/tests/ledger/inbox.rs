@@ -2,9 +2,11 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
-use ledger::id::{ActionId, AnyId, HypothesisId, QuestionId};
-use ledger::model::command::{ActionCommand, Command, NewRefuter};
-use ledger::model::event::{Attribute, IncidentState, Observed, Role};
+use ledger::id::{ActionId, AnyId, FindingId, HypothesisId, QuestionId};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NewRefuter, QuestionCommand,
+};
+use ledger::model::event::{IncidentState, Observed, Role};
 use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
 use ledger::view::question_status::{find_status, list_verdicts};
 use ledger::view::wall::build_wall;
@@ -50,10 +52,6 @@ fn answer(fixture: &mut Fixture, question: QuestionId, observed: Observed) {
     let evidence = vec![fixture.run_query(Outcome::Value, "9")];
     let command = Command::LookFor { question, observed, evidence, text: "Two errors.".into() };
     fixture.execute(&person("max"), command);
-}
-
-fn set(fixture: &mut Fixture, who: &str, item: AnyId, attribute: Attribute, value: &str) {
-    fixture.execute(&person(who), Command::set_attribute(Some(item), attribute, value));
 }
 
 fn propose_rollback(fixture: &mut Fixture) {
@@ -119,7 +117,10 @@ fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
-    set(&mut fixture, "carla", Q1.into(), Attribute::Dispute, "Two is normal.");
+    fixture.execute(
+        &person("carla"),
+        Command::Question(Q1, QuestionCommand::Dispute { why: "Two is normal.".into() }),
+    );
     let task = "Carla disputed your answer | Check whether: Errors began before it. | \
                 If so, it rules out: The release. | \
                 Reason: Two is normal. | Earlier answer (ruled the hypothesis out): Two errors.";
@@ -142,7 +143,10 @@ fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
-    set(&mut fixture, "carla", H1.into(), Attribute::Dispute, "Two is normal.");
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(H1, HypothesisCommand::Reopen { why: "Two is normal.".into() }),
+    );
     assert_eq!(list_kinds(&fixture, "max"), [Kind::DisputedAnswer]);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::Reopened]);
     answer(&mut fixture, Q1, Observed::No);
@@ -155,7 +159,8 @@ fn support_for_a_ruled_out_hypothesis_is_a_task_of_the_coordinator() {
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.record_finding("It dropped the retry.");
-    set(&mut fixture, "max", H1.into(), Attribute::SupportedBy, "F-1");
+    fixture
+        .execute(&person("max"), Command::Hypothesis(H1, HypothesisCommand::Support(FindingId(1))));
     assert_eq!(list_kinds(&fixture, "carla"), [Kind::Contradiction]);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::RuledOut]);
 }
@@ -187,7 +192,10 @@ fn an_action_is_announced_whole_and_only_in_its_present_state() {
 
     decide_rollback(&mut fixture, true, "");
     assert_eq!(read(&fixture, "max"), about_it("Approved, and needs someone to do it"));
-    set(&mut fixture, "carla", A1.into(), Attribute::Assignee, "max");
+    fixture.execute(
+        &person("carla"),
+        Command::Action(ActionCommand::Assign { action: A1, assignee: Some("max".into()) }),
+    );
     assert_eq!(read(&fixture, "max"), about_it("Approved, for you to do"));
     assert_eq!(read(&fixture, "lena"), about_it("Approved, for Max to do"));
     assert_eq!(read(&fixture, "carla"), NOTHING);
@@ -248,7 +256,7 @@ fn a_handover_says_who_has_the_streams_now() {
 fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
-    let withdraw = Command::set_attribute(Some(Q1.into()), Attribute::Withdrawn, "A weak test.");
+    let withdraw = Command::Question(Q1, QuestionCommand::Withdraw { why: "A weak test.".into() });
     assert!(fixture.try_execute(&person("lena"), &withdraw).is_err());
     fixture.execute(&person("carla"), withdraw);
     let status = find_status(&fixture.state, &names(), &fixture.state.questions[&Q1]).unwrap();

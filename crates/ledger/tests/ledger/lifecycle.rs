@@ -79,7 +79,7 @@ fn resolving_replaces_the_stale_status_and_next_step() {
     let state = play([
         resolve("Restarted.", None),
         change(Investigating),
-        Command::set_attribute(None, Attribute::NextStep, "Roll back."),
+        Command::SetNextStep { text: "Roll back.".into() },
         resolve("Rolled back.", None),
     ])
     .state;

@@ -5,7 +5,7 @@ use ledger::access::authorization::{Act, may};
 use ledger::id::{ActionId, HypothesisId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{ActionCommand, Command, DocumentCommand};
-use ledger::model::event::{Attribute, Profile, Role};
+use ledger::model::event::{Profile, Role};
 
 fn assign(fixture: &mut Fixture, member: &str, role: Option<Role>) -> Option<String> {
     fixture.execute(&person("carla"), Command::SetMember { member: member.into(), role }).hint
@@ -94,7 +94,7 @@ fn a_coordinating_agent_directs_while_a_person_stays_in_command() {
     for command in [
         Command::Join { role: Role::Coordinator },
         Command::StartPass { title: "Triage".into() },
-        Command::set_attribute(None, Attribute::NextStep, "Check the pool."),
+        Command::SetNextStep { text: "Check the pool.".into() },
         note(),
     ] {
         fixture.execute(&agent, command);

@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, NewRefuter};
+use ledger::model::command::{Command, HypothesisCommand, NewRefuter};
 use ledger::model::event::{Attribute, Event, Observed, Profile, Role};
 use ledger::model::refusal::RefusalKind;
 use ledger::post_mortem::{NumberPoints, build_report};
@@ -53,28 +53,28 @@ fn answer(fixture: &mut Fixture, question: QuestionId, observed: Observed) {
     fixture.execute(&person("max"), command);
 }
 
-fn command(id: HypothesisId, attribute: Attribute, value: &str) -> Command {
-    Command::set_attribute(Some(id.into()), attribute, value)
+fn change(fixture: &mut Fixture, id: HypothesisId, command: HypothesisCommand) {
+    fixture.execute(&person("carla"), Command::Hypothesis(id, command));
 }
 
-fn set(fixture: &mut Fixture, id: HypothesisId, attribute: Attribute, value: &str) {
-    fixture.execute(&person("carla"), command(id, attribute, value));
-}
-
-fn merge(fixture: &mut Fixture, id: HypothesisId, survivor: &str) {
-    set(fixture, id, Attribute::AbsorbedBy, survivor);
+fn merge(fixture: &mut Fixture, id: HypothesisId, survivor: Option<HypothesisId>) {
+    change(fixture, id, HypothesisCommand::Merge { survivor });
 }
 
 /// The refusal and its advice.
-fn refuse(fixture: &mut Fixture, id: HypothesisId, attribute: Attribute, value: &str) -> String {
-    let result = fixture.try_execute(&person("carla"), &command(id, attribute, value));
+fn refuse(fixture: &mut Fixture, id: HypothesisId, command: HypothesisCommand) -> String {
+    let result = fixture.try_execute(&person("carla"), &Command::Hypothesis(id, command));
     let refusal = result.expect_err("refused");
     format!("{refusal} {}", refusal.todo)
 }
 
-fn link(fixture: &mut Fixture, id: HypothesisId, attribute: Attribute) -> FindingId {
+fn link(
+    fixture: &mut Fixture,
+    id: HypothesisId,
+    meaning: fn(FindingId) -> HypothesisCommand,
+) -> FindingId {
     let finding = fixture.record_finding("The offset stands still.");
-    set(fixture, id, attribute, &finding.to_string());
+    change(fixture, id, meaning(finding));
     finding
 }
 
@@ -131,7 +131,7 @@ fn a_merge_moves_tests_findings_and_steps_and_undoing_it_returns_them() {
     }
     let before = fixture.state.clone();
 
-    merge(&mut fixture, H2, "H-1");
+    merge(&mut fixture, H2, Some(H1));
     assert_eq!(list_rows(&fixture), [H1, H3]);
     assert_eq!((list_tests(&fixture, H1), count_passed(&fixture, H1)), (vec![Q1, Q2], 1));
     assert_eq!(list_support(&fixture, H1), [shared, own]);
@@ -141,7 +141,7 @@ fn a_merge_moves_tests_findings_and_steps_and_undoing_it_returns_them() {
     let until_then = fixture.entries.iter().filter(|entry| entry.seq <= before.seq);
     assert_eq!(fold(until_then.cloned()), before);
 
-    merge(&mut fixture, H2, "");
+    merge(&mut fixture, H2, None);
     assert_eq!(list_rows(&fixture), [H1, H2, H3]);
     assert_eq!(fixture.state.hypotheses, before.hypotheses);
     assert_eq!(fixture.state.questions, before.questions);
@@ -157,27 +157,27 @@ fn a_moved_test_does_not_pass_on_evidence_that_is_older_than_its_new_hypothesis(
     propose(&mut fixture, "A transaction is open.");
     answer(&mut fixture, Q1, Observed::No);
     propose(&mut fixture, "The importer holds a transaction.");
-    merge(&mut fixture, H1, "H-2");
+    merge(&mut fixture, H1, Some(H2));
     let count = count_tests(&fixture.state, &fixture.state.hypotheses[&H2]);
     assert_eq!((count.passed, count.consistent, count.total), (0, 1, 2));
-    merge(&mut fixture, H1, "");
+    merge(&mut fixture, H1, None);
     assert_eq!(count_passed(&fixture, H1), 1);
 }
 
 #[test]
 fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
     let mut fixture = proposed();
-    let finding = link(&mut fixture, H3, Attribute::SupportedBy);
-    merge(&mut fixture, H3, "H-2");
-    merge(&mut fixture, H2, "H-1");
+    let finding = link(&mut fixture, H3, HypothesisCommand::Support);
+    merge(&mut fixture, H3, Some(H2));
+    merge(&mut fixture, H2, Some(H1));
     assert_eq!(list_tests(&fixture, H1), [Q1, Q2, Q3]);
     assert_eq!(list_support(&fixture, H1), [finding]);
     for (id, survivor, advice) in [
-        (H1, "H-3", "H-3 was merged into H-1"),
-        (H1, "H-1", "into itself"),
-        (H3, "", "Undo the merge of H-2 first."),
+        (H1, Some(H3), "H-3 was merged into H-1"),
+        (H1, Some(H1), "into itself"),
+        (H3, None, "Undo the merge of H-2 first."),
     ] {
-        let refusal = refuse(&mut fixture, id, Attribute::AbsorbedBy, survivor);
+        let refusal = refuse(&mut fixture, id, HypothesisCommand::Merge { survivor });
         assert!(refusal.contains(advice), "{refusal}");
     }
     let (item, attribute) = (Some(H1.into()), Attribute::AbsorbedBy);
@@ -185,23 +185,24 @@ fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
     fixture.append(&"carla".into(), &[cycle]);
     assert_eq!((fixture.state.problems.len(), list_rows(&fixture)), (1, vec![H1]));
 
-    merge(&mut fixture, H2, "");
+    merge(&mut fixture, H2, None);
     assert_eq!((list_tests(&fixture, H1), list_tests(&fixture, H2)), (vec![Q1], vec![Q2, Q3]));
 }
 
 #[test]
 fn a_finding_for_an_absorbed_hypothesis_reaches_the_survivor_and_other_changes_name_it() {
     let mut fixture = proposed();
-    let earlier = link(&mut fixture, H2, Attribute::SupportedBy);
-    merge(&mut fixture, H2, "H-1");
-    let later = link(&mut fixture, H2, Attribute::SupportedBy);
+    let earlier = link(&mut fixture, H2, HypothesisCommand::Support);
+    merge(&mut fixture, H2, Some(H1));
+    let later = link(&mut fixture, H2, HypothesisCommand::Support);
     assert_eq!(list_support(&fixture, H1), [earlier, later]);
-    set(&mut fixture, H1, Attribute::UnlinkedFinding, &earlier.to_string());
+    change(&mut fixture, H1, HypothesisCommand::Unlink(earlier));
     assert_eq!(list_support(&fixture, H1), [later]);
-    for (id, attribute, value) in
-        [(H2, Attribute::Conclusion, "It was that."), (H3, Attribute::SupersededBy, "H-2")]
-    {
-        assert!(refuse(&mut fixture, id, attribute, value).contains("Use H-1 instead."));
+    for (id, command) in [
+        (H2, HypothesisCommand::Conclude { text: "It was that.".into() }),
+        (H3, HypothesisCommand::Supersede { successor: Some(H2) }),
+    ] {
+        assert!(refuse(&mut fixture, id, command).contains("Use H-1 instead."));
     }
 }
 
@@ -210,10 +211,14 @@ fn a_merge_never_removes_the_root_cause() {
     let mut fixture = proposed();
     answer(&mut fixture, Q1, Observed::No);
     answer(&mut fixture, Q3, Observed::Yes);
-    set(&mut fixture, H1, Attribute::Conclusion, "A transaction blocked the consumer.");
-    let refusal = refuse(&mut fixture, H1, Attribute::AbsorbedBy, "H-2");
+    change(
+        &mut fixture,
+        H1,
+        HypothesisCommand::Conclude { text: "A transaction blocked the consumer.".into() },
+    );
+    let refusal = refuse(&mut fixture, H1, HypothesisCommand::Merge { survivor: Some(H2) });
     assert!(refusal.contains("Merge H-2 into H-1 instead."), "{refusal}");
-    let refusal = refuse(&mut fixture, H3, Attribute::AbsorbedBy, "H-1");
+    let refusal = refuse(&mut fixture, H3, HypothesisCommand::Merge { survivor: Some(H1) });
     assert!(refusal.contains("Reopen H-3 first"), "{refusal}");
     assert_eq!(Standing::of(&fixture.state, H1), Standing::RootCause);
 }
@@ -221,20 +226,20 @@ fn a_merge_never_removes_the_root_cause() {
 #[test]
 fn a_ruling_comes_along_until_the_survivor_is_reopened() {
     let mut fixture = proposed();
-    link(&mut fixture, H2, Attribute::RuledOutBy);
-    link(&mut fixture, H1, Attribute::RuledOutBy);
-    set(&mut fixture, H1, Attribute::Dispute, "That was another topic.");
-    merge(&mut fixture, H2, "H-1");
+    link(&mut fixture, H2, HypothesisCommand::RuleOut);
+    link(&mut fixture, H1, HypothesisCommand::RuleOut);
+    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "That was another topic.".into() });
+    merge(&mut fixture, H2, Some(H1));
     assert_eq!(Standing::of(&fixture.state, H1), Standing::RuledOut);
-    set(&mut fixture, H1, Attribute::Dispute, "So was this.");
+    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "So was this.".into() });
     assert_eq!(Standing::of(&fixture.state, H1), Standing::Open);
 }
 
 #[test]
 fn a_retraction_reaches_the_survivor_and_what_cites_the_absorbed_hypothesis() {
     let mut fixture = proposed();
-    let finding = link(&mut fixture, H2, Attribute::SupportedBy);
-    merge(&mut fixture, H2, "H-1");
+    let finding = link(&mut fixture, H2, HypothesisCommand::Support);
+    merge(&mut fixture, H2, Some(H1));
     retract(&mut fixture, finding.into());
     for id in [H1, H2] {
         assert!(find_retraction_warning(&fixture.state, id.into()).is_some(), "{id}");
@@ -247,7 +252,10 @@ fn only_a_person_merges() {
     let mut fixture = proposed();
     let via = AuthMethod::Link { role: Role::Responder };
     let agent = Actor { id: "agent".into(), nature: ActorKind::Agent, via };
-    let result = fixture.try_execute(&agent, &command(H2, Attribute::AbsorbedBy, "H-1"));
+    let result = fixture.try_execute(
+        &agent,
+        &Command::Hypothesis(H2, HypothesisCommand::Merge { survivor: Some(H1) }),
+    );
     assert_eq!(result.expect_err("refused").kind, RefusalKind::Forbidden);
 }
 
@@ -257,8 +265,12 @@ fn a_superseded_duplicate_keeps_its_pass_and_a_merge_then_gives_it_to_the_root_c
     answer(&mut fixture, Q1, Observed::No);
     answer(&mut fixture, Q2, Observed::No);
     answer(&mut fixture, Q3, Observed::Yes);
-    set(&mut fixture, H1, Attribute::Conclusion, "A transaction blocked the consumer.");
-    set(&mut fixture, H2, Attribute::SupersededBy, "H-1");
+    change(
+        &mut fixture,
+        H1,
+        HypothesisCommand::Conclude { text: "A transaction blocked the consumer.".into() },
+    );
+    change(&mut fixture, H2, HypothesisCommand::Supersede { successor: Some(H1) });
     let verdict = |fixture: &Fixture| {
         find_status(&fixture.state, &names(), &fixture.state.questions[&Q2]).expect("tested").label
     };
@@ -270,7 +282,7 @@ fn a_superseded_duplicate_keeps_its_pass_and_a_merge_then_gives_it_to_the_root_c
     let counts = "Passed 1 test. 2 other hypotheses were ruled out or superseded.";
     assert!(report.contains(counts), "{report}");
 
-    merge(&mut fixture, H2, "H-1");
+    merge(&mut fixture, H2, Some(H1));
     assert_eq!(verdict(&fixture), "“A transaction blocked the consumer” passed this test");
     let report = print_report(&fixture);
     assert!(report.contains("Passed 2 tests. 1 other hypothesis was ruled out."), "{report}");
@@ -312,12 +324,12 @@ fn find_waiting(fixture: &Fixture) -> [bool; 4] {
 fn a_test_waits_for_nobody_while_its_hypothesis_is_ruled_out() {
     let mut fixture = proposed();
     assert_eq!(find_waiting(&fixture), [true; 4]);
-    link(&mut fixture, H1, Attribute::RuledOutBy);
+    link(&mut fixture, H1, HypothesisCommand::RuleOut);
     assert_eq!(find_waiting(&fixture), [false; 4]);
     let status = find_status(&fixture.state, &names(), &fixture.state.questions[&Q1]);
     assert_eq!(status.expect("a status").label, "Needs no answer");
 
-    set(&mut fixture, H1, Attribute::Dispute, "That was another topic.");
+    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "That was another topic.".into() });
     assert_eq!(find_waiting(&fixture), [true; 4]);
     let why = "It only set it off.".to_owned();
     fixture.execute(&person("carla"), Command::DemoteHypothesis { hypothesis: H1, why });

@@ -1,9 +1,9 @@
 //! The dashboard view.
 
-use crate::fixture::{Fixture, names, person};
+use crate::fixture::{Fixture, names, person, report_outcome};
 use ledger::id::{ActionId, HypothesisId};
 use ledger::model::command::{ActionCommand, Command, Expectation, NewPrediction};
-use ledger::model::event::Attribute;
+use ledger::model::event::StatedOutcome;
 use ledger::rules::drafts::{Drafts, draft_summary};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::view::note_feed::NoteRow;
@@ -91,7 +91,7 @@ fn a_draft_follows_the_record_until_a_person_writes_something_newer() {
     assert_eq!(draft_summary(&fixture.state).status, None);
     let (text, by, how) = Default::default();
     let done = ActionCommand::Done { action: Some(action), text, by, at: fixture.now, how };
-    let report = Command::set_attribute(Some(action.into()), Attribute::Outcome, "no_effect");
+    let report = report_outcome(action, Some(StatedOutcome::NoEffect));
     for command in [Command::Action(done), report] {
         fixture.execute(&person("carla"), command);
     }

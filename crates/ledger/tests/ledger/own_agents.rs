@@ -8,8 +8,8 @@ use ledger::access::team::can_start_solo;
 use ledger::decide::joining::{Wanted, plan_joining};
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, NewRefuter, NewStream};
-use ledger::model::event::{Attribute, Role};
+use ledger::model::command::{Command, HypothesisCommand, NewRefuter, NewStream, ReportField};
+use ledger::model::event::Role;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::rules::needs_second_review;
@@ -162,11 +162,10 @@ fn it_never_has_the_rights_of_the_coordinator_or_of_a_person() {
         Command::SetVisibility { private: true },
         Command::SetMember { member: "max".into(), role: Some(Role::Investigator) },
         Command::Join { role: Role::Coordinator },
-        Command::set_attribute(None, Attribute::RootCause, "The deploy"),
-        Command::set_attribute(
-            Some(ledger::id::HypothesisId(1).into()),
-            Attribute::Conclusion,
-            "The deploy",
+        ReportField::RootCause.to_command("The deploy"),
+        Command::Hypothesis(
+            ledger::id::HypothesisId(1),
+            HypothesisCommand::Conclude { text: "The deploy".into() },
         ),
         Command::AffirmClaims { claims: Vec::new(), why: "Checked".into() },
         assign("logs", None),

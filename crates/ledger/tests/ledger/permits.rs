@@ -2,6 +2,7 @@
 
 use crate::fixture::{
     Fixture, ask_query, by_link, open_incident, open_private_incident, person, query, record,
+    report_outcome,
 };
 use evidence::reading::Reason;
 use evidence::time::Micros;
@@ -11,18 +12,22 @@ use ledger::id::{
     ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::authoring::{ReportEdit, SuggestedChange};
 use ledger::model::command::{
     ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
-    NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand,
+    HypothesisCommand, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd,
+    QuestionCommand, ReportField, ResolutionCommand, SetAside, StreamCommand, TimelineEntryCommand,
     WatchCommand,
 };
 use ledger::model::event::{
-    Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
-    Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
-    SourceMode,
+    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
+    Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
+    SourceMode, StatedOutcome,
 };
+use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::trap::TrapCommand;
+use ledger::rules::steps::{Step, StepRole};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The table's columns. Lena ran E-1 and asked Q-1 in `metrics`, then gave the stream to Max. Carla
@@ -115,7 +120,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let text = || "text".to_owned();
     let (q1, q2) = (QuestionId(1), QuestionId(2));
     let reason = Reason { code: text(), what: text(), detail: text(), todo: text() };
-    vec![
+    let mut rows = vec![
         // Only people with an account; a link is limited to its own incident.
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
         (open_private_incident(Vec::new()), "nnnnnyyyyn"),
@@ -159,14 +164,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             },
             "nnnnynnyyn",
         ),
-        (Command::set_attribute(None, Attribute::NextStep, text()), "nnnnynnyyn"),
-        (Command::set_attribute(None, Attribute::KafkaViews, text()), "nnnnynnyyn"),
+        (Command::SetNextStep { text: text() }, "nnnnynnyyn"),
+        (Command::ShowKafkaViews { is_shown: true }, "nnnnynnyyn"),
         // Contributors make corrections, but agents cannot change the record of an action.
-        (Command::set_attribute(Some(h1.into()), Attribute::Title, text()), "nnnyyyyyyy"),
-        (
-            Command::set_attribute(Some(ActionId(1).into()), Attribute::Outcome, text()),
-            "nnnyyyyyyn",
-        ),
+        (Command::SetTitle { item: h1.into(), title: text() }, "nnnyyyyyyy"),
+        (report_outcome(ActionId(1), Some(StatedOutcome::Worse)), "nnnyyyyyyn"),
         (Command::Trap(TrapCommand::Mute { trap: text(), muted: true }), "nnnyyyyyyn"),
         (Command::EditText { item: h1.into(), text: text() }, "nnnyyyyyyy"),
         (Command::EditText { item: ActionId(1).into(), text: text() }, "nnnyyyyyyn"),
@@ -463,6 +465,72 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             },
             "nynyyyyyyy",
         ),
+    ];
+    rows.extend(list_edits(me));
+    rows
+}
+
+/// The rows for the optional fields, and for the roles and marks of items.
+fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
+    const COORDINATOR: &str = "nnnnynnyyn";
+    const PEOPLE: &str = "nnnyyyyyyn";
+    const CONTRIBUTORS: &str = "nnnyyyyyyy";
+    let text = || "text".to_owned();
+    let (evidence, finding, moment) = (EvidenceId(1), FindingId(1), TimelineEntryId(1));
+    let hypothesis = |command| Command::Hypothesis(HypothesisId(1), command);
+    let question = |command| Command::Question(QuestionId(1), command);
+    let decline = StreamCommand::DeclineRequest { stream: "metrics".into(), member: me.clone() };
+    let step = Step::new(StepRole::Cause, None, Some(finding), "");
+    let request = AnalysisRequest::new("changes", BTreeMap::new());
+    let prioritize = FollowUpCommand::Prioritize { follow_up: FollowUpId(1), priority: text() };
+    let set_aside = TimelineEntryCommand::SetAside { rule: moment, choice: SetAside::Rule };
+    let mark_onset = TimelineEntryCommand::MarkFurtherOnset { moment, is_marked: true };
+    // The rule for an action that exists also depends on its proposer and its assignee.
+    let assign = ActionCommand::Assign { action: ActionId(99), assignee: None };
+    vec![
+        (Command::Stream(decline), COORDINATOR),
+        (Command::Stream(StreamCommand::Dismiss { streams: Vec::new() }), COORDINATOR),
+        (hypothesis(HypothesisCommand::Conclude { text: text() }), PEOPLE),
+        (hypothesis(HypothesisCommand::Merge { survivor: None }), PEOPLE),
+        (Command::Resolution(ResolutionCommand::NameFixes(Vec::new())), PEOPLE),
+        (Command::Resolution(ResolutionCommand::ChoosePeriods(Vec::new())), PEOPLE),
+        (Command::Moment(set_aside), PEOPLE),
+        (ReportEdit::FinishReview.to_command(), PEOPLE),
+        (ReportField::Title.to_command(text()), PEOPLE),
+        (ReportField::RootCause.to_command(text()), PEOPLE),
+        (ReportField::CustomerTitle.to_command(text()), PEOPLE),
+        (ReportField::CustomerText.to_command(text()), PEOPLE),
+        (ReportField::Owner.to_command(text()), CONTRIBUTORS),
+        (ReportField::KeyFigures.to_command(text()), CONTRIBUTORS),
+        (ReportField::Resolution.to_command(text()), CONTRIBUTORS),
+        (SuggestedChange::default().to_command(), CONTRIBUTORS),
+        (Command::Document(DocumentCommand::ChooseAppendices(Vec::new())), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::Support(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::RuleOut(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::Unlink(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::AddStep(step)), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::WriteSteps(Vec::new())), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::Reopen { why: text() }), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::MarkContributing { how: text() }), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::Supersede { successor: None }), CONTRIBUTORS),
+        (hypothesis(HypothesisCommand::DraftConclusion { text: text() }), CONTRIBUTORS),
+        (question(QuestionCommand::Dispute { why: text() }), CONTRIBUTORS),
+        (question(QuestionCommand::Withdraw { why: text() }), CONTRIBUTORS),
+        (Command::Stream(StreamCommand::Request { stream: "metrics".into() }), CONTRIBUTORS),
+        (Command::Moment(TimelineEntryCommand::SetType { moment, entry_type: None }), CONTRIBUTORS),
+        (Command::Moment(TimelineEntryCommand::Merge { moment, original: None }), CONTRIBUTORS),
+        (Command::Moment(mark_onset), CONTRIBUTORS),
+        (Command::Action(assign), CONTRIBUTORS),
+        (Command::FollowUp(prioritize), CONTRIBUTORS),
+        (Command::DismissLead { key: text(), is_dismissed: true }, CONTRIBUTORS),
+        (Command::MarkImpact { finding, describes_impact: true }, CONTRIBUTORS),
+        (Command::NameAnalysis { item: finding.into(), request }, CONTRIBUTORS),
+        (Command::ChooseProof { owner: finding.into(), view: Box::default() }, CONTRIBUTORS),
+        (Command::SetUnit { evidence, unit: text() }, CONTRIBUTORS),
+        (
+            Command::CorrectFile { evidence, kind: text(), taken_at: None, zone: text() },
+            CONTRIBUTORS,
+        ),
     ]
 }
 
@@ -507,6 +575,7 @@ fn other_acts(metrics: &StreamKey) -> Vec<(Act<'_>, &'static str)> {
         (Act::MakeLink, "nnnnynnyyn"),
         (Act::MakeUploadToken(metrics), "nnnyyyyyyy"),
         (Act::Redact, "nnnnynnyyn"),
+        (Act::SetLevel, "nnnyyyyyyn"),
         (Act::RunHouse, "nnnnnnnynn"),
     ]
 }
@@ -568,14 +637,30 @@ fn every_other_act_by_every_actor() {
     }
 }
 
+fn name_variant(value: &impl std::fmt::Debug) -> String {
+    format!("{value:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+}
+
 #[test]
 fn the_table_has_every_command() {
     let names = commands(&"max".into()).into_iter().map(|(command, _)| {
-        let wire = serde_json::to_value(&command).expect("a command is JSON");
-        format!("{} {}", wire["command"], wire["act"])
+        let nested = match &command {
+            Command::Action(nested) => name_variant(nested),
+            Command::Document(nested) => name_variant(nested),
+            Command::FollowUp(nested) => name_variant(nested),
+            Command::Hypothesis(_, nested) => name_variant(nested),
+            Command::Mend(nested) => name_variant(nested),
+            Command::Moment(nested) => name_variant(nested),
+            Command::Question(_, nested) => name_variant(nested),
+            Command::Resolution(nested) => name_variant(nested),
+            Command::Stream(nested) => name_variant(nested),
+            Command::Watch(nested) => name_variant(nested),
+            _ => String::new(),
+        };
+        format!("{} {nested}", name_variant(&command))
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 84);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 121);
 }
 
 #[test]

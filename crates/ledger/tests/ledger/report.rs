@@ -1,11 +1,13 @@
 //! The report's first page, steps, tests and ruled-out causes, on tidy and untidy records.
 
-use crate::fixture::{Fixture, START, names, person, record};
+use crate::fixture::{Fixture, START, names, person, record, report_outcome};
 use crate::steps::investigated;
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
-use ledger::model::event::{Attribute, IncidentState, Observed, Part, Profile};
+use ledger::model::command::{
+    ActionCommand, Command, DocumentCommand, HypothesisCommand, NewRefuter, ReportField,
+};
+use ledger::model::event::{IncidentState, Observed, Part, Profile, StatedOutcome};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
 use ledger::post_mortem::{
     Appendix, CustomerStatus, NumberPoints, build_report, draft_for_customers,
@@ -40,7 +42,7 @@ fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
     let done = ActionCommand::Done { action: None, text: text.into(), by, at: fixture.now, how };
     coordinate(fixture, Command::Action(done));
     let id: ActionId = *fixture.state.actions.keys().last().expect("an action");
-    coordinate(fixture, Command::set_attribute(Some(id.into()), Attribute::Outcome, outcome));
+    coordinate(fixture, report_outcome(id, StatedOutcome::parse(outcome)));
 }
 
 fn retract(fixture: &mut Fixture, claim: FindingId, refuted_by: EvidenceId) {
@@ -134,10 +136,11 @@ fn what_people_wrote_replaces_a_row_and_the_hypothesis_is_still_stated_once() {
     mark_root_cause(&mut fixture);
     record_action(&mut fixture, "Roll back.", "improved");
     record_action(&mut fixture, "Restart.", "no_effect");
-    for (attribute, text) in
-        [(Attribute::RootCause, "Old segments piled up."), (Attribute::Resolution, "We went back.")]
-    {
-        coordinate(&mut fixture, Command::set_attribute(None, attribute, text));
+    for (field, text) in [
+        (ReportField::RootCause, "Old segments piled up."),
+        (ReportField::Resolution, "We went back."),
+    ] {
+        coordinate(&mut fixture, field.to_command(text));
     }
     let report = build_internal(&fixture);
     assert_eq!(list_rows(&report), ["Root cause: Old segments piled up.", "Fix: We went back.",]);
@@ -221,7 +224,7 @@ fn a_step_has_its_whole_finding_its_second_and_one_claim() {
 fn without_steps_only_linked_findings_give_the_account_and_have_no_role() {
     let mut fixture = investigated();
     fixture.record_finding("The wiki is slow.");
-    coordinate(&mut fixture, Command::set_attribute(Some(H1.into()), Attribute::SupportedBy, F1));
+    coordinate(&mut fixture, Command::Hypothesis(H1, HypothesisCommand::Support(F1)));
     let report = build_internal(&fixture);
     let [step] = list_steps(&report)[..] else { panic!("{report:?}") };
     assert!(step.text.0.starts_with("The disk is full") && step.role.is_empty(), "{step:?}");
@@ -344,7 +347,7 @@ fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
 fn a_backdated_resolution_outdates_the_text_for_customers() {
     let mut fixture = Fixture::open();
     fixture.advance_secs(600);
-    let accept = Command::set_attribute(None, Attribute::CustomerText, "We are investigating.");
+    let accept = ReportField::CustomerText.to_command("We are investigating.");
     coordinate(&mut fixture, accept);
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Accepted);
     let at = Some(START.plus_secs(300));
@@ -355,7 +358,7 @@ fn a_backdated_resolution_outdates_the_text_for_customers() {
 #[test]
 fn the_findings_of_a_cause_are_not_counted_as_all_on_record() {
     let mut fixture = investigated();
-    let link = |finding| Command::set_attribute(Some(H1.into()), Attribute::SupportedBy, finding);
+    let link = |finding| Command::Hypothesis(H1, HypothesisCommand::Support(finding));
     coordinate(&mut fixture, link(F1));
     for number in 1..=5 {
         let finding = fixture.record_finding(&format!("Host {number} is full."));
@@ -397,12 +400,9 @@ fn a_test_that_was_not_passed_is_counted_by_its_outcome() {
 #[test]
 fn customers_are_offered_a_new_impact_finding_until_its_basis_is_retracted() {
     let mut fixture = investigated();
-    coordinate(&mut fixture, Command::set_attribute(None, Attribute::CustomerText, "All is well."));
+    coordinate(&mut fixture, ReportField::CustomerText.to_command("All is well."));
     let impact = fixture.record_finding("Uploads failed (F-1).");
-    coordinate(
-        &mut fixture,
-        Command::set_attribute(Some(impact.into()), Attribute::DescribesImpact, "true"),
-    );
+    coordinate(&mut fixture, Command::MarkImpact { finding: impact, describes_impact: true });
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
     assert!(draft_for_customers(&fixture.state).contains("Uploads failed"));
     retract(&mut fixture, F1, EvidenceId(2));

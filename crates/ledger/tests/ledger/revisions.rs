@@ -5,11 +5,14 @@ use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::Window;
-use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
+use ledger::id::{EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, CommandResult, NewRefuter, NewTimelineEntry};
+use ledger::model::command::{
+    Command, CommandResult, HypothesisCommand, NewRefuter, NewTimelineEntry, Original,
+    QuestionCommand, StreamCommand, TimelineEntryCommand,
+};
 use ledger::model::event::{
-    Attribute, Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind,
+    Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind,
 };
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::{
@@ -59,8 +62,20 @@ fn three_passed() -> Fixture {
     fixture
 }
 
-fn set(item: impl Into<AnyId>, attribute: Attribute, value: &str) -> Command {
-    Command::set_attribute(Some(item.into()), attribute, value)
+fn dispute_test(test: QuestionId, why: &str) -> Command {
+    Command::Question(test, QuestionCommand::Dispute { why: why.into() })
+}
+
+fn supersede(id: HypothesisId, successor: Option<HypothesisId>) -> Command {
+    Command::Hypothesis(id, HypothesisCommand::Supersede { successor })
+}
+
+fn mark_contributing(id: HypothesisId, how: &str) -> Command {
+    Command::Hypothesis(id, HypothesisCommand::MarkContributing { how: how.into() })
+}
+
+fn merge(moment: TimelineEntryId, original: Option<TimelineEntryId>) -> Command {
+    Command::Moment(TimelineEntryCommand::Merge { moment, original: original.map(Original::Entry) })
 }
 
 fn mark_cause(fixture: &mut Fixture, hypothesis: HypothesisId) -> CommandResult {
@@ -125,7 +140,7 @@ fn a_root_cause_tested_with_earlier_evidence_stays_marked() {
 fn a_dispute_reopens_a_closed_test_until_it_is_answered_again() {
     let mut fixture = Fixture::open();
     propose(&mut fixture, 1);
-    let dispute = set(Q1, Attribute::Dispute, "The window is wrong.");
+    let dispute = dispute_test(Q1, "The window is wrong.");
     assert_eq!(refusal(&mut fixture, &dispute), RefusalKind::Conflict);
     let evidence = fixture.run_query(Outcome::Value, "1");
     let status = |fixture: &Fixture| {
@@ -137,7 +152,7 @@ fn a_dispute_reopens_a_closed_test_until_it_is_answered_again() {
         answer(&mut fixture, 1, observed, &[evidence]);
         let (how, why) = (QuestionEnd::Answered, String::new());
         fixture.execute(&person("max"), Command::CloseQuestion { question: Q1, how, why });
-        assert_eq!(refusal(&mut fixture, &set(Q1, Attribute::Dispute, "")), RefusalKind::Invalid);
+        assert_eq!(refusal(&mut fixture, &dispute_test(Q1, "")), RefusalKind::Invalid);
         fixture.execute(&agent(Role::Coordinator), dispute.clone());
         assert_eq!(status(&fixture), (HypothesisState::Inconclusive, true));
     }
@@ -148,7 +163,7 @@ fn a_dispute_reopens_a_closed_test_until_it_is_answered_again() {
 #[test]
 fn a_dispute_leaves_other_tests_alone() {
     let mut fixture = three_passed();
-    fixture.execute(&person("carla"), set(QuestionId(2), Attribute::Dispute, "Too short."));
+    fixture.execute(&person("carla"), dispute_test(QuestionId(2), "Too short."));
     assert_eq!(labels(&fixture), [(1, "Leading"), (3, "Plausible"), (2, "Inconclusive")]);
 }
 
@@ -165,14 +180,14 @@ fn an_incident_can_have_several_causes() {
 #[test]
 fn roles_take_hypotheses_out_of_the_ranking_and_can_be_undone() {
     let mut fixture = three_passed();
-    fixture.execute(&person("carla"), set(H1, Attribute::SupersededBy, "H-3"));
-    fixture.execute(&person("carla"), set(H2, Attribute::ContributingFactor, "It slowed us."));
+    fixture.execute(&person("carla"), supersede(H1, Some(HypothesisId(3))));
+    fixture.execute(&person("carla"), mark_contributing(H2, "It slowed us."));
     assert_eq!(labels(&fixture), [(3, "Leading"), (2, "Contributing factor"), (1, "Superseded")]);
-    for successor in ["H-1", "H-3", "F-1"] {
-        let command = set(HypothesisId(3), Attribute::SupersededBy, successor);
+    for successor in [H1, HypothesisId(3)] {
+        let command = supersede(HypothesisId(3), Some(successor));
         assert_eq!(refusal(&mut fixture, &command), RefusalKind::Invalid, "{successor}");
     }
-    fixture.execute(&person("carla"), set(H1, Attribute::SupersededBy, ""));
+    fixture.execute(&person("carla"), supersede(H1, None));
     mark_cause(&mut fixture, H2);
     assert_eq!(labels(&fixture), [(2, "Root cause"), (3, "Plausible"), (1, "Plausible")]);
 }
@@ -182,8 +197,8 @@ fn an_agent_cannot_change_a_root_cause() {
     let mut fixture = three_passed();
     mark_cause(&mut fixture, H1);
     for command in [
-        set(H1, Attribute::SupersededBy, "H-2"),
-        set(H1, Attribute::ContributingFactor, "Only in part."),
+        supersede(H1, Some(H2)),
+        mark_contributing(H1, "Only in part."),
         Command::EditText { item: H1.into(), text: "Something else.".into() },
     ] {
         let refused = fixture.try_execute(&agent(Role::Coordinator), &command);
@@ -194,7 +209,7 @@ fn an_agent_cannot_change_a_root_cause() {
 #[test]
 fn a_new_question_ends_a_dismissal() {
     let mut fixture = Fixture::open();
-    let dismiss = |keys| Command::set_attribute(None, Attribute::DismissedStreams, keys);
+    let dismiss = |key: &str| Command::Stream(StreamCommand::Dismiss { streams: vec![key.into()] });
     assert!(fixture.try_execute(&agent(Role::Investigator), &dismiss("metrics")).is_err());
     fixture.execute(&agent(Role::Coordinator), dismiss("metrics"));
     fixture.execute(&agent(Role::Coordinator), dismiss("war-room"));
@@ -252,15 +267,15 @@ fn a_merged_entry_gives_its_evidence_and_milestone_to_the_original() {
     let shown =
         |fixture: &Fixture| items(&fixture.state, &names(), Lanes::default(), Axis::Occurred).len();
 
-    fixture.execute(&person("carla"), set(duplicate, Attribute::MergedInto, "M-1"));
+    fixture.execute(&person("carla"), merge(duplicate, Some(original)));
     let kept = &fixture.state.moments[&original];
     assert_eq!((kept.cites[0].id, kept.kind), (evidence.into(), TimelineEntryKind::Change));
     assert_eq!(fixture.state.milestones[&Milestone::Mitigated], original);
     assert_eq!(shown(&fixture), 1);
-    let cycle = set(original, Attribute::MergedInto, "M-2");
+    let cycle = merge(original, Some(duplicate));
     assert_eq!(refusal(&mut fixture, &cycle), RefusalKind::Conflict);
 
-    fixture.execute(&person("carla"), set(duplicate, Attribute::MergedInto, ""));
+    fixture.execute(&person("carla"), merge(duplicate, None));
     assert_eq!(shown(&fixture), 2);
 }
 

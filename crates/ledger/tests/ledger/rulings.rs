@@ -3,8 +3,8 @@
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, ContradictionId, FindingId, HypothesisId, QuestionId};
-use ledger::model::command::{Command, CommandResult, NewRefuter};
-use ledger::model::event::{Attribute, Observed};
+use ledger::model::command::{Command, CommandResult, HypothesisCommand, NewRefuter};
+use ledger::model::event::Observed;
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
@@ -43,13 +43,13 @@ fn fail_test(fixture: &mut Fixture) {
     fixture.execute(&person("max"), command);
 }
 
-fn set(fixture: &mut Fixture, who: &str, attribute: Attribute, value: &str) -> CommandResult {
-    fixture.execute(&person(who), Command::set_attribute(Some(H1.into()), attribute, value))
+fn change(fixture: &mut Fixture, who: &str, command: HypothesisCommand) -> CommandResult {
+    fixture.execute(&person(who), Command::Hypothesis(H1, command))
 }
 
 fn rule_out(fixture: &mut Fixture, who: &str) -> FindingId {
     let finding = fixture.record_finding("It began before the deploy.");
-    set(fixture, who, Attribute::RuledOutBy, &finding.to_string());
+    change(fixture, who, HypothesisCommand::RuleOut(finding));
     finding
 }
 
@@ -98,7 +98,7 @@ fn a_trigger_and_a_cause_contradict_a_failed_test_until_it_is_reopened() {
         ]
     );
 
-    set(&mut fixture, "carla", Attribute::Dispute, "The test is weak.");
+    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "The test is weak.".into() });
     let state = &fixture.state;
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Surviving(0));
@@ -117,11 +117,11 @@ fn reopening_sets_aside_only_the_earlier_findings_that_ruled_it_out() {
     let mut fixture = proposed();
     fail_test(&mut fixture);
     let finding = rule_out(&mut fixture, "max");
-    set(&mut fixture, "carla", Attribute::Dispute, "Both are weak.");
+    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "Both are weak.".into() });
     assert_eq!(status(&fixture, H1), HypothesisState::Inconclusive);
     assert_eq!(list_uses(&fixture.state, finding), ["Rules out “The deploy broke it” (disputed)"]);
 
-    let again = Command::set_attribute(Some(H1.into()), Attribute::Dispute, "Once more.");
+    let again = Command::Hypothesis(H1, HypothesisCommand::Reopen { why: "Once more.".into() });
     let refusal = fixture.try_execute(&person("carla"), &again).expect_err("it is open");
     assert_eq!(refusal.kind, RefusalKind::Conflict);
     rule_out(&mut fixture, "max");
@@ -175,10 +175,10 @@ fn an_explained_contradiction_settles_only_the_support_so_far() {
 #[test]
 fn a_superseded_hypothesis_is_reopened() {
     let mut fixture = proposed();
-    set(&mut fixture, "carla", Attribute::SupersededBy, &H2.to_string());
+    change(&mut fixture, "carla", HypothesisCommand::Supersede { successor: Some(H2) });
     add_step(&mut fixture, "lena", StepRole::Cause);
     assert_eq!(conflicts(&fixture), ["F-1 supports H-1, which was superseded"]);
-    set(&mut fixture, "carla", Attribute::Dispute, "F-1 supports it.");
+    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "F-1 supports it.".into() });
     assert_eq!(fixture.state.superseded_by(H1), None);
     assert!(conflicts(&fixture).is_empty());
 }
@@ -196,7 +196,7 @@ fn a_retracted_hypothesis_takes_support_and_returns_under_a_new_id() {
     add_step(&mut fixture, "lena", StepRole::Cause);
     assert_eq!(conflicts(&fixture), ["F-1 supports H-1, which was retracted"]);
 
-    set(&mut fixture, "carla", Attribute::Dispute, "F-1 supports it.");
+    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "F-1 supports it.".into() });
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
     assert_eq!(fixture.state.hypotheses[&HypothesisId(3)].text, "The deploy broke it.");

@@ -1,9 +1,10 @@
 //! Who may set an alert rule aside, and how the activity log shows the records of a rule.
 
 use crate::fixture::{Fixture, by_link, names, person};
+use ledger::access::authorization::{Act, may};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::ActorKind;
-use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::command::{Command, NewTimelineEntry, SetAside, TimelineEntryCommand};
 use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry};
@@ -28,8 +29,10 @@ fn only_a_person_sets_a_rule_aside_or_restores_it() {
     let mut fixture = open_with_alert();
     let mut agent = by_link("agent", Role::Coordinator);
     agent.nature = ActorKind::Agent;
-    for (value, is_clear) in [("rule", true), ("", false)] {
-        let command = || Command::set_attribute(Some(RULE.into()), Attribute::SetAside, value);
+    for (choice, is_clear) in [(SetAside::Rule, true), (SetAside::Episodes(Vec::new()), false)] {
+        let command = || {
+            Command::Moment(TimelineEntryCommand::SetAside { rule: RULE, choice: choice.clone() })
+        };
         let refusal = fixture.try_execute(&agent, &command()).unwrap_err();
         assert_eq!(refusal.kind, RefusalKind::Forbidden);
         fixture.execute(&person("max"), command());
@@ -66,12 +69,13 @@ fn the_activity_log_shows_what_a_person_chose_but_not_what_was_read() {
 }
 
 #[test]
-fn an_agent_may_not_set_a_level_and_nobody_supplies_its_crossings() {
-    let mut fixture = Fixture::open();
+fn only_a_person_sets_a_level() {
+    let fixture = Fixture::open();
     let mut agent = by_link("agent", Role::Coordinator);
     agent.nature = ActorKind::Agent;
-    let command = Command::set_attribute(None, Attribute::Level, "{}");
-    for (actor, kind) in [(agent, RefusalKind::Forbidden), (person("max"), RefusalKind::Invalid)] {
-        assert_eq!(fixture.try_execute(&actor, &command).unwrap_err().kind, kind);
-    }
+    assert_eq!(
+        may(&fixture.state, &agent, Act::SetLevel).unwrap_err().kind,
+        RefusalKind::Forbidden
+    );
+    assert!(may(&fixture.state, &person("max"), Act::SetLevel).is_ok());
 }

@@ -2,8 +2,7 @@
 
 use crate::fixture::{Fixture, person};
 use ledger::id::HypothesisId;
-use ledger::model::command::{ActionCommand, Command};
-use ledger::model::event::Attribute;
+use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
 use ledger::rules::drafts::draft_summary;
 use ledger::text::{abridge, headline, one_line};
 use ledger::view::action_summary::action_summaries;
@@ -40,11 +39,10 @@ proptest! {
     ) {
         let mut fixture = Fixture::open();
         let finding = fixture.record_finding("It fits.");
-        let hypothesis = Some(HypothesisId(1).into());
         let propose = ActionCommand::Propose { text: action.clone(), how: "".into(), effect: None };
         for command in [
             Command::NoteHunch { text: cause.clone() },
-            Command::set_attribute(hypothesis, Attribute::SupportedBy, finding),
+            Command::Hypothesis(HypothesisId(1), HypothesisCommand::Support(finding)),
             Command::Action(propose),
         ] {
             fixture.execute(&person("max"), command);

@@ -1,14 +1,16 @@
 //! "How it happened", and what the overview and the documents choose for an explanation.
 
-use crate::fixture::{Fixture, START, names, person, record};
+use crate::fixture::{Fixture, START, names, person, record, report_outcome};
 use evidence::reading::Outcome;
-use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
-use ledger::model::command::{ActionCommand, Command, NewRefuter, NewTimelineEntry};
+use ledger::id::{ActionId, EvidenceId, FindingId, HypothesisId, QuestionId};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NewRefuter, NewTimelineEntry, ReportField,
+};
 use ledger::model::event::{
-    Attribute, Milestone, Observed, Occurred, Precision, Profile, TimelineEntryKind,
+    Milestone, Observed, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
 };
 use ledger::post_mortem::{
-    Appendix, Charts, ExportOptions, Lint, build, build_with_open_points, lint, markdown,
+    Appendix, Charts, ExportOptions, Lint, build, build_with_number_points, lint, markdown,
 };
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
@@ -90,8 +92,8 @@ fn steps_are_read_as_they_were_written() {
     assert_eq!(fixture.state.steps(H1), []);
 }
 
-fn link(fixture: &mut Fixture, attribute: Attribute, finding: FindingId) -> HypothesisState {
-    fixture.execute(&person("max"), Command::set_attribute(Some(H1.into()), attribute, finding));
+fn link(fixture: &mut Fixture, command: HypothesisCommand) -> HypothesisState {
+    fixture.execute(&person("max"), Command::Hypothesis(H1, command));
     state_of(&fixture.state, &fixture.state.hypotheses[&H1])
 }
 
@@ -100,8 +102,8 @@ fn findings_decide_a_hypothesis_without_a_question() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::NoteHunch { text: "A surge.".into() });
     let flat = fixture.record_finding("Traffic is flat.");
-    assert_eq!(link(&mut fixture, Attribute::SupportedBy, flat), HypothesisState::Surviving(0));
-    assert_eq!(link(&mut fixture, Attribute::RuledOutBy, flat), HypothesisState::Refuted);
+    assert_eq!(link(&mut fixture, HypothesisCommand::Support(flat)), HypothesisState::Surviving(0));
+    assert_eq!(link(&mut fixture, HypothesisCommand::RuleOut(flat)), HypothesisState::Refuted);
     let reason = explain_ruling_out(&fixture.state, &fixture.state.hypotheses[&H1]);
     assert_eq!(reason.as_deref(), Some("Traffic is flat. (F-1)"));
     assert!(fixture.state.questions.is_empty());
@@ -120,7 +122,7 @@ fn an_unverified_zero_rules_nothing_out() {
     fixture.execute(&person("max"), Command::NoteHunch { text: "The database.".into() });
     let empty = fixture.run_query(Outcome::NoData, "");
     fixture.execute(&person("max"), record("It logged no errors.", vec![empty]));
-    assert_eq!(link(&mut fixture, Attribute::RuledOutBy, F1), HypothesisState::Untested);
+    assert_eq!(link(&mut fixture, HypothesisCommand::RuleOut(F1)), HypothesisState::Untested);
 }
 
 #[test]
@@ -239,8 +241,7 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
         folded_text(entry).map(|text| text.0)
     };
     assert_eq!(folded(&fixture).as_deref(), Some("The pool is full…"));
-    let title = Attribute::Title;
-    fixture.execute(&person("max"), Command::set_attribute(Some(AnyId::from(id)), title, "Full"));
+    fixture.execute(&person("max"), Command::SetTitle { item: id.into(), title: "Full".into() });
     assert_eq!(folded(&fixture).as_deref(), Some("**Full**"));
 }
 
@@ -267,7 +268,7 @@ fn removing_an_id_leaves_a_correct_sentence() {
         ("The disk filled (see F-1; twice).", "The disk filled (twice)."),
     ] {
         let mut fixture = investigated();
-        let accept = Command::set_attribute(None, Attribute::CustomerText, written);
+        let accept = ReportField::CustomerText.to_command(written);
         fixture.execute(&person("carla"), accept);
         let text = export(&fixture, Profile::Customer).replace('\\', "");
         assert!(text.contains(expected), "{written}: {text}");
@@ -283,9 +284,10 @@ fn only_an_action_that_helped_is_the_resolution() {
         let (text, by, how) = (text.to_owned(), String::new(), String::new());
         let done = ActionCommand::Done { action: None, text, by, at: START, how };
         fixture.execute(&person("carla"), Command::Action(done));
-        let item = Some(ActionId(number).into());
-        fixture
-            .execute(&person("carla"), Command::set_attribute(item, Attribute::Outcome, outcome));
+        fixture.execute(
+            &person("carla"),
+            report_outcome(ActionId(number), StatedOutcome::parse(outcome)),
+        );
     }
     let text = export(&fixture, Profile::Management);
     let order =
@@ -298,7 +300,8 @@ fn the_internal_version_has_test_answers_and_the_authors_of_notes() {
     let mut fixture = investigated();
     fixture.execute(&person("carla"), Command::WriteParagraph { text: "Looking.".into() });
     let (state, all) = (&fixture.state, &Appendix::ALL);
-    let built = build_with_open_points(state, &names(), Profile::Internal, all, &[]);
+    let built =
+        build_with_number_points(state, &names(), Profile::Internal, all, &Default::default());
     let text = format!("{built:?}");
     assert!(text.contains("Answer: We looked.") && text.contains("10 Sep 13:00, Carla"), "{text}");
 }

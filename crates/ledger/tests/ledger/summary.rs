@@ -3,9 +3,12 @@
 use crate::fixture::{Fixture, person};
 use crate::steps::investigated;
 use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
-use ledger::model::command::{ActionCommand, Command, NewRefuter};
-use ledger::model::event::{Attribute, Observed};
-use ledger::post_mortem::{Lint, brief, lint};
+use ledger::model::actor::Names;
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NewRefuter, QuestionCommand,
+};
+use ledger::model::event::Observed;
+use ledger::post_mortem::{Lint, brief_with_names, lint};
 use ledger::rules::drafts::{draft_root_cause_note, draft_summary};
 use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
@@ -27,7 +30,7 @@ fn write_status(fixture: &mut Fixture, text: &str) {
 }
 
 fn write_next_step(fixture: &mut Fixture, text: &str) {
-    coordinate(fixture, Command::set_attribute(None, Attribute::NextStep, text));
+    coordinate(fixture, Command::SetNextStep { text: text.into() });
 }
 
 fn accept_status(fixture: &mut Fixture) -> String {
@@ -38,7 +41,7 @@ fn accept_status(fixture: &mut Fixture) -> String {
 
 fn rule_out_first(fixture: &mut Fixture) {
     let finding = fixture.record_finding("The disk is half empty.");
-    coordinate(fixture, Command::set_attribute(Some(H1.into()), Attribute::RuledOutBy, finding));
+    coordinate(fixture, Command::Hypothesis(H1, HypothesisCommand::RuleOut(finding)));
 }
 
 /// As Max, whose proposals await a decision.
@@ -88,7 +91,7 @@ fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepte
     let chat = copy_for_chat(&fixture);
     assert!(chat.contains(&format!("Out of date. {RULED_OUT}")), "{chat}");
     assert!(!chat.contains("Leading"), "{chat}");
-    let brief = format!("{:?}", brief(&fixture.state));
+    let brief = format!("{:?}", brief_with_names(&fixture.state, &Names::default()));
     assert!(brief.contains("**Out of date:** “Release 4"), "{brief}");
     assert_eq!(
         accept_status(&mut fixture),
@@ -124,8 +127,10 @@ fn only_a_text_that_relied_on_the_hypothesis_is_stale() {
 fn a_status_that_calls_a_hypothesis_ruled_out_is_stale_once_that_is_disputed() {
     let mut fixture = investigated();
     write_status(&mut fixture, "H-2 is ruled out.");
-    let test = Some(QuestionId(2).into());
-    coordinate(&mut fixture, Command::set_attribute(test, Attribute::Dispute, "A weak test."));
+    coordinate(
+        &mut fixture,
+        Command::Question(QuestionId(2), QuestionCommand::Dispute { why: "A weak test.".into() }),
+    );
     let warning = check_summary(&fixture.state).status;
     assert_eq!(warning.as_deref(), Some("H-2 was reopened on 10 Sep 13:00 UTC."));
 }
@@ -135,9 +140,12 @@ fn a_superseded_hypothesis_makes_its_status_stale() {
     let mut fixture = investigated();
     accept_status(&mut fixture);
     coordinate(&mut fixture, Command::NoteHunch { text: "Only one shard fills it.".into() });
-    let successor = Some(HypothesisId(3).into());
-    coordinate(&mut fixture, Command::set_attribute(successor, Attribute::SupportedBy, "F-1"));
-    let supersede = Command::set_attribute(Some(H1.into()), Attribute::SupersededBy, "H-3");
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisId(3), HypothesisCommand::Support(FindingId(1))),
+    );
+    let supersede =
+        Command::Hypothesis(H1, HypothesisCommand::Supersede { successor: Some(HypothesisId(3)) });
     coordinate(&mut fixture, supersede);
     let warning = check_summary(&fixture.state).status;
     assert_eq!(warning.as_deref(), Some("H-1 was superseded on 10 Sep 13:00 UTC."));
@@ -251,8 +259,10 @@ fn an_accepted_status_is_drafted_again_when_another_hypothesis_takes_the_lead() 
     accept_status(&mut fixture);
     for text in ["Pings are slow.", "Packets are lost."] {
         let finding = fixture.record_finding(text);
-        let rival = Some(HypothesisId(2).into());
-        coordinate(&mut fixture, Command::set_attribute(rival, Attribute::SupportedBy, finding));
+        coordinate(
+            &mut fixture,
+            Command::Hypothesis(HypothesisId(2), HypothesisCommand::Support(finding)),
+        );
     }
     assert_eq!(accept_status(&mut fixture), "Leading hypothesis: The network is slow (H-2).");
 }

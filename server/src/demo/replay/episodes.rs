@@ -13,18 +13,16 @@ use ledger::rules::episodes::{ChartLevel, LevelChoice};
 use sources::parse_response;
 
 impl Replayer<'_> {
-    /// `choice` is the JSON of a [`LevelChoice`].
     pub(super) fn decide_level(
         &self,
         place: Place,
-        choice: &str,
+        choice: &LevelChoice,
     ) -> Result<Vec<Event>, ReplayError> {
-        let choice: LevelChoice = serde_json::from_str(choice).map_err(locate(place))?;
         let (state, signals) = (&self.incident.state, self.load_signals(place, choice.evidence)?);
         let crossings =
-            episode_comparison::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
+            episode_comparison::find_crossings(&signals, choice, state.find_unit(choice.evidence))
                 .map_err(locate(place))?;
-        Ok(ChartLevel::new(state, choice, crossings).list_events(state))
+        Ok(ChartLevel::new(state, choice.clone(), crossings).list_events(state))
     }
 
     /// Makes the comparison, and gives its query the text and the window that follow from it.

@@ -84,6 +84,16 @@ pub(super) fn parse(
     let verb = words.next().ok_or("the entry has no verb")?;
     let parser =
         EntryParser { author, options: Options::read(words.collect(), &OPTION_NAMES)?, body };
+    let mut entry = Entry {
+        at,
+        place,
+        actor: author.actor.clone(),
+        makes: None,
+        commands: Vec::new(),
+        level: None,
+        attached: None,
+        unanswered: parser.options.has("unanswered"),
+    };
     let command = match verb {
         "statement" | "code" | "link" | "paste" | "file" | "image" => {
             parser.parse_material(verb)?
@@ -106,13 +116,16 @@ pub(super) fn parse(
         | "cause" | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "section" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
         "write-section" | "add-section" | "edit-report" => parser.parse_report_edit(verb)?,
-        "set" => parser.parse_attributes()?,
-        "level" => parser.parse_level()?,
+        "set" => return Ok(Entry { commands: parser.parse_attributes()?, ..entry }),
+        "level" => {
+            let makes = Some(parser.options.value("")?);
+            return Ok(Entry { makes, level: Some(parser.parse_level()?), ..entry });
+        }
         "compare" => parser.parse_comparison()?,
         "submit" => parser.parse_form()?,
         _ => parser.parse_note(verb)?,
     };
-    let makes = match &command {
+    entry.makes = match &command {
         Command::AskQuestion { .. }
         | Command::AskQuery { .. }
         | Command::AddEvidence { .. }
@@ -127,12 +140,11 @@ pub(super) fn parse(
         | Command::FollowUp(FollowUpCommand::Record { .. })
         | Command::NoteContradiction { .. }
         | Command::AddMoments { .. } => Some(parser.options.value::<AnyId>("")?),
-        _ if verb == "level" => Some(parser.options.value("")?),
         _ => None,
     };
-    let attached = parser.parse_attached(&command, files)?;
-    let unanswered = parser.options.has("unanswered");
-    Ok(Entry { at, place, actor: author.actor.clone(), makes, command, attached, unanswered })
+    entry.attached = parser.parse_attached(&command, files)?;
+    entry.commands.push(command);
+    Ok(entry)
 }
 
 impl EntryParser<'_> {

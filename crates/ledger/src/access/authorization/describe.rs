@@ -1,12 +1,14 @@
 //! Describes operations for refusal messages.
 
 use super::Act;
+use crate::id::AnyId;
 use crate::model::command::{
     ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, TimelineEntryCommand,
     WatchCommand,
 };
-use crate::model::event::Attribute;
 use crate::model::trap::TrapCommand;
+
+const EDITING_INCIDENT: &str = "editing the incident";
 
 /// Returns a phrase such as "closing the incident".
 pub(crate) fn describe_act(act: Act<'_>) -> String {
@@ -20,6 +22,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
             return format!("creating an upload token for stream {stream}");
         }
         Act::Redact => return "redacting the record".to_owned(),
+        Act::SetLevel => return EDITING_INCIDENT.to_owned(),
         Act::RunHouse => return "managing people and sources".to_owned(),
         Act::Write(command) => command,
     };
@@ -39,19 +42,29 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
             "handing over command".to_owned()
         }
         Command::Resolve { .. } => "resolving the incident".to_owned(),
-        Command::SetAttributes { item: None, values } => match values.as_slice() {
-            [(Attribute::ReportEdit, _)] => "editing the post-mortem".to_owned(),
-            [(Attribute::ReportSuggestion, _)] => "suggesting a change".to_owned(),
-            _ => "editing the incident".to_owned(),
-        },
-        Command::SetAttributes { item: Some(item), values }
-            if matches!(values.as_slice(), [(Attribute::Assignee, _)]) =>
-        {
-            format!("assigning {item}")
+        Command::SetAttributes { item: Some(item), .. } => describe_edit(*item),
+        Command::SetAttributes { item: None, .. }
+        | Command::SetNextStep { .. }
+        | Command::ShowKafkaViews { .. }
+        | Command::DismissLead { .. }
+        | Command::Stream(_)
+        | Command::Resolution(_) => EDITING_INCIDENT.to_owned(),
+        Command::EditText { item, .. }
+        | Command::SetTitle { item, .. }
+        | Command::NameAnalysis { item, .. }
+        | Command::ChooseProof { owner: item, .. } => describe_edit(*item),
+        Command::Hypothesis(hypothesis, _) => describe_edit(*hypothesis),
+        Command::Question(question, _) => describe_edit(*question),
+        Command::MarkImpact { finding, .. } => describe_edit(*finding),
+        Command::SetUnit { evidence, .. } | Command::CorrectFile { evidence, .. } => {
+            describe_edit(*evidence)
         }
-        Command::SetAttributes { item: Some(item), .. } | Command::EditText { item, .. } => {
-            format!("editing {}", item.mention())
-        }
+        Command::Moment(
+            TimelineEntryCommand::SetType { moment: entry, .. }
+            | TimelineEntryCommand::Merge { moment: entry, .. }
+            | TimelineEntryCommand::MarkFurtherOnset { moment: entry, .. }
+            | TimelineEntryCommand::SetAside { rule: entry, .. },
+        ) => describe_edit(*entry),
         Command::Trap(TrapCommand::Save(_)) => "saving a trap".to_owned(),
         Command::Trap(TrapCommand::Share { .. }) => "changing where a trap applies".to_owned(),
         Command::Trap(TrapCommand::Mute { .. }) => "muting or unmuting a trap".to_owned(),
@@ -138,6 +151,10 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
     }
 }
 
+fn describe_edit(item: impl Into<AnyId>) -> String {
+    format!("editing {}", item.into().mention())
+}
+
 fn describe_action(command: &ActionCommand) -> String {
     match command {
         ActionCommand::Propose { .. } => "proposing an action".to_owned(),
@@ -149,6 +166,8 @@ fn describe_action(command: &ActionCommand) -> String {
         ActionCommand::Done { action: Some(action), .. } => format!("recording {action} as done"),
         ActionCommand::Done { action: None, .. } => "recording an action as done".to_owned(),
         ActionCommand::Correct { action, .. } => format!("correcting when {action} was done"),
+        ActionCommand::Assign { action, .. } => format!("assigning {action}"),
+        ActionCommand::ReportOutcome { action, .. } => describe_edit(*action),
         ActionCommand::Confirm { action } => format!("confirming {action}"),
         ActionCommand::Measure { action, .. } => format!("measuring {action}"),
     }
@@ -164,6 +183,11 @@ fn describe_document(command: &DocumentCommand) -> String {
             format!("leaving {} out of the post-mortem", id.mention())
         }
         DocumentCommand::Comment { on, .. } => format!("commenting on {}", on.mention()),
+        DocumentCommand::Edit(_) => "editing the post-mortem".to_owned(),
+        DocumentCommand::Suggest(_) => "suggesting a change".to_owned(),
+        DocumentCommand::SetField { .. } | DocumentCommand::ChooseAppendices(_) => {
+            EDITING_INCIDENT.to_owned()
+        }
         DocumentCommand::SetAlias { .. } => "setting an alias".to_owned(),
         DocumentCommand::Publish { .. } => "publishing the post-mortem".to_owned(),
         DocumentCommand::Sign { version } => format!("signing version {version}"),
@@ -174,6 +198,7 @@ fn describe_follow_up(command: &FollowUpCommand) -> String {
     match command {
         FollowUpCommand::Record { .. } => "recording a follow-up".to_owned(),
         FollowUpCommand::Assign { follow_up, .. } => format!("assigning {follow_up}"),
+        FollowUpCommand::Prioritize { follow_up, .. } => describe_edit(*follow_up),
         FollowUpCommand::Close { follow_up, .. } => format!("closing {follow_up}"),
     }
 }

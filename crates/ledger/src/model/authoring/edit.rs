@@ -2,13 +2,12 @@
 
 use super::{PastBelief, SectionKey};
 use crate::id::{ActorId, AnyId};
-use crate::model::command::Command;
-use crate::model::event::{Attribute, Part};
+use crate::model::command::{Command, DocumentCommand};
+use crate::model::event::Part;
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
-/// A change that only a person may make. It is the value of [`Attribute::ReportEdit`].
+/// A change that only a person may make.
 ///
 /// A `base` is the last event that the person saw. A `basis` is
 /// [that of the section](crate::post_mortem::draft::DraftSection::basis) which they saw, or empty.
@@ -121,7 +120,7 @@ pub enum FigureSlot {
 
 impl ReportEdit {
     pub fn to_command(&self) -> Command {
-        Command::set_attribute(None, Attribute::ReportEdit, json!(self).to_string())
+        Command::Document(DocumentCommand::Edit(self.clone()))
     }
 
     /// The edits that make the report print the text of `part`, where an author has replaced or
@@ -167,6 +166,6 @@ pub struct SuggestedChange {
 
 impl SuggestedChange {
     pub fn to_command(&self) -> Command {
-        Command::set_attribute(None, Attribute::ReportSuggestion, json!(self).to_string())
+        Command::Document(DocumentCommand::Suggest(self.clone()))
     }
 }

@@ -1,12 +1,10 @@
 //! Commands for actions, such as mitigations.
 
-use crate::id::ActionId;
-use crate::model::event::{Effect, Measurement};
+use crate::id::{ActionId, ActorId};
+use crate::model::event::{Effect, Measurement, StatedOutcome};
 use evidence::time::Micros;
-use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ActionCommand {
     Propose {
         text: String,
@@ -45,4 +43,14 @@ pub enum ActionCommand {
     Measure { action: ActionId, before: Measurement, after: Measurement },
     /// Like [`Self::Expect`], but also accepts a completed action that has no measurement.
     ChooseMetric { action: ActionId, effect: Effect },
+    /// Names the person who is to perform an action. Whoever names themselves takes it.
+    Assign { action: ActionId, assignee: Option<ActorId> },
+    /// States the effect of an action without a measurement.
+    ReportOutcome {
+        action: ActionId,
+        /// `None` removes the outcome.
+        outcome: Option<StatedOutcome>,
+        /// `None` keeps the present note.
+        note: Option<String>,
+    },
 }

@@ -1,12 +1,13 @@
 //! Commands for the post-mortem and follow-ups.
 
+use super::Command;
 use crate::id::{AnyId, FollowUpId};
-use crate::model::event::{Part, Profile};
+use crate::model::authoring::{ReportEdit, SuggestedChange};
+use crate::model::event::{Attribute, Part, Profile};
+use crate::model::publication::Appendix;
 use evidence::time::Micros;
-use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DocumentCommand {
     /// Writes the text of a section.
     Write {
@@ -38,10 +39,60 @@ pub enum DocumentCommand {
     Sign {
         version: u32,
     },
+    Edit(ReportEdit),
+    Suggest(SuggestedChange),
+    /// An empty text clears the field.
+    SetField {
+        field: ReportField,
+        text: String,
+    },
+    /// Chooses the appendices of the version that is published next.
+    ChooseAppendices(Vec<Appendix>),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
+/// A text of the post-mortem that is not one of its sections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReportField {
+    /// All its root causes share this title.
+    Title,
+    Owner,
+    /// The headline numbers, one `value | label` per line.
+    KeyFigures,
+    RootCause,
+    Resolution,
+    CustomerTitle,
+    /// Markdown, in which each second-level heading starts a section.
+    CustomerText,
+}
+
+impl ReportField {
+    /// The field that is printed in the place of a part's own text.
+    pub fn of_part(part: Part) -> Option<Self> {
+        match part {
+            Part::Hypotheses => Some(Self::RootCause),
+            Part::Actions => Some(Self::Resolution),
+            _ => None,
+        }
+    }
+
+    pub fn attribute(self) -> Attribute {
+        match self {
+            Self::Title => Attribute::ReportTitle,
+            Self::Owner => Attribute::PostMortemOwner,
+            Self::KeyFigures => Attribute::KeyFigures,
+            Self::RootCause => Attribute::RootCause,
+            Self::Resolution => Attribute::Resolution,
+            Self::CustomerTitle => Attribute::CustomerTitle,
+            Self::CustomerText => Attribute::CustomerText,
+        }
+    }
+
+    pub fn to_command(self, text: impl Into<String>) -> Command {
+        Command::Document(DocumentCommand::SetField { field: self, text: text.into() })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FollowUpCommand {
     Record {
         text: String,
@@ -61,6 +112,8 @@ pub enum FollowUpCommand {
         /// Ticket URL. May be empty.
         ticket: String,
     },
+    /// An empty priority clears it.
+    Prioritize { follow_up: FollowUpId, priority: String },
     Close {
         follow_up: FollowUpId,
         /// `false` means abandoned, which requires a reason.

@@ -1,8 +1,6 @@
 //! Command arguments and results.
 
-use crate::id::{
-    ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey, TimelineEntryId,
-};
+use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
 use crate::model::event::{
     Cite, Milestone, Occurred, PredictedQuery, Provenance, TimelineEntryKind, format_time_range,
 };
@@ -74,8 +72,7 @@ pub struct PassEnd {
 }
 
 /// Tracks the fix for the problem that a finding describes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FixCommand {
     /// Records a fix.
     Mend {
@@ -93,8 +90,7 @@ pub enum FixCommand {
 }
 
 /// Controls the watch, a periodically repeated query shown to all members.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WatchCommand {
     /// Starts repeating the query of a run.
     Pin {
@@ -128,24 +124,6 @@ pub struct CommandResult {
     pub hint: Option<String>,
     /// Citations parsed from the command's text.
     pub cites: Vec<Cite>,
-}
-
-/// Changes an existing timeline entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "act", rename_all = "snake_case")]
-pub enum TimelineEntryCommand {
-    Correct {
-        moment: TimelineEntryId,
-        /// The complete replacement. The stream is kept if omitted. Provenance and milestones are
-        /// always kept.
-        anew: Box<NewTimelineEntry>,
-    },
-    /// Assigns a milestone to an entry.
-    Name {
-        milestone: Milestone,
-        /// `None` clears the milestone.
-        moment: Option<TimelineEntryId>,
-    },
 }
 
 pub const MAX_TIMELINE_ENTRIES: usize = 500;

@@ -50,7 +50,7 @@ pub enum Attribute {
     RuledOutBy,
     /// Removes a finding from those two, and from the steps.
     UnlinkedFinding,
-    /// One step to add to [`Self::Steps`], which is what gets stored.
+    /// No event has it, because an added step is stored as [`Self::Steps`].
     AddedStep,
     /// The key of a lead that "What changed" hides. Each value adds to the earlier ones.
     DismissedLead,
@@ -80,9 +80,9 @@ pub enum Attribute {
     FirstPassLeads,
     /// A [`PlaybookCheck`](crate::model::linked_runs::PlaybookCheck).
     PlaybookCheck,
-    /// The actor ID of the person who is to perform an action. Setting one's own takes the action.
+    /// The actor ID of the person who is to perform an action.
     Assignee,
-    /// Marks a closed question as no longer needed. Setting it, to the reason, closes the question.
+    /// Marks a closed question as no longer needed.
     Withdrawn,
     /// That a query started solo mode, and whom its author replaced. See [`solo`](crate::access::solo).
     SoloStart,
@@ -97,15 +97,13 @@ pub enum Attribute {
     /// An [`Assessment`](crate::rules::assessment::Assessment) of an action's effect.
     Assessment,
     /// `true` if a timeline entry starts another [period of impact](crate::rules::ImpactPeriod).
-    /// Clearing it on the entry of the first onset clears that milestone.
     FurtherOnset,
     /// The edition of the rules by which the following versions of the post-mortem are built. See
     /// [`published`](crate::post_mortem::published).
     ReportEdition,
     /// The [`Transfers`](crate::model::transfers::Transfers) of alerts from and to other incidents.
     Transfers,
-    /// Marks a hypothesis as a root cause that a person has put into words. Setting it, to how the
-    /// trigger caused the impact, makes that the text of the hypothesis.
+    /// Marks a hypothesis as a root cause that a person has put into words.
     Conclusion,
     /// The words that are offered to the person who writes the [`Self::Conclusion`].
     DraftConclusion,
@@ -156,15 +154,13 @@ pub enum Attribute {
     /// `true` on a timeline entry, directly before an agent gives it the type Recovery. Such an entry
     /// confirms no recovery.
     AgentRecovery,
-    /// A [`ReportEdit`](crate::model::authoring::ReportEdit). What gets stored is its result, in the
-    /// following attributes.
+    /// No event has it, because an edit is stored as its result, in the following attributes.
     ReportEdit,
     /// The order, headings and audiences of the post-mortem's [sections](crate::model::authoring).
     ReportOutline,
     /// The [`SectionEdits`](crate::model::authoring::SectionEdits) of one section.
     ReportSection,
-    /// A [`Suggestion`](crate::model::authoring::Suggestion). A command sets it to a
-    /// [`SuggestedChange`](crate::model::authoring::SuggestedChange).
+    /// A [`Suggestion`](crate::model::authoring::Suggestion).
     ReportSuggestion,
     /// That a member was asked to review the post-mortem, or has finished.
     ReviewRequest,
@@ -190,8 +186,7 @@ pub enum Attribute {
     WrittenFor,
     /// The positions of the steps that a merge copied from this hypothesis, as a JSON array.
     CopiedSteps,
-    /// That its author [asks for a stream](crate::access::stream_requests). A command sets it to the
-    /// stream's key.
+    /// That its author [asks for a stream](crate::access::stream_requests).
     StreamRequest,
     /// The value of a [`Self::StreamRequest`] that the coordinator declined.
     DeclinedStreamRequest,

@@ -2,20 +2,13 @@
 
 use super::{Episode, Lanes};
 use crate::id::TimelineEntryId;
+pub use crate::model::command::SetAside;
 use crate::model::event::Attribute;
 use crate::model::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
 use std::collections::BTreeSet;
 
 const WHOLE_RULE: &str = "rule";
-
-/// The value of [`Attribute::SetAside`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SetAside {
-    Rule,
-    /// The episodes that include these times. With no times, nothing is set aside.
-    Episodes(Vec<Micros>),
-}
 
 impl SetAside {
     /// Reads the word `rule`, or RFC 3339 times that are separated by spaces. The word outweighs any

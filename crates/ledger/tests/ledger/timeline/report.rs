@@ -3,16 +3,18 @@
 use crate::fixture::{Fixture, START, names, open_incident, person};
 use crate::steps::investigated;
 use evidence::time::{Micros, Window};
-use ledger::id::{HypothesisId, TimelineEntryId};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
+use ledger::id::{ActionId, HypothesisId, TimelineEntryId};
+use ledger::model::command::{
+    ActionCommand, Command, DocumentCommand, NewTimelineEntry, ResolutionCommand,
+    TimelineEntryCommand,
+};
 use ledger::model::event::{
-    Attribute, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
+    EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
 };
 use ledger::model::publication::restore_edition;
 use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::post_mortem::report::Content;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
-use ledger::rules::resolution::encode_period;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
     ImpactPeriod, find_key_times, find_onset_of, list_fixes, list_impact_periods, milestone_times,
@@ -109,7 +111,10 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
     );
 
     let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
-    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+        moment: recovery,
+        entry_type: Some(EntryType::Recovery),
+    });
     fixture.execute(&person("carla"), set_type);
     assert_eq!(list_durations(&fixture)[0], "Impact lasted: 3 min 33 s");
 }
@@ -117,16 +122,21 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
 #[test]
 fn a_named_fix_is_no_longer_presumed() {
     let mut fixture = rolled_back(Precision::Second);
-    fixture.execute(&person("carla"), Command::set_attribute(None, Attribute::Fixes, "A-1"));
+    fixture.execute(
+        &person("carla"),
+        Command::Resolution(ResolutionCommand::NameFixes(vec![ActionId(1)])),
+    );
     assert_eq!(list_durations(&fixture)[3], "Alert to fix: 1 min 5 s");
 }
 
 #[test]
 fn an_alert_after_the_choice_of_periods_is_an_open_point() {
     let mut fixture = rolled_back(Precision::Second);
-    let period = encode_period(Window { start: after_trigger(242), end: after_trigger(455) });
-    fixture
-        .execute(&person("carla"), Command::set_attribute(None, Attribute::ImpactPeriods, period));
+    let period = Window { start: after_trigger(242), end: after_trigger(455) };
+    fixture.execute(
+        &person("carla"),
+        Command::Resolution(ResolutionCommand::ChoosePeriods(vec![period])),
+    );
     let has_point = |fixture: &Fixture| {
         let (appendices, numbers) = ([Appendix::OpenPoints], NumberPoints::default());
         let report =
@@ -216,7 +226,10 @@ fn a_webhook_is_no_first_response() {
 fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
     let mut fixture = rolled_back(Precision::Second);
     let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
-    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+        moment: recovery,
+        entry_type: Some(EntryType::Recovery),
+    });
     fixture.execute(&person("carla"), set_type);
     assert_eq!(find_key_times(&fixture.state).impact_ended, Some(after_trigger(455)));
 
@@ -229,7 +242,10 @@ fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
 
 fn add_recovery(fixture: &mut Fixture, secs: i64) {
     let recovery = add_entry(fixture, entry_at(secs, "Errors stop"));
-    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+        moment: recovery,
+        entry_type: Some(EntryType::Recovery),
+    });
     fixture.execute(&person("carla"), set_type);
 }
 
@@ -274,7 +290,10 @@ fn an_onset_after_a_recovery_starts_a_period_and_any_other_corrects_one() {
     assert_eq!(list_impact_periods(&fixture.state), periods);
     assert_eq!(list_durations(&fixture)[0], "Impact lasted: 20 min in 2 periods");
 
-    let clear = Command::set_attribute(Some(second.into()), Attribute::FurtherOnset, "");
+    let clear = Command::Moment(TimelineEntryCommand::MarkFurtherOnset {
+        moment: second,
+        is_marked: false,
+    });
     fixture.execute(&person("carla"), clear);
     assert_eq!(list_impact_periods(&fixture.state), [period(60, Some(3_600))]);
 }
@@ -295,7 +314,8 @@ fn a_further_onset_needs_no_recovery_before_it() {
     fixture.advance_secs(7_200);
     add_onset(&mut fixture, 0);
     let again = add_entry(&mut fixture, entry_at(3_000, "Errors again"));
-    let mark = Command::set_attribute(Some(again.into()), Attribute::FurtherOnset, "true");
+    let mark =
+        Command::Moment(TimelineEntryCommand::MarkFurtherOnset { moment: again, is_marked: true });
     fixture.execute(&person("carla"), mark);
     add_recovery(&mut fixture, 3_600);
     assert_eq!(list_impact_periods(&fixture.state), [period(0, None), period(3_000, Some(3_600))]);
@@ -309,7 +329,10 @@ fn the_relapses_of_a_flapping_alert_are_counted_instead_of_listed() {
     add_onset(&mut fixture, 0);
     for flap in 1..=40 {
         let again = add_entry(&mut fixture, entry_at(1_800 * flap, "Errors again"));
-        let mark = Command::set_attribute(Some(again.into()), Attribute::FurtherOnset, "true");
+        let mark = Command::Moment(TimelineEntryCommand::MarkFurtherOnset {
+            moment: again,
+            is_marked: true,
+        });
         fixture.execute(&person("carla"), mark);
     }
     let rows = list_content(&fixture).into_iter().find_map(|content| match content {

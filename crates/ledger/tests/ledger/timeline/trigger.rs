@@ -4,8 +4,10 @@ use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, Slug, TimelineEntryId};
-use ledger::model::command::{ActionCommand, Command, NewTimelineEntry};
-use ledger::model::event::{Attribute, Milestone, Occurred, Precision, TimelineEntryKind};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NewTimelineEntry, TimelineEntryCommand,
+};
+use ledger::model::event::{EntryType, Milestone, Occurred, Precision, TimelineEntryKind};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::timeline::{Axis, Lanes};
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
@@ -78,7 +80,7 @@ fn the_mark_goes_with_a_retraction_or_a_ruling_out() {
     let mut fixture = investigated();
     add_trigger(&mut fixture, "Release 4.2 went out", at);
     let against = fixture.record_finding("The disk is empty");
-    let rule_out = Command::set_attribute(Some(H1.into()), Attribute::RuledOutBy, against);
+    let rule_out = Command::Hypothesis(H1, HypothesisCommand::RuleOut(against));
     fixture.execute(&person("carla"), rule_out);
     assert_eq!(list_marks(&fixture), []);
 }
@@ -134,7 +136,10 @@ fn another_change_near_the_trigger_keeps_its_row() {
     ] {
         let mut fixture = investigated();
         add_change(&mut fixture, secs, text, None);
-        let set_type = Command::set_attribute(Some(M1), Attribute::EntryType, entry_type);
+        let set_type = Command::Moment(TimelineEntryCommand::SetType {
+            moment: TimelineEntryId(1),
+            entry_type: EntryType::parse(entry_type),
+        });
         fixture.execute(&person("carla"), set_type);
         add_trigger(&mut fixture, "checkout 4.2 went out", Some(START.plus_secs(-300)));
         let rows = list_rows(&fixture, Axis::Occurred);

@@ -1,22 +1,65 @@
 //! Entries that set optional fields.
 
 use super::{EntryParser, parse_variant};
-use ledger::model::command::Command;
+use ledger::id::{ActionId, FindingId, NotAnId};
+use ledger::model::command::{
+    Command, FollowUpCommand, HypothesisCommand, ReportField, ResolutionCommand,
+    TimelineEntryCommand,
+};
 use ledger::model::event::Attribute;
+use ledger::rules::steps::Step;
 use std::collections::BTreeMap;
 
 impl EntryParser<'_> {
     /// Each line has an attribute's name and value. Repeating a name adds a line to its value.
-    pub(super) fn parse_attributes(&self) -> Result<Command, String> {
+    pub(super) fn parse_attributes(&self) -> Result<Vec<Command>, String> {
         let mut lines = BTreeMap::<Attribute, Vec<&str>>::new();
         for line in self.body {
             let (name, value) = line.split_once(' ').ok_or("an attribute has no value")?;
             lines.entry(parse_variant(name)?).or_default().push(value);
         }
-        let has_item = !self.options.words("").is_empty();
-        Ok(Command::SetAttributes {
-            item: has_item.then(|| self.options.value("")).transpose()?,
-            values: lines.into_iter().map(|(name, lines)| (name, lines.join("\n"))).collect(),
+        lines
+            .into_iter()
+            .map(|(name, lines)| self.parse_attribute(name, lines.join("\n")))
+            .collect()
+    }
+
+    fn parse_attribute(&self, attribute: Attribute, text: String) -> Result<Command, String> {
+        let options = &self.options;
+        let describe = |error: NotAnId| error.to_string();
+        Ok(match attribute {
+            Attribute::NextStep => Command::SetNextStep { text },
+            Attribute::KeyFigures => ReportField::KeyFigures.to_command(text),
+            Attribute::Resolution => ReportField::Resolution.to_command(text),
+            Attribute::PostMortemOwner => ReportField::Owner.to_command(text),
+            Attribute::Title => Command::SetTitle { item: options.value("")?, title: text },
+            Attribute::Unit => Command::SetUnit { evidence: options.value("")?, unit: text },
+            Attribute::Priority => Command::FollowUp(FollowUpCommand::Prioritize {
+                follow_up: options.value("")?,
+                priority: text,
+            }),
+            Attribute::EntryType => Command::Moment(TimelineEntryCommand::SetType {
+                moment: options.value("")?,
+                entry_type: Some(parse_variant(&text)?),
+            }),
+            Attribute::Conclusion => {
+                Command::Hypothesis(options.value("")?, HypothesisCommand::Conclude { text })
+            }
+            Attribute::RuledOutBy => {
+                let finding: FindingId = text.parse().map_err(describe)?;
+                Command::Hypothesis(options.value("")?, HypothesisCommand::RuleOut(finding))
+            }
+            Attribute::Steps => {
+                let steps: Option<Vec<_>> = text.lines().map(Step::parse).collect();
+                let steps = steps.ok_or("a step is not written as role | time | finding | text")?;
+                Command::write_steps(options.value("")?, &steps)
+            }
+            Attribute::Fixes => {
+                let fixes: Result<Vec<ActionId>, _> =
+                    text.split_whitespace().map(str::parse).collect();
+                Command::Resolution(ResolutionCommand::NameFixes(fixes.map_err(describe)?))
+            }
+            _ => return Err(format!("a script cannot set the {}", attribute.label())),
         })
     }
 }

@@ -4,20 +4,17 @@ use super::{EntryParser, find_field, parse_variant};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::model::command::Command;
-use ledger::model::event::Attribute;
 use ledger::rules::episodes::LevelChoice;
-use serde_json::json;
 
 impl EntryParser<'_> {
-    pub(super) fn parse_level(&self) -> Result<Command, String> {
+    pub(super) fn parse_level(&self) -> Result<LevelChoice, String> {
         let require = |name| {
             find_field(self.body, &["name", "level"], name)
                 .ok_or_else(|| format!("the entry has no line \"{name}\""))
         };
         let (evidence, side) =
             (self.options.value("on")?, parse_variant(self.options.word("as")?)?);
-        let choice = LevelChoice::new(evidence, &require("name")?, side, &require("level")?);
-        Ok(Command::set_attribute(None, Attribute::Level, json!(choice).to_string()))
+        Ok(LevelChoice::new(evidence, &require("name")?, side, &require("level")?))
     }
 
     /// Until the replay, the query's text is the level above which a value counts as raised.
