@@ -123,7 +123,7 @@ fn link_service(slug: &Slug, answer: &Answer, content: Html) -> Html {
 }
 
 /// Draws the subject, which opens its row, and the measurement, which opens its query. A log line has
-/// no figures, and nor has a lead of an earlier release, so their `own` sentence is drawn instead.
+/// no figures, and nor have some stored leads, so their `own` sentence is drawn instead.
 fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> Html {
     let name = answer.title.strip_suffix(&answer.figures).filter(|_| !answer.figures.is_empty());
     let (subject, fact) = match name.and_then(|name| name.split_once(": ")) {
@@ -168,7 +168,7 @@ fn draw_chart(axis: Axis, tone: &str, answer: &Answer) -> Option<Html> {
     Some(tag("div").class("chart").set("title", label).wrap(chart))
 }
 
-/// The services that pass the failure on, folded into one line. Only an earlier release stored any.
+/// The services that pass the failure on, folded into one line. Only stored leads have any.
 #[cfg(feature = "ssr")]
 pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> Html {
     let Some(summary) = order.name_passing_on() else { return Html::default() };

@@ -57,7 +57,7 @@ impl From<Window> for TimeRange {
 
 /// The arguments of run_query that repeat a query.
 #[derive(Serialize, ToSchema)]
-// The published schema keeps the name under which it was released.
+// Generated clients take the name of their type from the schema.
 #[schema(as = QuerySpec)]
 pub(crate) struct RepeatArguments {
     pub query: String,

@@ -1,15 +1,15 @@
 //! Every line that a finding or a step picks, with its number and its fields.
 //!
-//! A report shows one proof for each step. The routes of earlier releases returned all cited lines,
-//! and still do for compatibility.
+//! A report shows one proof for each step. The API also promises all cited lines, at the end of the
+//! internal Markdown.
 
 use super::excerpts::prove_with_lines;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response,
 };
 use crate::result_views::{self, View};
-use analysis_base::framework::views::summarize_line;
 use analysis_base::framework::excerpts::{ClaimTerms, Selection, repeats_field};
+use analysis_base::framework::views::summarize_line;
 use evidence::display::{format_count, shorten};
 use evidence::reading::{Data, Line};
 use evidence::secrets::{Masker, mask_data};
@@ -22,7 +22,7 @@ use ledger::text::printable;
 use ledger::view::steps::steps_view;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Each result costs a parse. The released routes had a limit of the same order.
+/// Each result costs a parse. The reference of the API states this limit.
 const MAX_RESULTS: usize = 180;
 const MAX_LINES_PER_RESULT: usize = 60;
 /// Room for a log line with its fields.
