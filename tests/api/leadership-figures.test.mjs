@@ -8,6 +8,7 @@ import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { seal } from "../support/bundles.mjs";
+import { DEFAULT_APPENDICES } from "../support/forms.mjs";
 import { succeed } from "../support/released.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -107,7 +108,7 @@ test("a finding that cites a signal has its bars, and another does not", async (
 test("a published version keeps its chart as it was drawn", async () => {
   const { show, send, read, readFigure } = await start();
   const drafted = await show("![](E-1)");
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   assert.equal(await readFigure("version=1"), drafted);
   assert.doesNotMatch(await read("post-mortem.tar?version=1"), /<image/);
 });
@@ -115,7 +116,7 @@ test("a published version keeps its chart as it was drawn", async () => {
 test("a version that was never stored is rebuilt with its words and today's chart", async () => {
   const { prove, send, read } = await start();
   await prove("One broker led half of the partitions.", "E-1");
-  await send("publish", { profile: "internal" });
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   const bundle = JSON.parse(await read("post-mortem.json"));
   bundle.slug = bundle.ledger = randomUUID();
   // Releases up to 0.4.0 did not write these attributes.

@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import { readFile, readdir } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { signIn } from "./desk.mjs";
+import { DEFAULT_APPENDICES, createJoinLink, listJoinLinks, loadFrame } from "../support/forms.mjs";
 import { addOutsiders, assertHidden } from "../support/outsiders.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 
@@ -24,23 +25,23 @@ before(async () => {
   // A room of several: Ada coordinates and gives the stream to Ben, so the rule of the solo room does not hold.
   people.coordinator = room.ada.cookie;
   people.owner = room.ben.cookie;
-  room.slug = await room.ada.send("open-incident", {
+  room.slug = await room.ada.send("start-incident", {
     title: "A room of several", severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "people",
   });
   ownerId = await me(room.ben);
   await room.ben.send("own-stream", { slug: room.slug, stream: "prometheus", owner: ownerId });
   // Who leads, so that the leadership page has a chart and a table.
   const leaders = "\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: orders\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
-  await room.ada.send("add-paste", { slug: room.slug, stream: "people", title: "kafka-topics --describe", text: leaders });
+  await room.ada.send("add-paste-dated", { slug: room.slug, stream: "people", title: "kafka-topics --describe", text: leaders });
   const link = async (desk, slug, role) => {
-    const { address } = await desk.send("join-link", { slug, role, hours: "2" });
+    const { address } = await createJoinLink(desk.send, { slug, role, hours: "2" });
     const answer = await form("join", { secret: address.split("/").pop(), name: `A ${role} ${++serial}` });
     return answer.headers.getSetCookie()[0].split(";")[0];
   };
   newSession.member = () => link(room.ada, room.slug, "investigator");
   newSession.reader = () => link(room.ada, room.slug, "reader");
   newSession.responder = () => link(room.ada, room.slug, "responder");
-  const other = await room.ben.send("open-incident", { title: "Elsewhere", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+  const other = await room.ben.send("start-incident", { title: "Elsewhere", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
   newSession.stranger = () => link(room.ben, other, "investigator");
   newSession.nobody = () => undefined;
   for (const [person, open] of Object.entries(newSession)) people[person] = await open();
@@ -48,8 +49,8 @@ before(async () => {
   newSession.coordinator = async () => (await signIn(room.address, "Ada", room.password)).cookie;
   assert.equal(await runQuery(), "E-2");
   assert.equal(await addLog(), "E-3");
-  await send("publish", { profile: "internal", why: "First version." });
-  await send("retract-claim", { claim: await addFinding(), killed_by: "E-1", why });
+  await send("publish-version", { profile: "internal", why: "First version.", appendices: DEFAULT_APPENDICES });
+  await send("retract-and-rule-out", { claim: await addFinding(), killed_by: "E-1", why });
   await addEntry();
   await send("note-hunch", { text });
 });
@@ -59,7 +60,7 @@ after(async () => {
 
 /** The actor id behind a desk: whoever opens an incident coordinates it. */
 async function me(desk) {
-  const slug = await desk.send("open-incident", { title: "Who am I", severity: "5", onset: "", description: "", labels: "", streams: "", solo: "on" });
+  const slug = await desk.send("start-incident", { title: "Who am I", severity: "5", onset: "", description: "", labels: "", streams: "", solo: "on" });
   return (await (await desk.get(`/i/${slug}/state`)).json()).state.incident.coordinator;
 }
 
@@ -98,19 +99,19 @@ const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ..
 const create = async (endpoint, fields) => (await send(endpoint, fields)).ids[0];
 const loadState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
 const runQuery = async (fields) => (await room.ben.run(room.slug, { ...run, ...fields })).id;
-const addLog = () => create("add-paste", { stream: "people", title: "A log", text: "time (UTC),what\n2026-09-10 13:01,Start\n2026-09-10 13:02,Stop\n" });
+const addLog = () => create("add-paste-dated", { stream: "people", title: "A log", text: "time (UTC),what\n2026-09-10 13:01,Start\n2026-09-10 13:02,Stop\n" });
 const addEntry = () => create("add-moment", entry);
 const addQuestion = () => create("ask-question", { stream: "prometheus", text: "Is it even?" });
-const addFinding = () => create("record-finding", { stream: "people", text, evidence: "E-2" });
+const addFinding = () => create("record-finding-with-meaning", { stream: "people", text, evidence: "E-2" });
 const addHypothesis = () => create("propose-hypothesis", { text, ...refuter });
-const addAction = (fields) => create("propose-action", { text, ...fields });
+const addAction = () => create("add-action", { text, status: "proposed" });
 // Recorded by another guest, because nobody may confirm their own record.
 const addDoneAction = async () =>
-  (await (await form("action-done", { slug: room.slug, text, by: "The storage team", at: "2026-09-10 13:10" }, await newSession.responder())).json()).ids[0];
+  (await (await form("record-action", { slug: room.slug, text, by: "The storage team", at: "2026-09-10 13:10" }, await newSession.responder())).json()).ids[0];
 const addFollowUp = () => create("record-follow-up", { text });
 const addParagraph = () => create("write-paragraph", { text });
-const addLink = async () => (await send("join-link", { role: "reader", hours: "1" })).address.split("/").pop();
-const newestLink = () => addLink().then(async () => (await send("list-join-links"))[0].id);
+const addLink = async () => (await createJoinLink(send, { role: "reader", hours: "1" })).address.split("/").pop();
+const newestLink = () => addLink().then(async () => (await listJoinLinks(room.ada, room.slug))[0].id);
 
 const token = { name: "Robot", hours: "1", query_budget: "10" };
 const addAgent = async () => (await send("connect-agent", { ...token, role: "reader" })).info;
@@ -161,15 +162,6 @@ async function prepareRevision() {
   return { paragraph, bases: (await loadState()).paragraphs[paragraph].heads.join(), text: "Revised." };
 }
 
-async function prepareMeasurement() {
-  const action = await addAction(effect);
-  await send("decide-action", { action, approve: "true" });
-  await send("action-done", { action, at: "2026-09-10 13:10" });
-  const { ask } = (await loadState()).actions[action].expects[1];
-  const step = String(ask.step_secs);
-  return { action, before: await runQuery({ step }), after: await runQuery({ step, from: "2026-09-10 13:10", to: "2026-09-10 13:20" }) };
-}
-
 // Shared by all roles: a second import of the same entries would add nothing, and so create no feed.
 let feed;
 async function addFeed() {
@@ -205,21 +197,16 @@ const writes = [
   ["compare-with-episodes", { evidence: "E-2" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["fetch-all-lines", { evidence: "E-2" }, OWNER],
   ["write-paragraph", { text: "Nothing new." }, CONTRIBUTORS],
+  ["save-entry", { ...entry, entry: addEntry, text: "Corrected." }, CONTRIBUTORS],
   ["add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "It began." }, CONTRIBUTORS],
   ["add-moments", { text: "13:05 It began.", day: "2026-09-10" }, CONTRIBUTORS],
   ["add-paste-dated", { stream: "people", title: "A text", text: "one line", taken_at: "now-1h" }, CONTRIBUTORS],
-  ["add-paste", { stream: "people", title: "A text", text: "one line" }, CONTRIBUTORS],
   ["add-material", { stream: "people", title: "A link", is: "link", url: "http://example.test/x" }, CONTRIBUTORS],
   ["upload-token", { stream: "people", hours: "720" }, CONTRIBUTORS],
   ["end-upload-tokens", { stream: "people" }, CONTRIBUTORS],
   ["note-hunch", { text: "Something with the disks." }, CONTRIBUTORS],
   ["propose-hypothesis", { text: "It is the disks.", observation: "A block while they are idle.", stream: "people" }, CONTRIBUTORS],
   ["seal-prediction", { stream: "people", text: "864", about: "the next dump" }, CONTRIBUTORS],
-  ["propose-action", { text: "Stop the consumers." }, CONTRIBUTORS],
-  ["action-done", { text: "One consumer stopped." }, CONTRIBUTORS],
-  // Nobody of that name takes part: only whoever coordinates gets as far as hearing that.
-  ["hand-over", { to: "nobody-here" }, [401, 404, 403, 403, 403, 403, 404]],
-  ["end-solo", { streams_to: "" }, COORDINATOR],
   ["write-impact", { text: "Nobody is hurt." }, COORDINATOR],
   ["write-stand", { text: "We look." }, COORDINATOR],
   ["set-next-step", { text: "Roll back." }, COORDINATOR],
@@ -229,13 +216,12 @@ const writes = [
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["resolve-with-fixes", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["name-fixes", { "answers[fixes][]": "H-1" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
-  ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["end-solo-with-streams", {}, COORDINATOR],
   ["undo-solo", {}, COORDINATOR.with(6, 409)],
   ["invite", { role: "investigator", hours: "1", "streams[0]": "people" }, COORDINATOR],
+  // Nobody of that name takes part: only whoever coordinates gets as far as hearing that.
   ["hand-over-with-streams", { to: "nobody-here" }, COORDINATOR.with(6, 404)],
   ["remove-member-with-streams", { member: async () => (await addAgent()).actor }, COORDINATOR],
-  ["start-solo", {}, [401, 404, 403, 403, 403, 403, 409]],
   ["set-source-mode", { source: "prometheus", mode: "normal" }, COORDINATOR],
   ["lift-restrictions", { source: "prometheus" }, ADMINS],
   ["set-visibility", { private: "false" }, COORDINATOR],
@@ -255,21 +241,15 @@ const writes = [
   ["set-report-title", { title: "Slow disks", owner: "Storage" }, CONTRIBUTORS],
   ["preview-figure", { "figure[shows]": "![](E-2)" }, MEMBERS],
   ["change-figure", { section: "key-chart", slot: '{"generated":"E-2"}', "figure[shows]": "![](E-2)", remove: "true" }, CONTRIBUTORS],
-  ["write-section", { part: "actions", text: "We rolled back." }, CONTRIBUTORS],
   ["accept-for-customers", { title: "Failed orders", text: "We are sorry." }, CONTRIBUTORS],
-  ["set-key-figures", { key_figures: "12 | Failed orders" }, CONTRIBUTORS],
+  ["save-follow-up", { "form[id]": addFollowUp, "form[owner]": "a team" }, CONTRIBUTORS],
   ["save-follow-up", { "form[text]": "Add an alert.", "form[priority]": "P1" }, CONTRIBUTORS],
   ["run-checks", { stream: "prometheus", playbook: "lock-convoy" }, [401, 404, 403, 403, 403, 422, 403]],
   ["file-playbook", { playbook: "bad-deploy" }, CONTRIBUTORS],
-  ["write-part", { part: "summary", text: "It is over." }, CONTRIBUTORS],
   ["record-follow-up", { text: "Bound the sessions." }, CONTRIBUTORS],
-  ["publish", { profile: "internal", why: "One more." }, CONTRIBUTORS],
   ["publish-version", { profile: "internal", why: "With evidence.", appendices: "evidence" }, CONTRIBUTORS],
   ["look-for-text", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
-  ["look-for-text-scope", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
-  ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   ["confirm-redaction", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
-  ["redact-scope", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   // The incident has no alert to scan for.
   ["scan-origin", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
@@ -284,17 +264,12 @@ const writes = [
   ["merge-incident", { other: () => room.slug }, MEMBERS.map((status) => (status === 200 ? 422 : status))],
   ["change-state", { state: "mitigated", why: "" }, COORDINATOR],
   ["change-severity", { severity: "3", why: "" }, COORDINATOR],
-  ["describe-incident", { title: "Another title", onset: "", description: "" }, COORDINATOR],
-  ["join-link", { role: "reader", hours: "1" }, COORDINATOR],
-  ["list-join-links", {}, COORDINATOR],
   ["open-stream", { name: "more", source: "" }, OWNER_OR_COORDINATOR],
   ["own-stream", { stream: "prometheus", owner: () => ownerId }, OWNER_OR_COORDINATOR],
   ["request-stream", { stream: "prometheus" }, CONTRIBUTORS.with(3, 422).with(6, 422)],
   ["decline-stream-request", { stream: "prometheus", owner: "nobody-here" }, COORDINATOR.with(6, 409)],
   ["revoke-join-link", { link: newestLink }, COORDINATOR],
   ["set-role", { member: () => ownerId, role: "investigator" }, COORDINATOR],
-  ["remove-member", { member: async () => (await addAgent()).actor }, COORDINATOR],
-  ["transfer-command", { to: "nobody-here" }, [401, 404, 403, 403, 403, 403, 404]],
   ["connect-agent", { ...token, role: "coordinator" }, COORDINATOR],
   ["connect-agent", async () => ({ ...token, role: `stream:${await addStream()}` }), OWNER_OR_COORDINATOR],
   ["revoke-token", { id: async () => (await addAgent()).id }, COORDINATOR],
@@ -310,7 +285,7 @@ const writes = [
   ["delete-incident", { confirmation: () => room.slug }, ADMINS],
   ["end-sessions", { id: "unknown" }, ACCOUNTS],
   ["open-past-alert", { alert: "none" }, ACCOUNTS.map((status) => (status === 200 ? 422 : status))],
-  ...["create-incident", "start-incident"].map((name) => [name, { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS]),
+  ["start-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
   ["preview-invitation", { secret: addLink }, everyone(200)],
   ["joining-name", { secret: addLink }, everyone(200)],
   ["see-question", { question: addQuestion }, OWNER],
@@ -324,17 +299,13 @@ const writes = [
   ["record-finding-with-meaning", { stream: "people", text, evidence: "E-2", "meaning[kind]": "supports", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
   ["record-drafted-finding", { stream: "people", text, evidence: "E-2", analysis: "leadership", "settings[signal]": "idle" }, CONTRIBUTORS],
   ["preview-finding-proof", { text, evidence: "E-2" }, MEMBERS],
-  ["preview-changed-proof", { item: addFinding, "proof[evidence]": "E-2" }, MEMBERS],
-  ["change-proof", { item: addFinding, "proof[evidence]": "E-2" }, CONTRIBUTORS],
   ["add-meaning", { finding: addFinding, "meaning[kind]": "rules_out", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
-  ["record-finding", { stream: "people", text, evidence: "E-2" }, CONTRIBUTORS],
   ["complete-finding", { finding: addFinding, reasoning: text, ruled_out: "", could_not_check: "" }, CONTRIBUTORS],
   ["amend-finding", { finding: addFinding, text: "One disk is slow, see E-2.", why: "slip" }, CONTRIBUTORS],
   ["mend-finding", { finding: addFinding, by: "a commit" }, CONTRIBUTORS],
   ["check-mend", { finding: addFixedFinding, holds: "true", why }, CONTRIBUTORS],
   ["rule-out-hypothesis", { hypothesis: addHypothesis, refuted_by: "E-2", why }, CONTRIBUTORS],
   ["retract-and-rule-out", { claim: addFinding, killed_by: "E-1", why, "hypotheses[0]": addHypothesis }, CONTRIBUTORS],
-  ["retract-claim", { claim: addFinding, killed_by: "E-1", why }, CONTRIBUTORS],
   ["save-trap", { retraction: "R-1", kind: "prometheus", pattern: run.text, warning: text }, CONTRIBUTORS],
   ["share-trap", { retraction: "R-1", shared: "false" }, [401, 404, 403, 403, 403, 200, 200]],
   ["mute-trap", { trap: "R-1", muted: "true" }, CONTRIBUTORS],
@@ -344,7 +315,6 @@ const writes = [
   ["look-for", { question: async () => (await addRefuter()).question, observed: "no", evidence: "E-2" }, CONTRIBUTORS],
   ["relate-hypothesis", { hypothesis: addHypothesis, relation: "rival_of", other: addHypothesis }, CONTRIBUTORS],
   ["demote-hypothesis", { hypothesis: addHypothesis, why }, CONTRIBUTORS],
-  ["propose-cause", prepareCause, CONTRIBUTORS],
   ["mark-root-cause", prepareCause, CONTRIBUTORS],
   ["state-cause", { conclusion: text, "findings[0]": addFinding }, CONTRIBUTORS],
   ["rate-evidence", { hypothesis: addHypothesis, evidence: "E-2", rating: "consistent" }, CONTRIBUTORS],
@@ -354,15 +324,8 @@ const writes = [
   ["note-contradiction", { text, sides: "E-1 E-2" }, CONTRIBUTORS],
   ["explain-with-evidence", { contradiction: () => create("note-contradiction", { text, sides: "E-1 E-2" }), text, evidence: "E-2" }, CONTRIBUTORS],
   ["keep-dismissed", prepareConflict, CONTRIBUTORS],
-  ["explain-contradiction", { contradiction: () => create("note-contradiction", { text, sides: "E-1 E-2" }), text }, CONTRIBUTORS],
-  ["expect-effect", { action: addAction, ...effect }, CONTRIBUTORS],
-  ["decide-action", { action: addAction, approve: "true" }, COORDINATOR],
   ["confirm-action", { action: addDoneAction }, CONTRIBUTORS],
   ["correct-action", { action: addDoneAction, at: "2026-09-10 13:21" }, CONTRIBUTORS],
-  ["measure-effect", prepareMeasurement, CONTRIBUTORS],
-  ["measure-action", async () => ({ action: (await prepareMeasurement()).action }), CONTRIBUTORS],
-  ["choose-metric", { action: addAction, ...effect }, CONTRIBUTORS],
-  ["log-action", { text, outcome: "improved" }, CONTRIBUTORS],
   ["record-action", { text, outcome: "improved" }, CONTRIBUTORS],
   ["add-action", { text, status: "proposed" }, CONTRIBUTORS],
   ["review-action", { action: addAction, approve: "true" }, COORDINATOR],
@@ -372,9 +335,7 @@ const writes = [
   ["edit-item", { item: addHypothesis, text: "Edited." }, CONTRIBUTORS],
   ["annotate-item", { item: addHypothesis, attribute: "contributing_factor", value: text }, CONTRIBUTORS],
   ["write-steps", { hypothesis: addHypothesis, "steps[0][position]": "1", "steps[0][role]": "cause", "steps[0][text]": text }, CONTRIBUTORS],
-  ["rule-out", { hypothesis: addHypothesis, text, evidence: "E-2" }, CONTRIBUTORS],
   ["save-entry", { ...entry, entry_type: "impact" }, CONTRIBUTORS],
-  ["correct-moment", { moment: addEntry, ...entry, text: "Corrected." }, CONTRIBUTORS],
   ["name-milestone", { moment: addEntry, milestone: "detected" }, CONTRIBUTORS],
   ["take-over", { evidence: addLog, lines: "2", stream: "people" }, CONTRIBUTORS],
   ["feed-timeline", { evidence: () => (feed ??= addFeed()) }, OWNER],
@@ -382,12 +343,10 @@ const writes = [
   ["comment", { on: addParagraph, text }, CONTRIBUTORS],
   ["pin", { id: addEntry, pinned: "true" }, CONTRIBUTORS],
   ["sign", { version: "1" }, CONTRIBUTORS],
-  ["assign-follow-up", { follow_up: addFollowUp, owner: "a team" }, CONTRIBUTORS],
   ["close-follow-up", { follow_up: addFollowUp, done: "true" }, CONTRIBUTORS],
   ["read-paste", { text: "up" }, MEMBERS],
   ["close-incident", { why }, COORDINATOR],
   ["reopen-incident", { why }, COORDINATOR],
-  ["open-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
   ["sign-in", { name: "Ada", password: () => room.password }, everyone(200)],
   ["sign-out", {}, everyone(200)],
   ["choose-zone", { zone: "Europe/Berlin" }, everyone(200)],
@@ -398,13 +357,10 @@ const writes = [
 ];
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
-  ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
+  ...["ratings", "brief", "leadership"].map((name) => [name, "", MEMBERS]),
   ["kafka-reading", "analysis=leadership", MEMBERS],
-  ...["chart-cards", "overview-leaders", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
-  ["stream", "stream=people", MEMBERS],
+  ...["chart-cards", "overview-leaders", "kafka-stream"].map((name) => [name, "", MEMBERS]),
   ["source-restriction", "stream=prometheus", MEMBERS],
-  ["stream-page", "stream=people", MEMBERS],
-  ["thing", "id=E-2", MEMBERS],
   ["item", "id=E-2", MEMBERS],
   ["workspace", "stream=people", MEMBERS],
   ["result", "evidence=E-2", MEMBERS],
@@ -415,13 +371,11 @@ const queries = [
   ["metrics", "stream=prometheus", OWNER],
   ["tool-form", "stream=prometheus&text=execute_query", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
-  ...["overview-screen", "overview-page", "overview-steps", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall", "wall-screen", "trigger-choices", "ticket-template", "own-sections"].map((name) => [name, "", MEMBERS]),
-  ["steps", "id=H-1", MEMBERS],
+  ...["overview-screen", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall-screen", "trigger-choices", "ticket-template"].map((name) => [name, "", MEMBERS]),
   ["scope-lines", "", MEMBERS],
   ["scope-form", "", CONTRIBUTORS],
   ["cause-times", "id=H-1", MEMBERS],
   ["steps-of-explanation", "", MEMBERS],
-  ["hypothesis-board", "", MEMBERS],
   ["hypothesis-reviews", "", MEMBERS],
   ["hypothesis-table", "", MEMBERS],
   ["other-findings", "", MEMBERS],
@@ -436,7 +390,7 @@ const queries = [
   ["thread-dumps", "", MEMBERS],
   ["timed", "evidence=E-3", MEMBERS],
   ["moved", "evidence=E-2&before[start]=0&before[end]=1&after[start]=1&after[end]=2", MEMBERS],
-  ...["post-mortem-editor", "post-mortem-preview", "report-draft", "report-screen", "post-mortem-excerpts", "unmatched-numbers", "number-points", "playbooks"].map((name) => [name, "", MEMBERS]),
+  ...["report-draft", "report-screen", "number-points", "playbooks"].map((name) => [name, "", MEMBERS]),
   ["traps", "", MEMBERS],
   ["trap-warnings", "evidence=E-2", MEMBERS],
   ["suggest-trap", "retraction=R-1", MEMBERS],
@@ -448,7 +402,6 @@ const queries = [
   ["people", "", MEMBERS],
   ["arrival", "", MEMBERS],
   ["colleagues", "", SIGNED_IN],
-  ["firing-alerts", "", ACCOUNTS],
   ["alert-tokens", "", ACCOUNTS],
   ["past-alerts", "", ACCOUNTS],
   ["personal-tokens", "", ACCOUNTS],
@@ -461,11 +414,8 @@ const queries = [
   ["sign-in-methods", "", everyone(200)],
   ["source-statuses", "", ADMINS],
   ["stored-incidents", "", ADMINS],
-  ["incidents", "", SIGNED_IN],
-  ["incident-page", "", SIGNED_IN],
   ["incident-listing", "", SIGNED_IN],
   ["search", "text=disks", SIGNED_IN],
-  ["account-name", "", everyone(200)],
   ["demo-people", "", everyone(200)],
 ];
 // Routes outside an incident.
@@ -563,7 +513,7 @@ for (const [endpoint, query, expected] of queries) {
 
 for (const [path, expected] of siteRoutes) {
   testRoles(`GET ${path}`, expected, async (person) => {
-    const { build } = await (await room.ada.get(`/rpc/frame?slug=${room.slug}`)).json();
+    const { build } = await loadFrame(room.ada, room.slug);
     return fetchAs(person, path.replace("BUILD", build));
   });
 }
@@ -584,7 +534,7 @@ for (const [endpoint, fields, expected] of writes) {
 
 test("a guest lists and searches only their own incident", async () => {
   const load = async (person, path) => (await fetchAs(person, path)).json();
-  assert.deepEqual((await load("stranger", "/rpc/incidents")).rows.map(([slug]) => slug), ["elsewhere"]);
+  assert.deepEqual((await load("stranger", "/rpc/incident-listing")).page.incidents.map(({ row }) => row.slug), ["elsewhere"]);
   assert.deepEqual((await load("stranger", "/rpc/search?text=disks")).hits, []);
   assert.notDeepEqual((await load("reader", "/rpc/search?text=disks")).hits, []);
 });

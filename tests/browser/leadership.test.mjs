@@ -119,11 +119,11 @@ test("what a choice can't be read says so and asks for another", async () => {
 test("pasted output of kafka-topics --describe is counted, over all topics and a set of them", async () => {
   const room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
   try {
-    const slug = await room.ada.send("open-incident", { title: "Paste", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+    const slug = await room.ada.send("start-incident", { title: "Paste", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
     const read = async (name) => String(await sample(`kafka/cli/topics-describe-${name}.txt`));
     // Broker 2 is down, and was the last in sync of a partition that is offline now.
     const [before, after] = [await read("0-baseline"), `${await read("1-broker2-down")}Topic: lost\tPartitionCount: 1\n\tTopic: lost\tPartition: 0\tLeader: none\tReplicas: 2\tIsr: 2\n`];
-    for (const text of [before, after]) await room.ada.send("add-paste", { slug, stream: "people", title: "kafka-topics --describe", text });
+    for (const text of [before, after]) await room.ada.send("add-paste-dated", { slug, stream: "people", title: "kafka-topics --describe", text });
     /** Counted line by line, apart from the product's reader. */
     const lines = (text) => text.split("\n").map((line) => line.match(/Topic: (\S+)\s+Partition: (\d+)\s+Leader: (\S+)\s+Replicas: (\S+)\s+Isr: (\S+)/)).filter(Boolean);
     const count = (text, keep) => {
@@ -159,8 +159,8 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
 test("charts, and what is typed and chosen, stay when more evidence comes, which can be chosen at once", async () => {
   const room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
   try {
-    const slug = await room.ada.send("open-incident", { title: "Paste", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
-    const paste = async (name) => room.ada.send("add-paste", { slug, stream: "people", title: name, text: String(await sample(`kafka/cli/topics-describe-${name}.txt`)) });
+    const slug = await room.ada.send("start-incident", { title: "Paste", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+    const paste = async (name) => room.ada.send("add-paste-dated", { slug, stream: "people", title: name, text: String(await sample(`kafka/cli/topics-describe-${name}.txt`)) });
     await paste("0-baseline");
     const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}/leadership?of=E-1`);
     await page.getByText("filter or compare").click();
