@@ -29,7 +29,7 @@ use api::records::{Choice, RunStarted};
 use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
-use file_readers::files::readers::groups::{Group, LagTotals};
+use file_readers::files::readers::groups::Group;
 use file_readers::files::report::Report;
 use flow::{Comparison, Flow};
 use ledger::id::{AnyId, EvidenceId};
@@ -51,7 +51,6 @@ struct Reading {
     at: Micros,
     origin: &'static str,
     groups: Vec<Group>,
-    totals: LagTotals,
     /// Whether a partition without a committed offset really has none.
     shows_commits: bool,
     /// A sentence that qualifies a member count of zero; may be empty.
@@ -163,7 +162,7 @@ async fn list_group_evidence(context: &dyn Context) -> (Vec<Choice>, Option<Evid
         files.iter().any(|(file, analysis)| {
             *file == id
                 && matches!(&analysis.report, Report::Groups(output)
-                        if output.groups.iter().any(|group| LagTotals::of(analysis).find(group).is_some()))
+                        if output.groups.iter().any(|group| group.total_lag().is_some()))
         })
     };
     let with_lag = records
@@ -184,7 +183,7 @@ async fn describe_peak(
     let (id, impact) = (history?, find_impact(context.evidence().state()));
     let read = move |blob: BlobContent<'_>| exporter::find_peak(blob, impact);
     let (group, at, lag) = context.evidence().parse(id, read).await.ok()?;
-    let shown = reading.groups.first().and_then(|group| reading.totals.find(group)).unwrap_or(0);
+    let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
     (lag > shown as f64).then(|| {
         let (lag, at) = (format_value(lag, ""), at.day_time());
         format!("Peak total lag: {group} ({lag}) at {at} UTC, from {id}.")
@@ -238,7 +237,6 @@ async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading
             at: captured.unwrap_or(record.recorded.at),
             origin: captured.map_or("CLI output, dated when it was added", |_| "CLI output"),
             groups: output.groups.clone(),
-            totals: LagTotals::of(&analysis).clone(),
             shows_commits: true,
             member_caveat: "",
             warnings: [output.errors.clone(), analysis.warnings.clone()].concat(),
@@ -246,7 +244,7 @@ async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading
     };
     reading.warnings.sort();
     reading.warnings.dedup();
-    reading.groups.sort_by_cached_key(|group| Reverse(reading.totals.find(group)));
+    reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
     Ok(reading)
 }
 

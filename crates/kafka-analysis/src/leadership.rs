@@ -304,7 +304,6 @@ pub(super) struct StallEvidence {
     /// The interval between samples.
     pub step_secs: u32,
     pub stalls: Vec<Stall>,
-    pub conditions: Conditions,
 }
 
 /// Finds the stalls in a window, preferring the evidence that covers the most brokers for longest.
@@ -332,13 +331,8 @@ pub(super) async fn stalls_in(
             continue;
         };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
-        let stalled = StallEvidence {
-            id,
-            stalls: stalls(&signal, &series, step_secs),
-            conditions: Conditions::assess(&signal, &series),
-            signal,
-            step_secs,
-        };
+        let stalled =
+            StallEvidence { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
         if !stalled.stalls.is_empty() {
             return Some(stalled);
         }

@@ -26,7 +26,7 @@ pub(super) struct Annotation {
     pub part: Part,
     pub search: LogSearch,
     pub task: Task,
-    /// Only version 0.2.0 wrote this field and the next.
+    /// Only stored results have this field and the next.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub level_field: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -107,8 +107,8 @@ impl Annotation {
         }
     }
 
-    /// Only version 0.2.0 wrote `level_field` and `message_field`. Its results are mined again on
-    /// each reading, so they must keep that version's grouping.
+    /// A stored result with `level_field` or `message_field` is mined again on each reading, so it must
+    /// keep the grouping that its rows were cited by.
     pub fn choose_grouping(&self) -> Grouping {
         if self.level_field.is_empty() && self.message_field.is_empty() {
             Grouping::ByHeadline

@@ -43,15 +43,6 @@ pub fn find_patterns(
     current: &Sample,
     baseline: Option<&Sample>,
     counts: &[PatternCount],
-) -> PatternsView {
-    find_patterns_with_roles(current, baseline, counts, &Roles::default(), Grouping::ByHeadline)
-}
-
-/// Like [`find_patterns`], with the names that a source's configuration gives to roles.
-pub(super) fn find_patterns_with_roles(
-    current: &Sample,
-    baseline: Option<&Sample>,
-    counts: &[PatternCount],
     roles: &Roles,
     grouping: Grouping,
 ) -> PatternsView {

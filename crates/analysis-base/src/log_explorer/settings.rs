@@ -28,7 +28,7 @@ pub use startup::find_startup_secs;
 
 use super::annotation::{Annotation, Part};
 use super::filter::build_query;
-use super::patterns::find_patterns_with_roles;
+use super::patterns::find_patterns;
 use super::plan::Planner;
 use super::sample::Sample;
 use super::schema::{FieldType, Schema};
@@ -108,7 +108,7 @@ impl SettingLines {
     }
 }
 
-/// Loads the pages that support a scan. One of an earlier release has none.
+/// Loads the pages that support a scan. A stored scan may have none.
 pub async fn load_setting_lines(store: &dyn EvidenceStore, scan: EvidenceId) -> SettingLines {
     let state = store.state();
     let mut found = SettingLines::default();
@@ -247,9 +247,7 @@ fn list_noise(SettingLines { lines, roles, .. }: SettingLines, window: Window) -
         Sample { window, total, lines: lines.into_iter().map(|line| (line, 1.0)).collect() };
     let mut matcher =
         Matcher::new(sample.lines.iter().map(|(line, _)| line).collect(), Matching::Words);
-    for pattern in
-        find_patterns_with_roles(&sample, None, &[], &roles, Grouping::ByHeadline).patterns
-    {
+    for pattern in find_patterns(&sample, None, &[], &roles, Grouping::ByHeadline).patterns {
         if pattern.current.count < MIN_EXCLUDED_LINES || pattern.filters.is_empty() {
             continue;
         }

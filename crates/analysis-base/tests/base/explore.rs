@@ -3,12 +3,15 @@
 use analysis_base::log_explorer::{
     Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes,
 };
-use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Severity, Task};
+use api::explore::{
+    Baseline, Change, Condition, Filter, LogLine, LogSearch, PatternsView, Severity, Task,
+};
 use evidence::query::Query;
 use evidence::query::dsl::build_search;
 use evidence::reading::Line;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
+use file_readers::logs::patterns::Grouping;
 use file_readers::logs::record::read_line;
 use ledger::id::EvidenceId;
 use proptest::prelude::*;
@@ -156,13 +159,17 @@ fn levels_and_services_are_found_under_their_usual_names() {
     }
 }
 
+fn mine(current: &Sample, baseline: Option<&Sample>) -> PatternsView {
+    find_patterns(current, baseline, &[], &Roles::default(), Grouping::ByHeadline)
+}
+
 #[test]
 fn a_pattern_that_a_sample_lacks_is_not_yet_new() {
     let errors = |message, weight| vec![(line(message, &[("level", "error")]), weight); 200];
     let current = Sample { window: minutes(5, 10), total: 200, lines: errors("disk full", 1.0) };
     let judge = |weight: f64, total| {
         let baseline = Sample { window: minutes(0, 5), total, lines: errors("bad key", weight) };
-        find_patterns(&current, Some(&baseline), &[]).patterns[0].change
+        mine(&current, Some(&baseline)).patterns[0].change
     };
     assert_eq!(judge(1.0, 200), Some(Change::New));
     assert_eq!(judge(2.0, 400), Some(Change::PossiblyNew));
@@ -180,7 +187,7 @@ fn only_a_level_field_shows_that_a_pattern_is_in_the_complete_group() {
         let mut lines = routine("request failed badly again today", "search");
         lines.extend(vec![(line("bad key", &[("level", "error")]), 10.0); 100]);
         let baseline = Sample { window: minutes(0, 5), total: 1_200, lines };
-        let rows = find_patterns(&current, Some(&baseline), &[]).patterns;
+        let rows = mine(&current, Some(&baseline)).patterns;
         rows.iter().find(|row| row.template == "request failed").expect("the pattern").change
     };
     assert_eq!(judge("level"), Some(Change::New));
@@ -195,7 +202,7 @@ fn a_zero_from_a_sample_is_an_estimate() {
         lines: vec![(line(message, &[("level", "error")]), f64::from(weight)); count as usize],
     };
     let find_row = |current: &Sample, baseline: &Sample| {
-        let rows = find_patterns(current, Some(baseline), &[]).patterns;
+        let rows = mine(current, Some(baseline)).patterns;
         rows.into_iter().find(|row| row.template == "disk full").expect("the pattern")
     };
     // 40 lines against none in a tenth of the other window are too few for a change.
@@ -216,7 +223,7 @@ fn the_time_after_the_last_line_does_not_lower_a_rate() {
         };
         Sample { window, total: 200, lines: (0..200).map(create).collect() }
     };
-    let view = find_patterns(&sample(minutes(10, 70)), Some(&sample(minutes(0, 10))), &[]);
+    let view = mine(&sample(minutes(10, 70)), Some(&sample(minutes(0, 10))));
     assert_eq!(view.patterns[0].change, Some(Change::Unchanged));
 }
 
@@ -230,7 +237,7 @@ fn the_filters_of_a_pattern_select_only_its_lines() {
     let create = |(message, service)| (line(message, &[("level", "error"), ("app", service)]), 1.0);
     let lines: Vec<_> = kinds.into_iter().map(create).collect();
     let sample = Sample { window: minutes(0, 5), total: 3, lines };
-    let patterns = find_patterns(&sample, None, &[]).patterns;
+    let patterns = mine(&sample, None).patterns;
     assert_eq!(patterns.len(), 3);
     for row in patterns {
         let lines = sample.lines.iter().map(|(line, _)| line);

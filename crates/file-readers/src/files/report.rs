@@ -40,12 +40,11 @@ impl Serialize for FileAnalysis {
             warnings: &'a [String],
             input: &'a InputReport,
             #[serde(flatten)]
-            report: Option<&'a Report>,
+            report: &'a Report,
             #[serde(flatten)]
             details: &'a Option<Details>,
         }
-        let Self { reader: kind, summary, warnings, input, details, .. } = self;
-        let report = self.find_presented_report();
+        let Self { reader: kind, summary, warnings, input, report, details } = self;
         Fields { kind, summary, warnings, input, report, details }.serialize(serializer)
     }
 }
@@ -69,11 +68,6 @@ pub enum Report {
 /// A reader's result. Its fields become part of the JSON of the [`FileAnalysis`].
 pub trait Present: ToJson + Any + Debug + Send + Sync + RefUnwindSafe {
     fn summarize(&self) -> String;
-
-    /// Whether this result includes all of the [`Report`], and is presented in its place.
-    fn includes_report(&self) -> bool {
-        false
-    }
 
     /// The latest time that the file mentions.
     fn last_time(&self) -> Option<Micros> {
@@ -123,11 +117,6 @@ impl Content {
     pub fn new(result: impl Present) -> Self {
         Self { report: Report::Text {}, details: Some(Details(Arc::new(result))) }
     }
-
-    /// The report is presented first.
-    pub fn with_report(self, report: Report) -> Self {
-        Self { report, ..self }
-    }
 }
 
 impl From<Report> for Content {
@@ -172,7 +161,7 @@ impl FileAnalysis {
         };
         let Content { report, details } = content.unwrap_or_else(|| Report::Text {}.into());
         let mut analysis = Self { reader, summary, warnings, input, report, details };
-        let found: String = analysis.results().map(Present::summarize).collect();
+        let found = analysis.result().map(Present::summarize).unwrap_or_default();
         analysis.summary += &found;
         analysis
     }
@@ -190,11 +179,11 @@ impl FileAnalysis {
 
     /// The latest time that the file mentions.
     pub fn last_time(&self) -> Option<Micros> {
-        self.results().filter_map(Present::last_time).max()
+        self.result()?.last_time()
     }
 
     pub(crate) fn list_entries(&self) -> Vec<Entry> {
-        self.results().flat_map(Present::list_entries).collect()
+        self.result().map(Present::list_entries).unwrap_or_default()
     }
 
     /// The result that the reader returned, if it is a `T`.
@@ -203,19 +192,13 @@ impl FileAnalysis {
         details.downcast_ref()
     }
 
-    fn find_presented_report(&self) -> Option<&Report> {
-        let is_included = self.details.as_ref().is_some_and(|details| details.0.includes_report());
-        (!is_included).then_some(&self.report)
-    }
-
-    fn results(&self) -> impl Iterator<Item = &dyn Present> {
-        let report = self.find_presented_report().and_then(Report::as_present);
-        report.into_iter().chain(self.details.as_ref().map(|it| &*it.0))
+    fn result(&self) -> Option<&dyn Present> {
+        self.report.as_present().or(self.details.as_ref().map(|details| &*details.0))
     }
 
     /// The tables and charts that have data.
     pub fn build_sections(&self) -> Vec<Section<'_>> {
-        let mut sections: Vec<_> = self.results().flat_map(Present::build_sections).collect();
+        let mut sections = self.result().map(Present::build_sections).unwrap_or_default();
         sections.retain(|section| match &section.content {
             SectionContent::Table(table) => !table.rows.is_empty(),
             SectionContent::Chart(histogram) => histogram.buckets().count() > 1,

@@ -7,7 +7,7 @@ use evidence::query::{QuerySpec, promql};
 use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
-use file_readers::files::readers::groups::{Group, LagTotals, PartitionOffset};
+use file_readers::files::readers::groups::{Group, PartitionOffset};
 use ledger::model::state::{Evidence, EvidenceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -116,16 +116,7 @@ pub(super) fn read(blob: BlobContent<'_>, impact: Option<Window>) -> Option<Read
         warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
     }
     warnings.extend(conflict);
-    Some(Reading {
-        id,
-        at,
-        origin: exporter.name,
-        groups,
-        totals: LagTotals::default(),
-        shows_commits,
-        member_caveat,
-        warnings,
-    })
+    Some(Reading { id, at, origin: exporter.name, groups, shows_commits, member_caveat, warnings })
 }
 
 /// The part of a [`Reading`] that follows from the series alone.

@@ -16,7 +16,6 @@ use evidence::query::Query;
 use evidence::query::promql::has_matcher_on;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};
-use file_readers::files::readers::groups::LagTotals;
 use std::cmp::Reverse;
 
 /// The page's three queries, sent as two.
@@ -60,7 +59,7 @@ impl LiveQueries {
 
         let mut reading = PageReading::default();
         reading.at = at;
-        reading.headline = describe_lag(&groups, LagTotals::NONE);
+        reading.headline = describe_lag(&groups);
         reading.has_warning =
             flows.iter().any(|flow| flow.stop.is_some()) || furthest_behind.total_lag().is_none();
         reading.caveats.extend(describe_worst_partition(furthest_behind));
@@ -91,10 +90,8 @@ impl LiveQueries {
         let bars = BarChart { title: "Lag per group".to_owned(), bars, ..BarChart::default() };
         reading.charts.push(DrawnChart { html: bars.to_rows(MAX_BARS), title: bars.title });
         reading.charts.extend(draw_lags(query, lags));
-        reading.tables = vec![
-            group_table(&groups, LagTotals::NONE, shows_commits),
-            partition_table(furthest_behind),
-        ];
+        reading.tables =
+            vec![group_table(&groups, shows_commits), partition_table(furthest_behind)];
         reading.tables.retain(|table| table.total_rows > 0);
         Some(reading)
     }

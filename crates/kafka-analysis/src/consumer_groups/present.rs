@@ -7,7 +7,7 @@ use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::values::number::Number;
-use file_readers::files::readers::groups::{Group, LagTotals};
+use file_readers::files::readers::groups::Group;
 use ledger::id::StreamKey;
 use ledger::model::event::Pin;
 use std::cmp::Reverse;
@@ -21,7 +21,7 @@ impl Reading {
         let tables = [
             self.group_table(),
             member_table(selected),
-            self.topic_table(selected),
+            topic_table(selected),
             partition_table(selected),
         ];
         GroupsSnapshot {
@@ -35,14 +35,14 @@ impl Reading {
     }
 
     fn summarize(&self) -> String {
-        let mut sentences = vec![describe_lag(&self.groups, &self.totals)];
+        let mut sentences = vec![describe_lag(&self.groups)];
         sentences.extend(self.groups.first().and_then(describe_worst_partition));
         sentences.extend(list_problems(&self.groups, self.shows_commits, self.member_caveat));
         format!("{} UTC, from {}. {}", self.at.day_time(), self.origin, sentences.join(" "))
     }
 
     pub(super) fn charts(&self) -> Vec<ChartCard> {
-        let lag = self.chart("lag", "Lag per group", |group| Some(self.totals.find(group)? as f64));
+        let lag = self.chart("lag", "Lag per group", |group| Some(group.total_lag()? as f64));
         let busiest = |group: &Group| Some(group.max_partitions_per_member()? as f64);
         // kafka_exporter does not say which member has which partitions.
         let average = |group: &Group| {
@@ -81,23 +81,14 @@ impl Reading {
         })
     }
 
-    fn topic_table(&self, group: &Group) -> GroupsTable {
-        let mut topics: Vec<_> = self.totals.find_topics(group).into_iter().flatten().collect();
-        topics.sort_by_key(|(_, lag)| Reverse(**lag));
-        let rows = topics
-            .into_iter()
-            .map(|(topic, lag)| vec![Cell::Text(topic.clone()), number(Some(lag))]);
-        build_table(format!("Topics of {}", group.name), &["Topic", "Lag"], rows)
-    }
-
     pub(super) fn group_table(&self) -> GroupsTable {
-        group_table(&self.groups, &self.totals, self.shows_commits)
+        group_table(&self.groups, self.shows_commits)
     }
 }
 
 /// The groups are sorted by lag, the most first.
-pub(super) fn describe_lag(groups: &[Group], totals: &LagTotals) -> String {
-    match groups.first().and_then(|group| Some((&group.name, totals.find(group)?))) {
+pub(super) fn describe_lag(groups: &[Group]) -> String {
+    match groups.first().and_then(|group| Some((&group.name, group.total_lag()?))) {
         Some((_, 0)) => "No listed partition has lag.".to_owned(),
         Some((name, lag)) => format!("Most lag: {name} ({}).", format_value(lag as f64, "")),
         None => "Lag is not shown.".to_owned(),
@@ -163,11 +154,7 @@ pub(super) fn list_bars(groups: &[Group], value: impl Fn(&Group) -> Option<f64>)
     bars
 }
 
-pub(super) fn group_table(
-    groups: &[Group],
-    totals: &LagTotals,
-    shows_commits: bool,
-) -> GroupsTable {
+pub(super) fn group_table(groups: &[Group], shows_commits: bool) -> GroupsTable {
     let row = |group: &Group| {
         let has_offsets = !group.partitions.is_empty();
         vec![
@@ -175,7 +162,7 @@ pub(super) fn group_table(
             text(group.state.as_deref()),
             number(group.member_count),
             number(has_offsets.then_some(group.partitions.len())),
-            number(totals.find(group)),
+            number(group.total_lag()),
             number(group.max_lag()),
             number((has_offsets && shows_commits).then(|| group.missing_commits())),
             number(has_offsets.then(|| group.negative_lag())),
@@ -192,6 +179,14 @@ pub(super) fn group_table(
         "Negative lag",
     ];
     build_table("Groups".to_owned(), &headings, groups.iter().map(row))
+}
+
+fn topic_table(group: &Group) -> GroupsTable {
+    let mut topics: Vec<_> = group.lag_by_topic.iter().collect();
+    topics.sort_by_key(|(_, lag)| Reverse(**lag));
+    let rows =
+        topics.into_iter().map(|(topic, lag)| vec![Cell::Text(topic.clone()), number(Some(lag))]);
+    build_table(format!("Topics of {}", group.name), &["Topic", "Lag"], rows)
 }
 
 pub(super) fn member_table(group: &Group) -> GroupsTable {

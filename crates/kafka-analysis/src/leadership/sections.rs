@@ -123,7 +123,7 @@ fn build_history_section(
     }
     let mut cites = vec![history.id];
     let mut summary = String::new();
-    if let Some(StallEvidence { id, signal, step_secs, stalls, .. }) = &analysis.stalled {
+    if let Some(StallEvidence { id, signal, step_secs, stalls }) = &analysis.stalled {
         cites.push(*id);
         let step = duration_text(*step_secs);
         notes.extend(

@@ -5,7 +5,7 @@ use super::table::{InputTable, LINE, MAX_ROWS};
 use super::{CalculationError, delimited};
 use evidence::kafka::KnownBrokers;
 use evidence::logs::entries::scan_entries;
-use file_readers::files::readers::groups::{Groups, LagTotals};
+use file_readers::files::readers::groups::Groups;
 use file_readers::files::readers::kubectl::{self, PodTable};
 use file_readers::files::readers::{entries, gc_log, request_log, topics};
 use file_readers::files::report::{FileAnalysis, Report, row};
@@ -49,7 +49,7 @@ pub fn read_file(
         (Report::GcLog(_), _) => list_pauses(id, &mut input)?,
         (Report::RequestLog(_), _) => list_requests(id, &mut input)?,
         (Report::Topics(_), _) => list_partitions(id, &mut input)?,
-        (Report::Groups(groups), _) => list_offsets(id, groups, LagTotals::of(analysis)),
+        (Report::Groups(groups), _) => list_offsets(id, groups),
         (_, Some(layout)) => delimited::read(id, layout, &mut input)?,
         (Report::Entries(_), None) => list_entries(id, &mut input)?,
         (Report::Log(_), None) => list_lines(id, &mut input)?.with_column("level"),
@@ -166,7 +166,7 @@ fn list_partitions(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTab
 }
 
 /// A group without partitions has a row for each topic, or else one row with its total lag.
-fn list_offsets(id: EvidenceId, groups: &Groups, totals: &LagTotals) -> InputTable {
+fn list_offsets(id: EvidenceId, groups: &Groups) -> InputTable {
     let names = ["consumer_group", "topic", "partition", "committed", "log_end", "lag", "member"];
     let mut table = InputTable::new(id, names).with_measure("lag");
     for group in &groups.groups {
@@ -175,9 +175,9 @@ fn list_offsets(id: EvidenceId, groups: &Groups, totals: &LagTotals) -> InputTab
                 let unknown = None::<i64>;
                 table.add_row(&row![group.name, topic, unknown, unknown, unknown, lag, unknown]);
             };
-            if let Some(topics) = totals.find_topics(group) {
-                topics.iter().for_each(|(topic, lag)| add_total(Some(topic), *lag));
-            } else if let Some(lag) = totals.find(group) {
+            if !group.lag_by_topic.is_empty() {
+                group.lag_by_topic.iter().for_each(|(topic, lag)| add_total(Some(topic), *lag));
+            } else if let Some(lag) = group.total_lag() {
                 add_total(None, lag);
             }
         }

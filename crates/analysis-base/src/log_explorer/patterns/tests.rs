@@ -30,7 +30,9 @@ fn make_sample(full_lines: u32, weight: u32) -> Sample {
 }
 
 fn find_row(current: &Sample, baseline: &Sample, counts: &[PatternCount]) -> PatternRow {
-    let rows = find_patterns(current, Some(baseline), counts).patterns;
+    let rows =
+        find_patterns(current, Some(baseline), counts, &Roles::default(), Grouping::ByHeadline)
+            .patterns;
     rows.into_iter().find(|row| row.template == FULL).expect("the pattern")
 }
 

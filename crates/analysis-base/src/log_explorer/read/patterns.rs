@@ -6,7 +6,7 @@ use crate::log_explorer::counts::{find_gap, read_counts};
 use crate::log_explorer::filter::is_whole_index;
 use crate::log_explorer::history::read_history;
 use crate::log_explorer::patterns::{
-    PatternCount, find_early_end, find_patterns_with_roles, keep_unknown_errors,
+    PatternCount, find_early_end, find_patterns, keep_unknown_errors,
 };
 use crate::log_explorer::remainder::merge_remainder;
 use crate::log_explorer::sample::{Sample, is_early};
@@ -63,8 +63,7 @@ impl Reader<'_> {
                 let errors = keep_unknown_errors(early, &[&current, baseline]);
                 current = current.join(errors);
             }
-            let view =
-                find_patterns_with_roles(&current, baseline.as_ref(), &counts, &roles, grouping);
+            let view = find_patterns(&current, baseline.as_ref(), &counts, &roles, grouping);
             PatternsView { sample, ..view }
         };
         let mut view = compute(self.store, find).await?;

@@ -2,9 +2,6 @@
 
 mod parser;
 mod table;
-mod totals;
-
-pub use totals::LagTotals;
 
 use super::Reader;
 use crate::files::readers::analyze_as;
@@ -42,6 +39,12 @@ pub struct Group {
     pub member_count: Option<u64>,
     pub members: Vec<Member>,
     pub partitions: Vec<PartitionOffset>,
+    /// The total that rpk prints, even where it lists no partitions.
+    #[serde(skip)]
+    pub printed_lag: Option<i64>,
+    /// Empty unless the output has such a table. Negative lag counts as zero.
+    #[serde(skip)]
+    pub lag_by_topic: BTreeMap<String, i64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -77,8 +80,17 @@ impl Group {
         self.partitions.iter().filter_map(|partition| partition.lag)
     }
 
-    /// Negative lag counts as zero, so that it cannot hide the backlog of other partitions.
+    /// What rpk printed comes first, because the rows may have been cut off.
     pub fn total_lag(&self) -> Option<i64> {
+        self.printed_lag.or_else(|| self.sum_topics()).or_else(|| self.sum_partitions())
+    }
+
+    fn sum_topics(&self) -> Option<i64> {
+        self.lag_by_topic.values().copied().reduce(i64::saturating_add)
+    }
+
+    /// Negative lag counts as zero, so that it cannot hide the backlog of other partitions.
+    fn sum_partitions(&self) -> Option<i64> {
         self.lags().map(|lag| lag.max(0)).reduce(i64::saturating_add)
     }
 
@@ -107,14 +119,14 @@ impl Group {
         self.partitions.iter().map(|partition| partition.topic.as_str()).collect()
     }
 
-    fn describe(&self, totals: &LagTotals) -> String {
+    fn describe(&self) -> String {
         let on_partitions = |problem: &str, count: usize| {
             (count > 0).then(|| format!("{problem} on {}", format_count(count, "partition")))
         };
         let facts = [
             self.state.clone(),
             self.member_count.map(|count| format_count(count, "member")),
-            totals.find(self).map(|lag| format!("total lag {lag}")),
+            self.total_lag().map(|lag| format!("total lag {lag}")),
             on_partitions("negative lag", self.negative_lag()),
             on_partitions("no commit", self.missing_commits()),
         ];
@@ -127,7 +139,7 @@ fn serialize_with_totals<S: Serializer>(
     groups: &[Group],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    serializer.collect_seq(groups.iter().map(|group| WithTotals::new(group, LagTotals::NONE)))
+    serializer.collect_seq(groups.iter().map(WithTotals::new))
 }
 
 /// The JSON of a group.
@@ -139,61 +151,47 @@ struct WithTotals<'a> {
     max_lag: Option<i64>,
     negative_lag: usize,
     missing_commits: usize,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    lag_by_topic: Option<&'a BTreeMap<String, i64>>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    lag_by_topic: &'a BTreeMap<String, i64>,
 }
 
 impl<'a> WithTotals<'a> {
-    fn new(group: &'a Group, totals: &'a LagTotals) -> Self {
+    fn new(group: &'a Group) -> Self {
         Self {
             group,
-            total_lag: totals.find(group),
+            total_lag: group.total_lag(),
             max_lag: group.max_lag(),
             negative_lag: group.negative_lag(),
             missing_commits: group.missing_commits(),
-            lag_by_topic: totals.find_topics(group),
+            lag_by_topic: &group.lag_by_topic,
         }
     }
 }
 
 impl Present for Groups {
     fn summarize(&self) -> String {
-        self.describe(LagTotals::NONE)
-    }
-
-    fn build_sections(&self) -> Vec<Section<'_>> {
-        self.build_tables(LagTotals::NONE)
-    }
-}
-
-impl Groups {
-    fn describe(&self, totals: &LagTotals) -> String {
         let worst = self
             .groups
             .iter()
-            .filter(|group| totals.find(group).is_some())
-            .max_by_key(|group| totals.find(group));
+            .filter(|group| group.total_lag().is_some())
+            .max_by_key(|group| group.total_lag());
         match (self.groups.as_slice(), self.errors.first(), worst) {
             ([], Some(error), _) => format!("The command failed: {error}"),
-            ([group], ..) => format!("Consumer group {}", group.describe(totals)),
+            ([group], ..) => format!("Consumer group {}", group.describe()),
             (groups, _, Some(worst)) => {
-                format!(
-                    "{} consumer groups. The most lag is in {}",
-                    groups.len(),
-                    worst.describe(totals)
-                )
+                format!("{} consumer groups. The most lag is in {}", groups.len(), worst.describe())
             }
             (groups, ..) => format!("{} consumer groups.", groups.len()),
         }
     }
 
-    fn build_tables(&self, totals: &LagTotals) -> Vec<Section<'_>> {
+    fn build_sections(&self) -> Vec<Section<'_>> {
         let groups = self.groups.iter().map(|it| {
             row![
                 it.name,
                 it.state,
                 it.member_count,
-                totals.find(it),
+                it.total_lag(),
                 it.max_lag(),
                 it.max_partitions_per_member()
             ]
@@ -210,6 +208,15 @@ impl Groups {
         let partitions = partitions.into_iter().map(|(group, it)| {
             row![group.name, it.topic, it.partition, it.committed, it.end, it.lag]
         });
+        let mut topics: Vec<_> = self
+            .groups
+            .iter()
+            .flat_map(|group| {
+                group.lag_by_topic.iter().map(move |(topic, lag)| (group, topic, *lag))
+            })
+            .collect();
+        topics.sort_by_key(|(_, _, lag)| Reverse(*lag));
+        let topics = topics.into_iter().map(|(group, topic, lag)| row![group.name, *topic, lag]);
         vec![
             Section::table(
                 "Groups",
@@ -229,6 +236,7 @@ impl Groups {
                 ["Group", "Topic", "Partition", "Committed", "End", "Lag"],
                 partitions,
             ),
+            Section::table("Topics by lag", ["Group", "Topic", "Lag"], topics),
         ]
     }
 }

@@ -1,7 +1,6 @@
 //! Merges the offset, member and state tables of each group. A repeated table replaces the first.
 
 use super::table::{Header, Row, is_rule, remove_pipes};
-use super::totals::{GroupsWithTotals, LagTotals, PrintedLag};
 use super::{Group, Groups, Member, PartitionOffset};
 use crate::files::report::{Content, Report};
 use crate::input::text::{after, copy_field, starts_with_any};
@@ -48,20 +47,15 @@ pub(super) fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     }
     let groups: Vec<_> =
         parser.groups.into_iter().map(|(name, draft)| draft.finish(name)).collect();
-    let totals = LagTotals(parser.printed_lags);
-    let mismatches = groups.iter().filter_map(|group| describe_mismatch(group, &totals));
+    let mismatches = groups.iter().filter_map(describe_mismatch);
     mismatches.take(MAX_ERRORS).for_each(|mismatch| input.warn(&mismatch));
     let groups = Groups { groups, errors: parser.errors };
-    if !totals.0.is_empty() {
-        let details = GroupsWithTotals { output: groups.clone(), totals };
-        return Ok(Some(Content::new(details).with_report(Report::Groups(groups))));
-    }
     Ok((parser.tables > 0 || groups != Groups::default()).then_some(Report::Groups(groups).into()))
 }
 
-fn describe_mismatch(group: &Group, totals: &LagTotals) -> Option<String> {
-    let printed = totals.0.get(&group.name)?;
-    let (total, listed) = (printed.total?, group.total_lag().or_else(|| printed.sum_topics())?);
+fn describe_mismatch(group: &Group) -> Option<String> {
+    let (total, listed) =
+        (group.printed_lag?, group.sum_partitions().or_else(|| group.sum_topics())?);
     (total != listed).then(|| {
         format!("The total lag of {} is {total}, but its rows add up to {listed}.", group.name)
     })
@@ -70,7 +64,6 @@ fn describe_mismatch(group: &Group, totals: &LagTotals) -> Option<String> {
 #[derive(Default)]
 struct Parser {
     groups: BTreeMap<String, Draft>,
-    printed_lags: BTreeMap<String, PrintedLag>,
     errors: Vec<String>,
     header: Option<Header>,
     /// Whether a header had pipes and no prefix, so that the text before a pipe is a cell.
@@ -135,11 +128,12 @@ impl Parser {
             "BALANCER" => |group, value| group.strategy = Some(value),
             "MEMBERS" => |group, value| group.member_count = value.parse().ok(),
             "TOTAL-LAG" => {
-                let total = Some(value.trim().parse().ok()?);
-                let printed = PrintedLag { total, ..PrintedLag::default() };
-                let earlier = self.printed_lags.insert(self.current.clone(), printed);
-                self.groups.entry(self.current.clone()).or_default().is_repeated |=
-                    earlier.is_some();
+                let total = value.trim().parse().ok()?;
+                let Draft { group, is_repeated, .. } =
+                    self.groups.entry(self.current.clone()).or_default();
+                *is_repeated |= group.printed_lag.is_some() || !group.lag_by_topic.is_empty();
+                group.printed_lag = Some(total);
+                group.lag_by_topic.clear();
                 return Some(());
             }
             "COORDINATOR-PARTITION" => return Some(()),
@@ -163,7 +157,7 @@ impl Parser {
         }
         self.rows += 1;
         let name = row.text("GROUP").unwrap_or_else(|| self.current.clone());
-        let draft = self.groups.entry(name.clone()).or_default();
+        let draft = self.groups.entry(name).or_default();
         // A notice describes only the run that printed it.
         if draft
             .notice_table
@@ -181,7 +175,7 @@ impl Parser {
             if !row.is_complete() {
                 return None;
             }
-            let topics = &mut self.printed_lags.entry(name).or_default().by_topic;
+            let topics = &mut draft.group.lag_by_topic;
             if std::mem::replace(&mut draft.topic_table, self.tables) != self.tables {
                 draft.is_repeated |= !topics.is_empty();
                 topics.clear();
