@@ -11,7 +11,7 @@ mod subscription;
 pub use past::{Log, Move, Past};
 
 use crate::views::Views;
-use api::records::SourceCard;
+use api::records::SourceDescription;
 use evidence::time::Micros;
 use futures::channel::oneshot;
 use ledger::id::Slug;
@@ -33,7 +33,7 @@ pub struct Live {
     /// `None` on the server and until the state has been fetched.
     pub room: RwSignal<Option<Arc<LoadedIncident>>>,
     /// `None` until a source's status changes.
-    pub sources: RwSignal<Option<Vec<SourceCard>>>,
+    pub sources: RwSignal<Option<Vec<SourceDescription>>>,
     pub connection: RwSignal<Connection>,
     pub past: Past,
     /// An ongoing problem on the server.

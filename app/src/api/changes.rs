@@ -7,7 +7,7 @@ use crate::markup::fragments::ScopeLines;
 use api::alerts::AlertChart;
 use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
-use api::records::{Page, SourceCard};
+use api::records::{Page, SourceDescription};
 use evidence::time::{Micros, Window};
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
@@ -73,7 +73,7 @@ pub struct ScanStream {
 }
 
 impl SharedState {
-    pub(crate) fn new(state: &State, sources: &[SourceCard]) -> Self {
+    pub(crate) fn new(state: &State, sources: &[SourceDescription]) -> Self {
         let streams = state.streams.iter().filter_map(|stream| {
             let source = sources.iter().find(|card| stream.source.as_ref() == Some(&card.name))?;
             let kind = source.descriptor();
@@ -334,7 +334,10 @@ async fn ask_for_scans(
 }
 
 /// The streams whose source has code, with its name.
-pub(crate) fn list_code_streams(state: &State, sources: &[SourceCard]) -> Vec<(StreamKey, String)> {
+pub(crate) fn list_code_streams(
+    state: &State,
+    sources: &[SourceDescription],
+) -> Vec<(StreamKey, String)> {
     let streams = state.streams.iter().filter_map(|stream| {
         let source = sources.iter().find(|card| stream.source.as_ref() == Some(&card.name))?;
         source.descriptor().has_code().then(|| (stream.key.clone(), source.name.clone()))

@@ -112,8 +112,7 @@ impl Navigation {
 }
 
 #[cfg(feature = "ssr")]
-fn choose_icon(source: &api::records::SourceCard) -> Icon {
-    let source = source.describe();
+fn choose_icon(source: &api::records::SourceDescription) -> Icon {
     match source.descriptor() {
         connector if connector.has_metrics() => Icon::Metric,
         connector if connector.has_documents() => Icon::Lines,

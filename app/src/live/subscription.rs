@@ -4,7 +4,7 @@ use super::{Connection, HEARTBEAT_INTERVAL, Live, replica};
 use crate::api::codec::EmbeddedJson;
 use crate::glue;
 use crate::ui::reactive::spawn_local;
-use api::records::SourceCard;
+use api::records::SourceDescription;
 use futures::future::join;
 use ledger::id::Slug;
 use leptos::ev::visibilitychange;
@@ -257,8 +257,8 @@ impl Subscription {
         on(
             "sources",
             Box::new(move |event| {
-                if let Some(cards) = read::<Vec<SourceCard>>(&event) {
-                    live.sources.set(Some(cards));
+                if let Some(sources) = read::<Vec<SourceDescription>>(&event) {
+                    live.sources.set(Some(sources));
                 }
             }),
         );

@@ -1,7 +1,7 @@
 //! The data that all components of an incident page share.
 
 use crate::live::Live;
-use api::records::{Frame, SourceCard};
+use api::records::{Frame, SourceDescription};
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::AuthMethod;
 use ledger::model::event::Role;
@@ -16,7 +16,7 @@ pub struct PageContext {
     pub header: Memo<Header>,
     /// The key and name of each stream.
     pub streams: Memo<Vec<(StreamKey, String)>>,
-    pub sources: Signal<Vec<SourceCard>>,
+    pub sources: Signal<Vec<SourceDescription>>,
 }
 
 impl PageContext {

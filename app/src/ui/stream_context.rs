@@ -1,7 +1,7 @@
 //! The data shared by the components of a stream or item page.
 
 use crate::ui::page::PageContext;
-use api::records::{SourceCard, SourceDescription};
+use api::records::SourceDescription;
 use ledger::id::{ActorId, StreamKey};
 use ledger::view::chip::Chips;
 use ledger::view::header::Me;
@@ -17,7 +17,7 @@ pub struct StreamContext {
     pub me: Memo<Me>,
     /// Previews of the cited items.
     pub chips: Signal<Chips>,
-    pub sources: Signal<Vec<SourceCard>>,
+    pub sources: Signal<Vec<SourceDescription>>,
     /// The key and name of each stream.
     pub streams: Memo<Vec<(StreamKey, String)>>,
     pub reads_only: Memo<bool>,
@@ -46,11 +46,7 @@ impl StreamContext {
         self.me.with(|me| me.asks.contains(stream))
     }
 
-    pub fn source(&self, name: &str) -> Option<SourceCard> {
-        self.sources.with(|sources| sources.iter().find(|source| source.name == name).cloned())
-    }
-
     pub(crate) fn describe_source(&self, name: &str) -> Option<SourceDescription> {
-        Some(self.source(name)?.describe())
+        self.sources.with(|sources| sources.iter().find(|source| source.name == name).cloned())
     }
 }

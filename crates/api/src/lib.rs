@@ -30,7 +30,6 @@ pub mod batch;
 pub mod calculations;
 pub mod changes;
 pub mod charts;
-mod compat;
 pub mod consumer_groups;
 pub mod credentials;
 pub mod error;

@@ -34,10 +34,7 @@ pub use text::{TextFilter, TextLine, TextPage};
 pub use timeline_import::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 pub use tokens::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 
-#[doc(hidden)]
-pub use crate::compat::records::*;
-
-use evidence::query::{Query, SourceKind};
+use evidence::query::Query;
 use evidence::reading::{Line, Reason, Table, Total};
 use evidence::time::{Micros, Zone};
 use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
@@ -81,7 +78,7 @@ pub struct Frame {
     /// The time zone shown next to UTC.
     pub zone: Option<Zone>,
     /// The sources used by the incident's streams.
-    pub sources: Vec<SourceCard>,
+    pub sources: Vec<SourceDescription>,
     /// The server's build ID. The browser prompts for a reload if its own differs.
     pub build: String,
     /// The users a demo visitor can switch to; empty outside the demo.
@@ -100,7 +97,7 @@ pub struct Incidents {
     /// Newest first.
     pub rows: Vec<(Slug, IncidentRow)>,
     /// The sources available to a new incident.
-    pub sources: Vec<SourceCard>,
+    pub sources: Vec<SourceDescription>,
     /// As in [`Frame`].
     pub command_seed: String,
     pub now: Micros,
@@ -146,29 +143,6 @@ pub struct DemoPerson {
     pub name: String,
     /// A description of their role in the demo incident.
     pub does: String,
-}
-
-/// The released form of a [`SourceDescription`]. Some fields hold more than their names say, so
-/// read it through [`SourceCard::describe`].
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SourceCard {
-    pub name: String,
-    pub kind: SourceKind,
-    /// Product and version, once known.
-    pub build: Option<String>,
-    /// Whether responses are replayed from a recording.
-    pub recording: bool,
-    /// The default index for searches.
-    pub index: String,
-    /// The date field that time windows filter on.
-    pub time_field: String,
-    /// The limits as label and formatted value.
-    pub policy: Vec<(String, String)>,
-    /// The limit on points per series.
-    pub max_points: u32,
-    pub health: Health,
-    /// Running and queued queries, in order.
-    pub line: Vec<QueuedQuery>,
 }
 
 /// The result of a source's latest health check.

@@ -22,7 +22,7 @@ use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{Me, SourceCard};
+use api::records::{Me, SourceDescription};
 use evidence::import::paste::KnownSource;
 use ledger::access::agents::{SeatRole, find_seat};
 use ledger::access::authorization::{Act, Audience, may};
@@ -209,7 +209,7 @@ impl Engine {
     pub(super) async fn visible_sources(
         &self,
         session: &Session,
-    ) -> Result<Vec<SourceCard>, ApiError> {
+    ) -> Result<Vec<SourceDescription>, ApiError> {
         let Some(slug) = &session.only else { return Ok(self.list_sources(None)) };
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Ok(self.list_incident_sources(&ledger, slug, &state))
@@ -225,7 +225,7 @@ impl Engine {
             .sources
             .known()
             .into_iter()
-            .filter(|source| visible.iter().any(|card| card.name == source.name))
+            .filter(|source| visible.iter().any(|own| own.name == source.name))
             .collect())
     }
 }

@@ -22,7 +22,7 @@ mod scan;
 pub(crate) mod scope;
 mod services;
 pub(crate) mod shared_reading;
-pub(crate) mod source_cards;
+pub(crate) mod source_descriptions;
 pub(crate) mod targets;
 mod tool_form;
 pub(crate) mod views;

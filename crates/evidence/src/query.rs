@@ -10,7 +10,6 @@ mod constructors;
 #[cfg(feature = "readers")]
 pub mod dsl;
 pub mod explore;
-mod kind;
 pub mod kql;
 pub mod mcp;
 #[cfg(feature = "readers")]
@@ -28,13 +27,12 @@ pub use crate::query::title::{
     MetricDescription, MetricUse, Statistic, query_title, title_described_query, title_line,
     title_line_with,
 };
-pub use kind::{DslQuery, QueryKind};
 pub use statement::{SCAN, SettingError, Statement};
 
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
 
-/// The stored kind of a source. Ask its [`Descriptor`](crate::query::connector::Descriptor) what it can do.
+/// A kind of source with built-in languages. Any source has a [`Descriptor`](connector::Descriptor).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SourceKind {

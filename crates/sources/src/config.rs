@@ -16,7 +16,6 @@ pub use sign_in::{OidcConfig, SignInConfig};
 
 use crate::connectors::find_by_kind;
 use crate::recording::{Recording, RecordingError};
-use evidence::query::SourceKind;
 use evidence::query::connector::Descriptor;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -41,14 +40,13 @@ pub struct Config {
 pub struct SourceConfig {
     /// Unique. Shown to users and stored in events.
     pub name: String,
-    /// Read it through [`SourceConfig::descriptor`].
-    pub kind: SourceKind,
+    pub descriptor: Descriptor,
     pub reach: Connection,
     /// URLs of the source's web UIs, used to recognize pasted links. Outgoing links use the first.
     pub ui_urls: Vec<Url>,
     /// The default index for searches; may be empty.
     pub index: String,
-    /// The date field that time windows filter on.
+    /// The date field that time windows filter on. Empty unless the source searches documents.
     pub time_field: String,
     /// Whether to refuse unbalanced or oversized PromQL before sending.
     pub check_syntax: bool,
@@ -151,23 +149,18 @@ impl Policy {
 }
 
 impl SourceConfig {
-    pub fn descriptor(&self) -> Descriptor {
-        Descriptor::decode(self.kind, &self.time_field)
-    }
-
     /// Configures a source that replays a recording, with the default limits.
     pub fn recorded(recording: &Arc<Recording>, name: &str) -> Option<Self> {
         let recorded = recording.sources().iter().find(|source| source.name == name)?;
-        // A connector's languages may have changed since it was recorded.
-        let descriptor = Descriptor::decode(recorded.kind, &recorded.time_field);
-        let (_, marked) = find_by_kind(&descriptor.kind).descriptor().encode();
+        let descriptor = find_by_kind(recorded.connector_kind()).descriptor();
+        let time_field = if descriptor.has_documents() { recorded.time_field.as_str() } else { "" };
         Some(Self {
             name: recorded.name.clone(),
-            kind: recorded.kind,
+            descriptor,
             reach: Connection::Recorded(recording.clone()),
             ui_urls: Vec::new(),
             index: recorded.index.clone(),
-            time_field: if marked.is_empty() { recorded.time_field.clone() } else { marked },
+            time_field: time_field.to_owned(),
             check_syntax: true,
             policy: Policy::default(),
         })

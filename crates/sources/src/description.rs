@@ -1,13 +1,13 @@
 //! What a source says about itself, without secrets.
 
+use crate::Source;
 use crate::config::{Connection, POINTS_LIMIT, WINDOW_LIMIT};
 use crate::connectors::{Descriptor, Language};
-use crate::{Source, SourceCard};
 
 impl Source {
     /// Its connector's languages, whether or not its server [accepts](Self::accepts) them.
     pub fn descriptor(&self) -> &Descriptor {
-        &self.descriptor
+        &self.config.descriptor
     }
 
     /// `true` until its server has turned out not to accept the language.
@@ -25,7 +25,7 @@ impl Source {
 
     /// The default date field. Empty unless the source searches documents.
     pub fn time_field(&self) -> &str {
-        if self.descriptor.has_documents() { &self.config.time_field } else { "" }
+        &self.config.time_field
     }
 
     /// The label and formatted value of each limit that applies now.
@@ -39,24 +39,5 @@ impl Source {
             limits.push(("recorded until".to_owned(), format!("{} UTC", end.day_time())));
         }
         limits
-    }
-
-    pub(crate) fn to_card(&self) -> SourceCard {
-        let config = &self.config;
-        let accepted = self.descriptor.languages.iter().filter(|language| self.accepts(language));
-        SourceCard {
-            name: config.name.clone(),
-            kind: config.kind,
-            languages: accepted.map(|language| language.label.clone()).collect(),
-            recording: self.is_recording(),
-            index: config.index.clone(),
-            time_field: config.time_field.clone(),
-            address: self.address(),
-            ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
-            policy: self.list_limits(),
-            max_points: config.policy.max_points,
-            max_series: config.policy.max_series,
-            health: self.health(),
-        }
     }
 }

@@ -327,15 +327,8 @@ pub(super) async fn fetch_for_recording(
             target.config.policy.max_series,
         ),
     };
-    let config = &target.config;
     Ok(CapturedResponse {
-        source: RecordedSource {
-            name: config.name.clone(),
-            kind: config.kind,
-            build: build.unwrap_or_default(),
-            index: config.index.clone(),
-            time_field: config.time_field.clone(),
-        },
+        source: RecordedSource::new(&target.config, build.unwrap_or_default()),
         executed_at,
         took_us,
         status: fetched.as_parts().status,

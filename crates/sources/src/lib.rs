@@ -66,9 +66,9 @@ use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
 use completion::{CacheEntry, CacheKey};
-use connectors::{Client, Connector, Descriptor, Progress, SourceKeys, find_by_kind};
+use connectors::{Client, Connector, Progress, SourceKeys, find_by_kind};
 use evidence::import::paste::KnownSource;
-use evidence::query::{Query, SourceKind};
+use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
@@ -107,7 +107,6 @@ struct Inner {
 /// A source's configuration and runtime state, as its [`Client`] sees it.
 pub struct Source {
     config: SourceConfig,
-    descriptor: Descriptor,
     connector: &'static dyn Connector,
     client: Arc<dyn Client>,
     options: Arc<SourceOptions>,
@@ -193,35 +192,6 @@ impl Source {
     }
 }
 
-/// A description of a source, without secrets.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SourceCard {
-    pub name: String,
-    pub kind: SourceKind,
-    /// Display names of the supported query languages.
-    pub languages: Vec<String>,
-    /// Whether responses are replayed from a recording.
-    pub recording: bool,
-    /// The default index for searches; may be empty.
-    pub index: String,
-    /// The date field that time windows filter on; empty for Prometheus.
-    pub time_field: String,
-    /// The base URL; empty for a recording.
-    pub address: String,
-    pub ui_addresses: Vec<String>,
-    /// The limits as label and formatted value.
-    pub policy: Vec<(String, String)>,
-    pub max_points: u32,
-    pub max_series: usize,
-    pub health: Health,
-}
-
-impl SourceCard {
-    pub fn descriptor(&self) -> Descriptor {
-        Descriptor::decode(self.kind, &self.time_field)
-    }
-}
-
 /// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueuedQuery {
@@ -257,8 +227,7 @@ impl Sources {
         store::tls::install_provider();
         let target = |config: &SourceConfig| {
             let options = Arc::new(options.get(&config.name));
-            let descriptor = config.descriptor();
-            let connector = find_by_kind(&descriptor.kind);
+            let connector = find_by_kind(&config.descriptor.kind);
             let client: Arc<dyn Client> = match &options.client {
                 _ if matches!(config.reach, Connection::Recorded(_)) => Arc::new(ReplayClient),
                 Some(client) => client.clone(),
@@ -275,7 +244,6 @@ impl Sources {
             let queue = QueryQueue::new(&config.name, config.policy.permits);
             Ok(Source {
                 config: config.clone(),
-                descriptor,
                 options,
                 connector,
                 client,
@@ -319,11 +287,6 @@ impl Sources {
         &self.0.targets
     }
 
-    /// Describes all sources, in configuration order.
-    pub fn cards(&self) -> Vec<SourceCard> {
-        self.0.targets.iter().map(Source::to_card).collect()
-    }
-
     pub fn find(&self, source: &str) -> Option<&Source> {
         self.target(source).ok()
     }
@@ -348,16 +311,14 @@ impl Sources {
 
     /// The base URLs that pasted links are matched against.
     pub fn known(&self) -> Vec<KnownSource> {
-        let can_paste =
-            |descriptor: Descriptor| descriptor.has_metrics() || descriptor.has_documents();
-        (self.cards().into_iter())
-            .filter(|card| can_paste(card.descriptor()))
-            .map(|card| {
-                let mut base_urls = card.ui_addresses;
-                base_urls.extend(Some(card.address).filter(|address| !address.is_empty()));
-                KnownSource { name: card.name, kind: card.kind, base_urls }
-            })
-            .collect()
+        let describe = |source: &Source| {
+            let kind = source.descriptor().source_kind()?;
+            let mut base_urls: Vec<_> =
+                source.config.ui_urls.iter().map(ToString::to_string).collect();
+            base_urls.extend(Some(source.address()).filter(|address| !address.is_empty()));
+            Some(KnownSource { name: source.config.name.clone(), kind, base_urls })
+        };
+        self.list().iter().filter_map(describe).collect()
     }
 
     /// The declared scrape intervals in seconds, by source name.

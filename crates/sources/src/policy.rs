@@ -49,7 +49,7 @@ impl QueryRejection {
 /// Checks language, size, syntax and limits, in that order.
 pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
     let (spec, window) = (&query.ask, query.window);
-    if !source.descriptor().accepts(spec) {
+    if !source.descriptor.accepts(spec) {
         return Err(QueryRejection::new(
             "wrong_language",
             format!("{} does not support {}", source.name, spec.language_name()),

@@ -12,6 +12,7 @@ pub use record::{RecordError, RecordingStats, record};
 
 pub(crate) use replay::ReplayClient;
 
+use crate::config::SourceConfig;
 use crate::{CompletionItem, CompletionRequest};
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reading;
@@ -50,13 +51,34 @@ struct Responses {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordedSource {
     pub name: String,
-    pub kind: SourceKind,
+    /// `Search` is also stored for any other connector, which `time_field` then names.
+    kind: SourceKind,
     /// Product and version at recording time; empty if unknown.
     pub build: String,
     /// The default index for searches; may be empty.
     pub index: String,
-    /// The date field that time windows filter on; may be empty.
-    pub time_field: String,
+    /// The date field that time windows filter on, or a line break and the kind of a connector.
+    pub(crate) time_field: String,
+}
+
+impl RecordedSource {
+    pub(crate) fn new(config: &SourceConfig, build: String) -> Self {
+        let (kind, time_field) = match config.descriptor.source_kind() {
+            Some(kind) => (kind, config.time_field.clone()),
+            None => (SourceKind::Search, format!("\n{}", config.descriptor.kind)),
+        };
+        Self { name: config.name.clone(), kind, build, index: config.index.clone(), time_field }
+    }
+
+    /// The `kind` of its connector's descriptor.
+    pub(crate) fn connector_kind(&self) -> &str {
+        match (self.time_field.strip_prefix('\n'), self.kind) {
+            // A stored recording may list the connector's languages on further lines.
+            (Some(lines), _) => lines.lines().next().unwrap_or_default(),
+            (None, SourceKind::Prometheus) => "prometheus",
+            (None, SourceKind::Search) => "search",
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -45,7 +45,8 @@ impl Source {
         let page = self.config.ui_urls.first().map(|url| url.as_str()).or(default_page);
         Some(RequestPreview {
             curl: requests.iter().map(format_request).collect::<Vec<_>>().join("\n"),
-            link_out: page.and_then(|page| build_source_link(self.config.kind, page, query)),
+            link_out: page
+                .and_then(|page| build_source_link(self.descriptor().source_kind()?, page, query)),
         })
     }
 }

@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 use scan::changes::CustomEntries;
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError, SourceOptionsMap};
-use sources::{HealthState, SourceCard, Sources};
+use sources::{HealthState, Source, Sources};
 use std::path::{Path, PathBuf};
 
 /// Inspect the configured sources.
@@ -90,12 +90,12 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 async fn run_check(check: &Check) -> Result<u8, CliError> {
     let Configured { sources, .. } = Configured::load(&check.config, Config::load_with_options)?;
     let mut code = EXIT_SUCCESS;
-    for card in sources.cards() {
-        sources.probe(&card.name).await;
+    for source in sources.list() {
+        sources.probe(&source.config().name).await;
     }
-    for card in sources.cards() {
-        println!("{}", describe_health(&card));
-        if matches!(card.health.state, HealthState::Fails { .. }) {
+    for source in sources.list() {
+        println!("{}", describe_health(source));
+        if matches!(source.health().state, HealthState::Fails { .. }) {
             code = EXIT_CHECK_FAILED;
         }
     }
@@ -105,12 +105,13 @@ async fn run_check(check: &Check) -> Result<u8, CliError> {
     Ok(code)
 }
 
-fn describe_health(card: &SourceCard) -> String {
-    let mut lines = vec![match card.address.as_str() {
-        "" => card.name.clone(),
-        address => format!("{} at {address}", card.name),
+fn describe_health(source: &Source) -> String {
+    let (name, health) = (&source.config().name, source.health());
+    let mut lines = vec![match source.address().as_str() {
+        "" => name.clone(),
+        address => format!("{name} at {address}"),
     }];
-    match &card.health.state {
+    match &health.state {
         HealthState::Answers { millis } => lines.push(format!("answers in {millis} ms")),
         HealthState::Fails { reason, .. } => {
             lines.push(format!("check failed: {}", reason.what));
@@ -120,15 +121,17 @@ fn describe_health(card: &SourceCard) -> String {
         }
         HealthState::Unknown => lines.push("not checked".to_owned()),
     }
-    lines.extend(card.health.build.iter().map(|build| format!("version: {build}")));
+    lines.extend(health.build.iter().map(|build| format!("version: {build}")));
     lines.extend(
-        card.health
+        health
             .clock_skew_ms
             // Servers reuse a `Date` header for up to a second.
             .filter(|skew_ms| skew_ms.unsigned_abs() >= 1_000)
             .map(|skew_ms| format!("its clock differs by {skew_ms} ms")),
     );
-    lines.push(format!("query languages: {}", card.languages.join(", ")));
-    lines.extend(card.policy.iter().map(|(name, value)| format!("{name}: {value}")));
+    let accepted = source.descriptor().languages.iter().filter(|language| source.accepts(language));
+    let labels: Vec<&str> = accepted.map(|language| language.label.as_str()).collect();
+    lines.push(format!("query languages: {}", labels.join(", ")));
+    lines.extend(source.list_limits().iter().map(|(name, value)| format!("{name}: {value}")));
     lines.join("\n  ")
 }

@@ -169,8 +169,7 @@ impl Replayer<'_> {
     }
 
     fn describe_policy(&self, source: &str) -> String {
-        let card = self.sources.cards().into_iter().find(|card| card.name == source);
-        let limits = card.map_or_else(Vec::new, |card| card.policy).into_iter();
+        let limits = self.sources.find(source).into_iter().flat_map(sources::Source::list_limits);
         limits.map(|(name, value)| format!("{name}: {value}")).collect::<Vec<_>>().join(", ")
     }
 

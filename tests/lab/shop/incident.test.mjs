@@ -49,7 +49,8 @@ test("an alert leads to the cause, a measured rollback and a post-mortem", { tim
     assert.equal(data.hits, log_count);
     assert.match(JSON.stringify(result), /has no field log\.levle/);
     const { sources } = await loadFrame(server.ada, slug);
-    assert.deepEqual(sources.find(({ name }) => name === LOGS).policy.at(-1), ["unsupported", "ES|QL"]);
+    const { unsupported } = sources.find(({ name }) => name === LOGS);
+    assert.deepEqual(unsupported.map(({ label }) => label), ["ES|QL"]);
   });
 
   await t.test("an uploaded JSON log is read with its levels", async () => {

@@ -51,7 +51,7 @@ fn render(_: Incidents, initial: Vec<SourceStatus>) -> AnyView {
 }
 
 fn source_card(status: &SourceStatus, lift: Submission<()>) -> AnyView {
-    let source = &status.card.describe();
+    let source = &status.source;
     let name = source.name.clone();
     let lift = view! {
         <CommandForm action=lift name="lift-restrictions">

@@ -14,7 +14,7 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::resource;
 use crate::ui::submission::Submission;
 use api::error::ApiError;
-use api::records::{Colleague, Incidents, SourceCard};
+use api::records::{Colleague, Incidents, SourceDescription};
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -128,7 +128,7 @@ fn title_fields() -> AnyView {
     .into_any()
 }
 
-fn source_fields(sources: Vec<SourceCard>) -> AnyView {
+fn source_fields(sources: Vec<SourceDescription>) -> AnyView {
     if sources.is_empty() {
         let text = "No sources are configured. You can still attach files and links as evidence.";
         return view! { <p class="meta">{text}</p> }.into_any();
@@ -147,8 +147,8 @@ fn source_fields(sources: Vec<SourceCard>) -> AnyView {
 }
 
 /// `None` for a real source.
-fn find_demo_kind(source: &SourceCard) -> Option<&'static str> {
-    source.recording.then_some("recorded").or(source.is_simulated().then_some("simulated"))
+fn find_demo_kind(source: &SourceDescription) -> Option<&'static str> {
+    source.recording.then_some("recorded").or(source.simulated.then_some("simulated"))
 }
 
 /// Solo mode is on until an investigator is selected.

@@ -79,7 +79,7 @@ fn assign(request: &DialogRequest<'_>, stream: &Stream) -> Dialog {
 }
 
 fn show_source(page: PageContext, name: String) -> Option<Dialog> {
-    let find = move || Some(page.sources.get().iter().find(|card| card.name == name)?.describe());
+    let find = move || page.sources.get().into_iter().find(|source| source.name == name);
     let initial = untrack(&find)?;
     let title = initial.name.clone();
     let source = Signal::derive(move || find().unwrap_or_else(|| initial.clone()));

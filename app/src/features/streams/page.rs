@@ -135,7 +135,7 @@ async fn load(
 /// `None` unless the user may query the stream and its source has tools.
 async fn preload_tool_form(frame: &Frame, card: &StreamCard, text: String) -> Option<ToolForm> {
     let source = frame.sources.iter().find(|source| Some(&source.name) == card.source.as_ref())?;
-    if !source.describe().descriptor().has_tools() || !frame.header.me.asks.contains(&card.key) {
+    if !source.descriptor().has_tools() || !frame.header.me.asks.contains(&card.key) {
         return None;
     }
     read_tool_form(frame.slug.clone(), card.key.clone(), text).await.ok()
@@ -144,7 +144,7 @@ async fn preload_tool_form(frame: &Frame, card: &StreamCard, text: String) -> Op
 /// `None` unless the stream has a live source of logs.
 async fn preload_scope_offer(frame: &Frame, card: &StreamCard) -> Option<ScopeOffer> {
     let source = frame.sources.iter().find(|source| Some(&source.name) == card.source.as_ref())?;
-    if !has_explorer(&source.describe(), &[]) {
+    if !has_explorer(source, &[]) {
         return None;
     }
     read_scope_offer(frame.slug.clone(), card.key.clone()).await.ok()

@@ -1,6 +1,6 @@
 //! Members of an incident, accounts, and the administrator's view of sources.
 
-use super::{ActiveLink, SourceCard, TokenInfo};
+use super::{ActiveLink, SourceDescription, TokenInfo};
 use evidence::time::Micros;
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::event::Role;
@@ -89,7 +89,7 @@ pub enum AccountChange {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SourceStatus {
-    pub card: SourceCard,
+    pub source: SourceDescription,
     /// Without credentials. Empty for a recording.
     pub url: String,
     /// The number of running and queued queries of all incidents.

@@ -2,13 +2,10 @@
 
 use super::{Health, QueuedQuery};
 use evidence::query::connector::{Descriptor, Language};
+use serde::{Deserialize, Serialize};
 
 /// A configured source, without secrets.
-///
-/// Released types such as [`Frame`](super::Frame) carry it as a [`SourceCard`](super::SourceCard).
-/// Convert with `From` and [`SourceCard::describe`](super::SourceCard::describe) where it enters or
-/// leaves one of those.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SourceDescription {
     pub name: String,
     descriptor: Descriptor,

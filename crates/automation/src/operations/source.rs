@@ -9,7 +9,7 @@ use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use crate::streams::StreamClue;
 use analysis_base::log_explorer::Schema;
-use api::records::{Health, SourceCard, SourceDescription};
+use api::records::{Health, SourceDescription};
 use evidence::telemetry::FieldRole;
 use ledger::id::StreamKey;
 use serde::{Deserialize, Serialize};
@@ -238,8 +238,7 @@ impl Source {
         restriction: Restriction,
         listing: &'static str,
     ) -> Self {
-        // The API lists the notes and the activity among the limits, as a card does.
-        let policy = SourceCard::from(description.clone()).policy;
+        let policy = list_policy(&description);
         let mut warnings = Vec::new();
         if let Health::Fails { reason, .. } = description.health {
             warnings.push(format!("The latest health check failed: {}.", reason.what));
@@ -268,5 +267,43 @@ impl Source {
             tools: None,
             next_cursor: None,
         }
+    }
+}
+
+/// The limits, and beside them the notes and whatever else affects a query.
+fn list_policy(source: &SourceDescription) -> Vec<(String, String)> {
+    let row = |label: &str, text: &str| (label.to_owned(), text.to_owned());
+    let mut rows = Vec::from_iter(source.notes.as_deref().map(|notes| row("notes", notes)));
+    rows.extend_from_slice(&source.limits);
+    rows.extend(
+        source.list_unsupported().iter().map(|language| row("unsupported", &language.label)),
+    );
+    rows.extend(source.activity.as_deref().map(|activity| row("activity", activity)));
+    rows.extend(source.simulated.then(|| row("simulated", "yes")));
+    rows.extend(source.is_limited_to_groups.then(|| row("limited to groups", "yes")));
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use evidence::query::connector::Descriptor;
+
+    #[test]
+    fn the_policy_lists_more_than_the_limits() {
+        let mut source =
+            SourceDescription::new("logs", Descriptor::search(), |language| language.key != "esql");
+        source.limits = vec![("time limit".to_owned(), "30 s".to_owned())];
+        source.notes = Some("Kept for a week.".to_owned());
+        source.activity = Some("Starting".to_owned());
+        let policy = list_policy(&source);
+        let rows: Vec<_> = policy.iter().map(|(label, text)| (&**label, &**text)).collect();
+        let expected = [
+            ("notes", "Kept for a week."),
+            ("time limit", "30 s"),
+            ("unsupported", "ES|QL"),
+            ("activity", "Starting"),
+        ];
+        assert_eq!(rows, expected);
     }
 }

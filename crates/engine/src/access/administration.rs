@@ -250,12 +250,12 @@ impl Administration for Engine {
     async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError> {
         self.require_admin(session)?;
         let mut statuses = Vec::new();
-        for card in self.list_sources(None) {
+        for source in self.list_sources(None) {
             statuses.push(SourceStatus {
-                url: self.sources.find(&card.name).ok_or(ApiError::Missing)?.address(),
-                pending_queries: self.sources.list_queue(&card.name).len(),
-                restriction: self.explain_restriction(session, &card.name).await?,
-                card,
+                url: self.sources.find(&source.name).ok_or(ApiError::Missing)?.address(),
+                pending_queries: self.sources.list_queue(&source.name).len(),
+                restriction: self.explain_restriction(session, &source.name).await?,
+                source,
             });
         }
         Ok(statuses)
@@ -281,8 +281,8 @@ impl Administration for Engine {
 
     async fn check_sources(&self, session: &Session) -> Result<(), ApiError> {
         self.require_admin(session)?;
-        let cards = self.sources.cards();
-        join_all(cards.iter().map(|card| self.sources.probe(&card.name))).await;
+        let sources = self.sources.list().iter();
+        join_all(sources.map(|source| self.sources.probe(&source.config().name))).await;
         Ok(())
     }
 

@@ -8,7 +8,8 @@ use ledger::model::system_event::SystemEvent;
 impl Engine {
     /// Records that the server came up, with the digest of its configuration.
     pub async fn record_start(&self, config_digest: &str) -> Result<(), ApiError> {
-        let sources = self.sources.cards().into_iter().map(|card| card.name).collect();
+        let sources =
+            self.sources.list().iter().map(|source| source.config().name.clone()).collect();
         let version = env!("CARGO_PKG_VERSION").to_owned();
         let event = SystemEvent::ServerStarted {
             version,

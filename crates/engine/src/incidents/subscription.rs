@@ -12,7 +12,7 @@ use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::SourceCard;
+use api::records::SourceDescription;
 use directory::Directory;
 use ledger::access::authorization::{Act, Audience, may};
 use ledger::id::{ActorId, Slug};
@@ -61,7 +61,7 @@ struct Access {
 /// Live information that is not part of the ledger.
 pub struct LiveStatus {
     pub names: Arc<Names>,
-    pub sources: Vec<SourceCard>,
+    pub sources: Vec<SourceDescription>,
     /// Set while redacted text may remain on disk.
     pub warning: Option<String>,
 }

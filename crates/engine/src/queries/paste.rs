@@ -47,13 +47,13 @@ impl Engine {
         text: String,
         scrape_intervals: BTreeMap<String, u32>,
     ) -> Result<Pasted, ApiError> {
-        let (sources, cards) =
+        let (sources, described) =
             (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
         let (zone, now) = (session.zone.clone(), self.clock.now());
         let translate = move || {
             let mut context = Context::new(&sources, now);
-            let described = cards.iter().map(|card| card.describe());
-            for source in described.filter(|source| source.descriptor().has_documents()) {
+            for source in described.into_iter().filter(|source| source.descriptor().has_documents())
+            {
                 context.search_defaults.insert(
                     source.name,
                     SearchDefaults { index: source.index, time_field: source.time_field },

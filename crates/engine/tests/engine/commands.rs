@@ -164,7 +164,7 @@ impl Fixture {
                 .engine
                 .list_sources(Some((&self.ledger, &self.slug)))
                 .iter()
-                .flat_map(|card| &card.line)
+                .flat_map(|source| &source.queue)
                 .any(|run| run.unsaved)
             {
                 tokio::task::yield_now().await;

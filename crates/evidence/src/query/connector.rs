@@ -6,14 +6,14 @@ mod template;
 pub use language::{Completion, Field, FieldName, Language, View};
 pub use template::{Input, Suggestions, Template};
 
-use crate::query::stored::MARK;
 use crate::query::{QuerySpec, SourceKind};
+use serde::{Deserialize, Serialize};
 
 const PROMQL: &str = "promql";
 const LUCENE: &str = "lucene";
 
 /// A kind of source and its query languages.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Descriptor {
     /// The value of `kind` in the configuration file.
     pub kind: String,
@@ -75,30 +75,12 @@ impl Descriptor {
         self.languages.first().is_some_and(|language| language.view == View::Code)
     }
 
-    /// Reads the descriptor from a source's `kind` and `time_field`.
-    pub fn decode(kind: SourceKind, time_field: &str) -> Self {
-        let Some(marked) = time_field.strip_prefix(MARK) else {
-            return match kind {
-                SourceKind::Prometheus => Self::prometheus(),
-                SourceKind::Search => Self::search(),
-            };
-        };
-        let mut lines = marked.split(MARK);
-        Self::new(lines.next().unwrap_or_default(), Language::decode_all(lines))
-    }
-
-    /// Returns a source's `kind` and `time_field`. The latter is empty for a built-in connector.
-    pub fn encode(&self) -> (SourceKind, String) {
+    /// `None` unless its languages are built in.
+    pub fn source_kind(&self) -> Option<SourceKind> {
         if self.has_metrics() {
-            return (SourceKind::Prometheus, String::new());
+            return Some(SourceKind::Prometheus);
         }
-        if self.has_documents() {
-            return (SourceKind::Search, String::new());
-        }
-        let lines = std::iter::once(self.kind.clone());
-        let lines = lines.chain(self.languages.iter().flat_map(Language::encode));
-        let marked = lines.flat_map(|line| [MARK.to_string(), line.replace(MARK, " ")]);
-        (SourceKind::Search, marked.collect())
+        self.has_documents().then_some(SourceKind::Search)
     }
 }
 
@@ -143,26 +125,6 @@ impl QuerySpec {
             | Self::QueryString { time_field, .. }
             | Self::Esql { time_field, .. } => Some(time_field),
             Self::PromqlRange { .. } | Self::PromqlInstant { .. } | Self::Statement(_) => None,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn descriptors_survive_their_encoding() {
-        let sql = Language::new("sql", "SQL", "").with_field(FieldName::Index, "Table", "");
-        let mut plan = Language::new("plan", "Plan", "a b");
-        (plan.view, plan.completion) = (View::Code, Some(Completion::Code));
-        plan.range_subject = "A plan".to_owned();
-        plan.templates = vec![Template::new("Step", "step[ {name}]")];
-        plan.inputs = vec![Input::new("Name", "", Some(Suggestions::Paths))];
-        let custom = Descriptor::new("database", vec![plan, sql]);
-        for descriptor in [Descriptor::prometheus(), Descriptor::search(), custom] {
-            let (kind, time_field) = descriptor.encode();
-            assert_eq!(Descriptor::decode(kind, &time_field), descriptor);
         }
     }
 }

@@ -335,9 +335,8 @@ fn read_source(
         Some(url) => read_url(&url),
         None => Err("is missing; set it to the source's base URL".to_owned()),
     };
-    let (kind, time_field) = connector.descriptor().encode();
     Ok(SourceConfig {
-        kind,
+        descriptor: connector.descriptor(),
         reach: Connection::Live(Live {
             url: url.map_err(|why| location.invalid("url", why))?,
             auth: table
@@ -348,7 +347,7 @@ fn read_source(
         }),
         ui_urls,
         index: String::new(),
-        time_field,
+        time_field: String::new(),
         check_syntax: table.check_syntax.unwrap_or(true),
         policy,
         name: table.name,

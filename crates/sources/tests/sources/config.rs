@@ -185,9 +185,10 @@ fn debug_output_omits_secrets() {
 }
 
 #[test]
-fn source_cards_omit_secrets() {
+fn the_address_and_limits_of_a_source_omit_secrets() {
     let fixture = Fixture::new(&with_auth("http://127.0.0.1:9", "{ api_key_env = \"TOKEN\" }"));
-    let text = serde_json::to_string(&fixture.sources.cards()).unwrap();
+    let source = &fixture.sources.list()[0];
+    let text = format!("{} {:?}", source.address(), source.list_limits());
     assert!(text.contains("127.0.0.1:9") && !text.contains("s3cret"), "{text}");
 }
 

@@ -132,7 +132,9 @@ fn open_head(read_rest: fn() -> std::io::Result<Vec<u8>>) -> Sources {
 async fn describing_a_recording_does_not_read_its_responses() {
     let sources = open_head(|| panic!("the responses were read"));
     sources.probe("metrics").await;
-    assert!(sources.cards()[0].recording && sources.list_recorded_queries("metrics").is_empty());
+    assert!(
+        sources.list()[0].is_recording() && sources.list_recorded_queries("metrics").is_empty()
+    );
     assert_eq!(sources.find("metrics").unwrap().recorded_until(), Some(Micros::from_secs(900)));
 }
 

@@ -39,14 +39,15 @@ pub(super) async fn collect(engine: &Engine) -> Registry {
 
 fn register_sources(registry: &mut Registry, engine: &Engine) {
     let (queries, up) = (Family::<Labels, Counter>::default(), Family::<Labels, Gauge>::default());
-    for card in engine.sources.cards() {
-        let source = ("source", card.name.clone());
-        for (outcome, count) in engine.sources.list_query_counts(&card.name) {
+    for configured in engine.sources.list() {
+        let (name, health) = (&configured.config().name, configured.health());
+        let source = ("source", name.clone());
+        for (outcome, count) in engine.sources.list_query_counts(name) {
             let labels = vec![source.clone(), ("outcome", outcome.to_owned())];
             queries.get_or_create(&labels).inc_by(count);
         }
-        if card.health.state != HealthState::Unknown {
-            let is_up = matches!(card.health.state, HealthState::Answers { .. });
+        if health.state != HealthState::Unknown {
+            let is_up = matches!(health.state, HealthState::Answers { .. });
             up.get_or_create(&vec![source]).set(i64::from(is_up));
         }
     }

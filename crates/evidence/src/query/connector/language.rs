@@ -1,9 +1,10 @@
 //! A query language, and all that the query form and the result pages need to know about it.
 
-use super::{Input, PROMQL, Suggestions, Template};
+use super::{Input, PROMQL, Template};
+use serde::{Deserialize, Serialize};
 
 /// A query language and its form, which always has a text and a time range.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Language {
     /// The name in forms, the API and stored queries. Unique among all connectors.
     pub key: String,
@@ -23,7 +24,8 @@ pub struct Language {
 }
 
 /// How a result is shown, cited and exported.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum View {
     /// A chart, a table or log lines, depending on the data.
     #[default]
@@ -33,7 +35,8 @@ pub enum View {
 }
 
 /// What the editor completes, with the names that the source lists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Completion {
     /// The fields of the form's index.
     Fields,
@@ -42,7 +45,7 @@ pub enum Completion {
 }
 
 /// An optional input of the query form.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Field {
     pub name: FieldName,
     pub label: String,
@@ -50,7 +53,8 @@ pub struct Field {
 }
 
 /// The parameters that the form, REST and MCP can send. A language gives them its own labels.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum FieldName {
     /// The part of the source to read, such as an index, a table or a folder.
     Index,
@@ -79,73 +83,9 @@ impl Language {
     pub fn has_step(&self) -> bool {
         self.key == PROMQL
     }
-
-    /// Returns lines of tab-separated values, of which the first says what the line describes.
-    pub(crate) fn encode(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        let mut add = |values: &[&str]| {
-            let values: Vec<String> = values.iter().map(|value| value.replace('\t', " ")).collect();
-            lines.push(values.join("\t"));
-        };
-        let view = if self.view == View::Code { "code" } else { "" };
-        let completion = self.completion.map_or("", Completion::as_str);
-        add(&["language", &self.key, &self.label, &self.example, &self.range_subject]);
-        add(&["display", view, completion]);
-        for field in &self.fields {
-            add(&["field", field.name.as_str(), &field.label, &field.placeholder]);
-        }
-        for template in &self.templates {
-            add(&["template", &template.label, &template.pattern]);
-        }
-        for input in &self.inputs {
-            let suggestions = input.suggestions.map_or("", Suggestions::as_str);
-            add(&["input", &input.label, &input.placeholder, suggestions]);
-        }
-        lines
-    }
-
-    pub(crate) fn decode_all<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Self> {
-        let mut languages: Vec<Self> = Vec::new();
-        for line in lines {
-            let values: Vec<&str> = line.split('\t').collect();
-            if let ["language", key, label, example, subject] = values[..] {
-                let range_subject = subject.to_owned();
-                languages.push(Self { range_subject, ..Self::new(key, label, example) });
-            } else if let Some(language) = languages.last_mut() {
-                language.decode_part(&values);
-            }
-        }
-        languages
-    }
-
-    fn decode_part(&mut self, values: &[&str]) {
-        match *values {
-            ["display", view, completion] => {
-                self.view = if view == "code" { View::Code } else { View::Data };
-                self.completion = Completion::ALL.into_iter().find(|it| it.as_str() == completion);
-            }
-            ["field", name, label, placeholder] => {
-                let (label, placeholder) = (label.to_owned(), placeholder.to_owned());
-                self.fields.extend(FieldName::parse(name).map(|name| Field {
-                    name,
-                    label,
-                    placeholder,
-                }));
-            }
-            ["template", label, pattern] => self.templates.push(Template::new(label, pattern)),
-            ["input", label, placeholder, suggestions] => {
-                let suggestions =
-                    Suggestions::ALL.into_iter().find(|it| it.as_str() == suggestions);
-                self.inputs.push(Input::new(label, placeholder, suggestions));
-            }
-            _ => {}
-        }
-    }
 }
 
 impl Completion {
-    const ALL: [Self; 2] = [Self::Fields, Self::Code];
-
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Fields => "fields",

@@ -1,8 +1,9 @@
 //! Queries that the form writes from labelled inputs.
 
 use crate::query::code::quote;
+use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Template {
     pub label: String,
     /// The query. `{Path}` is the value of the input with that label, quoted as for a shell, and
@@ -10,7 +11,7 @@ pub struct Template {
     pub pattern: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Input {
     pub label: String,
     pub placeholder: String,
@@ -18,7 +19,8 @@ pub struct Input {
 }
 
 /// The names that an input offers, in a language with [`Completion::Code`](super::Completion::Code).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Suggestions {
     Revisions,
     Paths,

@@ -1,7 +1,7 @@
 //! Describes the sources, their health and their queues to clients.
 
 use crate::Engine;
-use api::records::{Health, QueuedQuery, SourceCard, SourceDescription};
+use api::records::{Health, QueuedQuery, SourceDescription};
 use ledger::id::{LedgerId, Slug};
 use ledger::model::state::State;
 use sources::{HealthState, Source};
@@ -13,30 +13,34 @@ impl Engine {
         ledger: &LedgerId,
         slug: &Slug,
         state: &State,
-    ) -> Vec<SourceCard> {
+    ) -> Vec<SourceDescription> {
         let is_used = |source: &&Source| {
             state.streams.iter().any(|stream| stream.source.as_ref() == Some(&source.config().name))
         };
-        let to_card = |source: &Source| self.build_source_card(source, Some((ledger, slug)));
-        self.sources.list().iter().filter(is_used).map(to_card).collect()
+        let describe = |source: &Source| self.describe_with_queue(source, Some((ledger, slug)));
+        self.sources.list().iter().filter(is_used).map(describe).collect()
     }
 
     /// Lists all sources, with the queued queries of `incident`. Other incidents' queries are
     /// hidden but count towards queue positions.
-    pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
-        self.sources.list().iter().map(|source| self.build_source_card(source, incident)).collect()
+    pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceDescription> {
+        self.sources
+            .list()
+            .iter()
+            .map(|source| self.describe_with_queue(source, incident))
+            .collect()
     }
 
-    fn build_source_card(
+    fn describe_with_queue(
         &self,
         source: &Source,
         incident: Option<(&LedgerId, &Slug)>,
-    ) -> SourceCard {
+    ) -> SourceDescription {
         let mut description = self.describe_with_access(source);
         if let Some((ledger, slug)) = incident {
             description.queue = self.list_queued(&description.name, ledger, slug);
         }
-        SourceCard::from(description)
+        description
     }
 
     /// Describes a configured source, without its queue.
