@@ -103,7 +103,7 @@ describe("the ticket shop", () => {
     assert.ok((await listChanges()).includes("pricing 3.5.0 deployed"));
     const evidence = [briefing.alert.cite.split(":")[0]];
     await agent.call("record_finding", { incident, text: "Seat maps are slow.", evidence, meaning: "supports", hypothesis: hypothesis.id });
-    await visitor.send("annotate-item", { slug: incident, item: hypothesis.id, attribute: "conclusion", value: "The proxy slowed the seat maps." });
+    await visitor.send("mark-root-cause", { slug: incident, hypothesis: hypothesis.id, conclusion: "The proxy slowed the seat maps." });
     assert.equal((await agent.call("get_briefing", { incident })).leads, undefined);
     assert.ok((await listChanges()).includes("pricing 3.5.0 deployed"));
   });

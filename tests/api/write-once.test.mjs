@@ -204,7 +204,7 @@ test("a later verdict outdates the status that quoted an earlier one", async () 
   await submit("", "accept-drafts");
   assert.match(await loadText(""), /Done: .*Effect not measured/);
   assert.doesNotMatch(await loadText(""), /Out of date/);
-  await send("annotate-item", { item: "A-1", attribute: "outcome", value: "no_effect" });
+  await send("report-outcome", { action: "A-1", outcome: "no_effect" });
   assert.match(await loadText(""), /Out of date: The verdict on “Roll the importer back” is now “No effect”/);
 });
 

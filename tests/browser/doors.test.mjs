@@ -215,7 +215,7 @@ const writes = [
   ["show-kafka-views", { show: "true" }, COORDINATOR],
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["resolve-with-fixes", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
-  ["name-fixes", { "answers[fixes][]": "H-1" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
+  ["name-fixes", { "answers[records_periods]": "true", "answers[periods][]": "2026-01-02T00:00:00Z/2026-01-01T00:00:00Z" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["end-solo-with-streams", {}, COORDINATOR],
   ["undo-solo", {}, COORDINATOR.with(6, 409)],
   ["invite", { role: "investigator", hours: "1", "streams[0]": "people" }, COORDINATOR],

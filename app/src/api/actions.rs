@@ -22,9 +22,9 @@ use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::id::{AnyId, TimelineEntryId};
 #[cfg(feature = "ssr")]
-use ledger::model::command::{ActionCommand, Command};
+use ledger::model::command::{ActionCommand, Command, Original, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Effect};
+use ledger::model::event::{Effect, StatedOutcome};
 
 /// Corrects the time of an action. The previous time stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-action")]
@@ -102,15 +102,17 @@ pub async fn record_action(
         Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
         None => None,
     };
-    let batch = match entry.map(AnyId::from) {
-        None => Batch::with_attributes(command, existing, vec![(Attribute::Outcome, outcome)]),
-        entry => Batch::creating(command, move |action| {
-            vec![
-                Command::set_attribute(Some(action), Attribute::Outcome, outcome.clone()),
-                Command::set_attribute(entry, Attribute::MergedInto, action),
-            ]
-        }),
-    };
+    let outcome = parse_outcome(&outcome)?;
+    let batch = Batch::saving(command, existing, move |item| {
+        let AnyId::ActionId(action) = item else { return Vec::new() };
+        let mut commands =
+            vec![Command::Action(ActionCommand::ReportOutcome { action, outcome, note: None })];
+        if let Some(moment) = entry {
+            let original = Some(Original::Action(action));
+            commands.push(Command::Moment(TimelineEntryCommand::Merge { moment, original }));
+        }
+        commands
+    });
     let mut saved = execute(slug.clone(), command_id.clone(), batch).await?;
     if let Some(AnyId::ActionId(action)) = existing.or(saved.ids.first().copied()) {
         let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
@@ -131,8 +133,24 @@ pub async fn report_outcome(
     #[server(default)] outcome: String,
     #[server(default)] note: String,
 ) -> Result<CommandResult, ApiError> {
-    let values = vec![(Attribute::Outcome, outcome), (Attribute::OutcomeNote, note)];
-    execute(slug, command_id, Command::SetAttributes { item: Some(action.into()), values }).await
+    let (outcome, note) = (parse_outcome(&outcome)?, Some(note));
+    execute(
+        slug,
+        command_id,
+        Command::Action(ActionCommand::ReportOutcome { action, outcome, note }),
+    )
+    .await
+}
+
+/// Returns `None` for a blank field.
+#[cfg(feature = "ssr")]
+fn parse_outcome(name: &str) -> Result<Option<StatedOutcome>, ApiError> {
+    match StatedOutcome::parse(name.trim()) {
+        None if !name.trim().is_empty() => {
+            Err(invalid("record the outcome", &format!("\"{name}\" is not a valid outcome")))
+        }
+        outcome => Ok(outcome),
+    }
 }
 
 #[cfg(feature = "ssr")]

@@ -60,7 +60,5 @@ pub async fn set_unit(
     #[server(default)] unit: String,
 ) -> Result<CommandResult, ApiError> {
     use ledger::model::command::Command;
-    use ledger::model::event::Attribute;
-    let command = Command::set_attribute(Some(evidence.into()), Attribute::Unit, unit);
-    super::request::execute(slug, command_id, command).await
+    super::request::execute(slug, command_id, Command::SetUnit { evidence, unit }).await
 }

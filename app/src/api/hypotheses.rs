@@ -228,12 +228,12 @@ pub async fn edit_item(
     text: String,
     #[server(default)] title: String,
 ) -> Result<CommandResult, ApiError> {
-    let (command, values) = (Command::EditText { item, text }, vec![(Attribute::Title, title)]);
-    execute(slug, command_id, Batch::with_attributes(command, Some(item), values)).await
+    let commands = vec![Command::EditText { item, text }, Command::SetTitle { item, title }];
+    execute(slug, command_id, commands).await
 }
 
-/// Disputes a test, reopens a hypothesis or gives it a role, or merges a timeline entry. An empty
-/// `value` undoes a role or a merge.
+/// Disputes or withdraws a question, changes the role or the findings of a hypothesis, or merges or
+/// unmarks a timeline entry. An empty `value` undoes a role, a merge or a mark.
 #[server(prefix = "/rpc", endpoint = "annotate-item")]
 pub async fn annotate_item(
     slug: Slug,
@@ -242,5 +242,51 @@ pub async fn annotate_item(
     attribute: Attribute,
     #[server(default)] value: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::set_attribute(Some(item), attribute, value)).await
+    execute(slug, command_id, parse_annotation(item, attribute, value)?).await
+}
+
+#[cfg(feature = "ssr")]
+fn parse_annotation(item: AnyId, attribute: Attribute, value: String) -> Result<Command, ApiError> {
+    use ledger::model::command::{
+        HypothesisCommand, Original, QuestionCommand, TimelineEntryCommand,
+    };
+    use ledger::model::refusal::Refusal;
+
+    Ok(match (item, attribute) {
+        (AnyId::QuestionId(id), Attribute::Dispute) => {
+            Command::Question(id, QuestionCommand::Dispute { why: value })
+        }
+        (AnyId::QuestionId(id), Attribute::Withdrawn) => {
+            Command::Question(id, QuestionCommand::Withdraw { why: value })
+        }
+        (AnyId::HypothesisId(id), Attribute::Dispute) => {
+            Command::Hypothesis(id, HypothesisCommand::Reopen { why: value })
+        }
+        (AnyId::HypothesisId(id), Attribute::ContributingFactor) => {
+            Command::Hypothesis(id, HypothesisCommand::MarkContributing { how: value })
+        }
+        (AnyId::HypothesisId(id), Attribute::SupersededBy) => {
+            Command::Hypothesis(id, HypothesisCommand::Supersede { successor: parse_id(&value)? })
+        }
+        (AnyId::HypothesisId(id), Attribute::AbsorbedBy) => {
+            Command::Hypothesis(id, HypothesisCommand::Merge { survivor: parse_id(&value)? })
+        }
+        (AnyId::HypothesisId(id), Attribute::UnlinkedFinding) => {
+            let finding =
+                parse_id(&value)?.ok_or_else(|| invalid("unlink the finding", "none is chosen"))?;
+            Command::Hypothesis(id, HypothesisCommand::Unlink(finding))
+        }
+        (AnyId::MomentId(moment), Attribute::MergedInto) => {
+            let original = match value.trim().parse() {
+                Ok(action) => Some(Original::Action(action)),
+                Err(_) => parse_id(&value)?.map(Original::Entry),
+            };
+            Command::Moment(TimelineEntryCommand::Merge { moment, original })
+        }
+        (AnyId::MomentId(moment), Attribute::FurtherOnset) => {
+            let is_marked = !value.trim().is_empty();
+            Command::Moment(TimelineEntryCommand::MarkFurtherOnset { moment, is_marked })
+        }
+        _ => return Err(Refusal::misplaced(attribute, item).into()),
+    })
 }

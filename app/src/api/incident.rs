@@ -33,8 +33,7 @@ pub async fn show_kafka_views(
     command_id: CommandId,
     show: bool,
 ) -> Result<CommandResult, ApiError> {
-    let choice = if show { "show" } else { "hide" };
-    execute(slug, command_id, Command::set_attribute(None, Attribute::KafkaViews, choice)).await
+    execute(slug, command_id, Command::ShowKafkaViews { is_shown: show }).await
 }
 
 /// Sets an item's short title, or clears it if `title` is empty.
@@ -45,7 +44,7 @@ pub async fn set_title(
     id: AnyId,
     #[server(default)] title: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::set_attribute(Some(id), Attribute::Title, title)).await
+    execute(slug, command_id, Command::SetTitle { item: id, title }).await
 }
 
 /// Sets the next step, or clears it if `text` is empty.
@@ -55,7 +54,7 @@ pub async fn set_next_step(
     command_id: CommandId,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::set_attribute(None, Attribute::NextStep, text)).await
+    execute(slug, command_id, Command::SetNextStep { text }).await
 }
 
 /// Saves the drafts of the summary together. A field that is empty stays as it is.
@@ -71,9 +70,7 @@ pub async fn accept_drafts(
     let mut commands = Vec::new();
     commands.extend(non_blank(impact).map(|text| Command::WriteImpact { text }));
     commands.extend(non_blank(status).map(|text| Command::WriteStand { text }));
-    commands.extend(
-        non_blank(next_step).map(|text| Command::set_attribute(None, Attribute::NextStep, text)),
-    );
+    commands.extend(non_blank(next_step).map(|text| Command::SetNextStep { text }));
     if commands.is_empty() {
         return Err(invalid("accept the drafts", "there are none"));
     }
@@ -105,11 +102,11 @@ pub async fn update_summary(
     }
     let written = state.attribute(None, Attribute::NextStep);
     if needs_saving(&next_step, written, stale.next_step) {
-        commands.push(Command::set_attribute(None, Attribute::NextStep, next_step));
+        commands.push(Command::SetNextStep { text: next_step });
     } else if commands.is_empty() {
         // This records nothing, but refuses somebody who may not send the form.
         let unchanged = written.unwrap_or_default().to_owned();
-        commands.push(Command::set_attribute(None, Attribute::NextStep, unchanged));
+        commands.push(Command::SetNextStep { text: unchanged });
     }
     execute(slug, command_id, commands).await
 }

@@ -82,7 +82,7 @@ pub async fn resolve_with_fixes(
     last.push(Command::Resolve { summary, at });
     last.extend(answers.reword_fixes(&state));
 
-    let into_batch = move |first| answers.into_batch(first, last);
+    let into_batch = answers.plan_batch(last)?;
     let batch = match ending.find_triggered_hypothesis() {
         Some(id) => add_trigger(first, into_batch, &slug, id, None, &trigger).await?,
         None => into_batch(first),
@@ -104,6 +104,6 @@ pub async fn name_fixes(
     let new_fix = answers.read_new_fix(&super::request::incident_times(&slug).await?, None)?;
     let first: Vec<_> = new_fix.as_ref().map(commands::NewFix::to_command).into_iter().collect();
     let rewordings = answers.reword_fixes(&state);
-    let batch = answers.into_batch(first, rewordings);
+    let batch = answers.plan_batch(rewordings)?(first);
     commands::save(&slug, &command_id, &state, batch, new_fix).await
 }

@@ -13,9 +13,7 @@ use server_fn::codec::GetUrl;
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
+use ledger::model::command::{Command, HypothesisCommand, ReportField};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -92,10 +90,9 @@ pub async fn mark_root_cause(
     let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
     let mut commands = unmark_others(&state, hypothesis, earlier);
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
-        commands.push(Command::set_attribute(
-            Some(hypothesis.into()),
-            Attribute::Conclusion,
-            conclusion,
+        commands.push(Command::Hypothesis(
+            hypothesis,
+            HypothesisCommand::Conclude { text: conclusion },
         ));
         // A title changes the draft of the status, which the conclusion must still recognize.
         commands.extend(title_report(&state, hypothesis, &title, earlier));
@@ -129,10 +126,14 @@ pub async fn state_cause(
         return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));
     }
     let add = Command::NoteHunch { text: conclusion.clone() };
-    let mark = move |id: AnyId| -> Vec<Command> {
-        let set = |attribute, value: &str| Command::set_attribute(Some(id), attribute, value);
-        let supports = findings.values().map(|finding| set(Attribute::SupportedBy, finding));
-        supports.chain([set(Attribute::Conclusion, &conclusion)]).collect()
+    let mut changes = Vec::new();
+    for finding in findings.values() {
+        changes.extend(parse_id(finding)?.map(HypothesisCommand::Support));
+    }
+    changes.push(HypothesisCommand::Conclude { text: conclusion });
+    let mark = move |item: AnyId| -> Vec<Command> {
+        let AnyId::HypothesisId(id) = item else { return Vec::new() };
+        changes.iter().map(|change| Command::Hypothesis(id, change.clone())).collect()
     };
     let batch: Batch = match parse_id::<HypothesisId>(&hypothesis)? {
         Some(id) => mark(id.into()).into(),
@@ -155,8 +156,8 @@ fn unmark_others(
             Some(Command::DemoteHypothesis { hypothesis, why })
         }
         EarlierCauses::Superseded => {
-            let item = Some(hypothesis.into());
-            Some(Command::set_attribute(item, Attribute::SupersededBy, cause.to_string()))
+            let successor = Some(cause);
+            Some(Command::Hypothesis(hypothesis, HypothesisCommand::Supersede { successor }))
         }
         EarlierCauses::Kept => None,
     };
@@ -172,9 +173,10 @@ fn title_report(
     title: &str,
     earlier: Option<EarlierCauses>,
 ) -> Vec<Command> {
-    let name_report = |title: &str| Command::set_attribute(None, Attribute::ReportTitle, title);
-    let name_cause = |id: HypothesisId, title: &str| {
-        Command::set_attribute(Some(id.into()), Attribute::Title, title)
+    let name_report = |title: &str| ReportField::Title.to_command(title);
+    let name_cause = |id: HypothesisId, title: &str| Command::SetTitle {
+        item: id.into(),
+        title: title.to_owned(),
     };
     let mut causes = root_causes(state);
     if earlier == Some(EarlierCauses::Kept) {

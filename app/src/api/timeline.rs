@@ -24,9 +24,11 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
+use ledger::id::AnyId;
+#[cfg(feature = "ssr")]
 use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Occurred};
+use ledger::model::event::Occurred;
 
 /// Marks an entry as a milestone; without an entry, clears the milestone.
 #[server(prefix = "/rpc", endpoint = "name-milestone")]
@@ -185,9 +187,14 @@ pub async fn save_entry(
         }),
         None => Command::AddMoments { moments: vec![timeline_entry] },
     };
-    let entry_type = entry_type.map_or("", EntryType::as_str).to_owned();
-    let values = vec![(Attribute::EntryType, entry_type), (Attribute::Title, title)];
-    execute(slug, command_id, Batch::with_attributes(command, entry.map(Into::into), values)).await
+    let batch = Batch::saving(command, entry.map(Into::into), move |item| {
+        let AnyId::MomentId(moment) = item else { return Vec::new() };
+        vec![
+            Command::Moment(TimelineEntryCommand::SetType { moment, entry_type }),
+            Command::SetTitle { item, title: title.clone() },
+        ]
+    });
+    execute(slug, command_id, batch).await
 }
 
 /// The form shows whole seconds, so an untouched field must not count as a correction.

@@ -72,6 +72,18 @@ impl Batch {
         }
     }
 
+    /// Like [`creating`](Self::creating), but `build` gets the `existing` item if there is one.
+    pub fn saving(
+        command: Command,
+        existing: Option<AnyId>,
+        build: impl Fn(AnyId) -> Vec<Command> + Send + Sync + 'static,
+    ) -> Self {
+        match existing {
+            Some(item) => [vec![command], build(item)].concat().into(),
+            None => Self::creating(command, build),
+        }
+    }
+
     /// Adds `command`, and a last one that `build` makes from the IDs of all the created items, and
     /// from the time that the `undated` evidence gives.
     pub(crate) fn and(

@@ -4,8 +4,8 @@ use crate::batch::{Batch, CitedEvidence};
 use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
-use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Observed};
+use ledger::model::command::{Command, HypothesisCommand};
+use ledger::model::event::Observed;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use ledger::rules::find_dismissal;
@@ -61,17 +61,13 @@ impl Relation {
         hypothesis: HypothesisId,
         at: Option<Micros>,
     ) -> Command {
-        let set = |attribute: Attribute| {
-            Command::set_attribute(Some(hypothesis.into()), attribute, finding)
+        let command = match self {
+            Self::Step(role) => HypothesisCommand::AddStep(Step::new(role, at, Some(finding), "")),
+            Self::Supports => HypothesisCommand::Support(finding),
+            Self::RulesOut => HypothesisCommand::RuleOut(finding),
+            Self::Unlinked => HypothesisCommand::Unlink(finding),
         };
-        match self {
-            Self::Step(role) => {
-                Command::add_step(hypothesis, Step::new(role, at, Some(finding), ""))
-            }
-            Self::Supports => set(Attribute::SupportedBy),
-            Self::RulesOut => set(Attribute::RuledOutBy),
-            Self::Unlinked => set(Attribute::UnlinkedFinding),
-        }
+        Command::Hypothesis(hypothesis, command)
     }
 }
 
@@ -137,8 +133,7 @@ impl<'a> Meaning<'a> {
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
         // A finding has one role, so a step replaces its impact mark.
         let marked = finding.filter(|id| is_step && state.describes_impact(*id));
-        let unmark = marked
-            .map(|id| Command::set_attribute(Some(id.into()), Attribute::DescribesImpact, ""));
+        let unmark = marked.map(|finding| Command::MarkImpact { finding, describes_impact: false });
         let batch = batch.and(unmark, Vec::new(), |_, _| None);
         let is_cause = relation == Relation::Step(StepRole::Cause);
         let renamed = existing.filter(|id| self.may_rename && is_cause && awaits_name(state, *id));
@@ -173,16 +168,17 @@ pub fn add_impact(mut batch: Batch, finding: Option<FindingId>, state: &State) -
     if let Some(finding) = finding {
         for &id in state.hypotheses.keys() {
             if state.steps(id).iter().any(|step| step.finding == Some(finding)) {
-                let unlink =
-                    Command::set_attribute(Some(id.into()), Attribute::UnlinkedFinding, finding);
+                let unlink = Command::Hypothesis(id, HypothesisCommand::Unlink(finding));
                 batch = batch.and(Some(unlink), Vec::new(), |_, _| None);
             }
         }
     }
     batch.and(None, Vec::new(), move |created, _| {
-        let recorded = created.iter().copied().find(|id| matches!(id, AnyId::FindingId(_)));
-        let item = finding.map(AnyId::from).or(recorded)?;
-        Some(Command::set_attribute(Some(item), Attribute::DescribesImpact, "true"))
+        let recorded = created.iter().find_map(|id| match *id {
+            AnyId::FindingId(id) => Some(id),
+            _ => None,
+        });
+        Some(Command::MarkImpact { finding: finding.or(recorded)?, describes_impact: true })
     })
 }
 

@@ -203,7 +203,6 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::EditText { .. }
             | Command::EditIncident { .. }
             | Command::PinChart { .. }
-            | Command::RetractWithReasons { .. }
             | Command::SeeQuestion { .. }
             | Command::CloseQuestion { .. }
             | Command::AskQuery { .. }
@@ -380,11 +379,8 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
             finding::amend(context, *finding, text, *why)
         }
         Command::Mend(command) => finding::decide_fix(context, command),
-        Command::RetractClaim { claim, killed_by: refuted_by, why, believed } => {
-            retraction::retract(context, *claim, refuted_by, why, believed)
-        }
-        Command::RetractWithReasons { claim, reasons, why, believed } => {
-            retraction::retract_with_reasons(context, *claim, reasons, why, believed)
+        Command::RetractClaim { claim, reasons, why, believed } => {
+            retraction::retract(context, *claim, reasons, why, believed)
         }
         Command::AffirmClaims { claims, why } => retraction::affirm(context, claims, why),
         Command::NoteHunch { text } => hypothesis::note(context, text),

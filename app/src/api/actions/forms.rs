@@ -16,11 +16,11 @@ use api::actions::{MeasurementSteps, cite_hypothesis};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::id::{AnyId, EvidenceId};
+use ledger::id::{ActorId, AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Direction, Effect};
+use ledger::model::event::{Direction, Effect};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 
@@ -93,7 +93,8 @@ pub async fn add_action(
     let proposal = Command::Action(ActionCommand::Propose { text, how, effect });
     let batch = Batch::creating(proposal, move |item| match item {
         AnyId::ActionId(action) if is_approved => approve_for(action, String::new(), &assignee, ""),
-        _ => vec![Command::set_attribute(Some(item), Attribute::Assignee, assignee.clone())],
+        AnyId::ActionId(action) => vec![assign(action, &assignee)],
+        _ => Vec::new(),
     });
     execute(slug, command_id, batch).await
 }
@@ -126,8 +127,7 @@ pub async fn assign_action(
     action: ActionId,
     #[server(default)] assignee: String,
 ) -> Result<CommandResult, ApiError> {
-    let command = Command::set_attribute(Some(action.into()), Attribute::Assignee, assignee);
-    execute(slug, command_id, command).await
+    execute(slug, command_id, assign(action, &assignee)).await
 }
 
 /// Sets an action's metric. If the action is done, also tries to measure it.
@@ -174,9 +174,16 @@ pub(crate) async fn find_alert_effect(slug: &Slug, state: &State) -> Option<Effe
 fn approve_for(action: ActionId, why: String, assignee: &str, shown: &str) -> Vec<Command> {
     let mut commands = vec![Command::Action(ActionCommand::Decide { action, approve: true, why })];
     if assignee != shown {
-        commands.push(Command::set_attribute(Some(action.into()), Attribute::Assignee, assignee));
+        commands.push(assign(action, assignee));
     }
     commands
+}
+
+/// A blank `assignee` is nobody.
+#[cfg(feature = "ssr")]
+fn assign(action: ActionId, assignee: &str) -> Command {
+    let assignee = non_blank(assignee.trim().to_owned()).map(ActorId);
+    Command::Action(ActionCommand::Assign { action, assignee })
 }
 
 #[cfg(feature = "ssr")]

@@ -9,12 +9,14 @@ use crate::api::request::{execute, invalid, parse_event_time, parse_id, request_
 use api::actions::{MeasurementSteps, cite_hypothesis};
 use api::batch::Batch;
 use api::error::ApiError;
-use evidence::time::{Micros, TimeContext};
+use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
-use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::model::command::{
+    ActionCommand, Command, CommandResult, HypothesisCommand, ReportField, ResolutionCommand,
+};
 use ledger::model::event::Attribute;
 use ledger::model::state::{Action, State};
-use ledger::rules::resolution::NO_FIX;
+use ledger::rules::resolution::parse_period;
 use ledger::rules::summary::{SummaryTexts, find_kept_status, quote_item};
 
 /// An action that is first recorded when it is named as a fix.
@@ -80,29 +82,40 @@ impl Answers {
         recorded.map(|fix| quote_item(self.read_wording(fix), fix.id)).chain(new_fix).collect()
     }
 
-    /// Runs `first`, `last` and then these answers. An action that `first` records is one of the fixes.
-    pub(super) fn into_batch(self, mut first: Vec<Command>, mut last: Vec<Command>) -> Batch {
-        if self.new_fix.trim().is_empty() {
-            first.append(&mut last);
-            first.push(self.to_command(None));
-            return first.into();
-        }
-        Batch::with_dependents(first, move |created| {
-            last.iter().cloned().chain([self.to_command(find_action(created))]).collect()
+    /// The result makes a batch of the commands that it is given, then `last`, and then these answers.
+    /// An action that those first commands record is one of the fixes.
+    pub(super) fn plan_batch(
+        &self,
+        mut last: Vec<Command>,
+    ) -> Result<impl FnOnce(Vec<Command>) -> Batch + Send + use<>, ApiError> {
+        let Some(periods) = self.read_periods() else {
+            return Err(invalid("record the impact", "the periods of impact are not valid"));
+        };
+        let Ok(fixes) =
+            self.fixes.iter().map(|id| id.parse()).collect::<Result<Vec<ActionId>, _>>()
+        else {
+            return Err(invalid("name the fixes", "only an action can be a fix"));
+        };
+        last.push(Command::Resolution(ResolutionCommand::ChoosePeriods(periods)));
+        let (lists_actions, has_new_fix) = (self.lists_actions, !self.new_fix.trim().is_empty());
+        let finish = move |created: &[AnyId]| -> Vec<Command> {
+            let named: Vec<_> = fixes.iter().copied().chain(find_action(created)).collect();
+            let is_answered = lists_actions || !named.is_empty();
+            let answer = Command::Resolution(ResolutionCommand::NameFixes(named));
+            last.iter().cloned().chain(is_answered.then_some(answer)).collect()
+        };
+        Ok(move |first: Vec<Command>| {
+            if has_new_fix {
+                Batch::with_dependents(first, finish)
+            } else {
+                Batch::from([first, finish(&[])].concat())
+            }
         })
     }
 
-    fn to_command(&self, new_fix: Option<ActionId>) -> Command {
-        let periods = if self.records_periods { self.periods.join(" ") } else { String::new() };
-        let mut values = vec![(Attribute::ImpactPeriods, periods)];
-        let mut fixes = self.fixes.clone();
-        fixes.extend(new_fix.map(|id| id.to_string()));
-        if !fixes.is_empty() {
-            values.push((Attribute::Fixes, fixes.join(" ")));
-        } else if self.lists_actions {
-            values.push((Attribute::Fixes, NO_FIX.to_owned()));
-        }
-        Command::SetAttributes { item: None, values }
+    fn read_periods(&self) -> Option<Vec<Window>> {
+        let chosen = self.periods.iter().filter(|_| self.records_periods);
+        chosen.flat_map(|field| field.split_whitespace()).map(parse_period).collect()
     }
 }
 
@@ -117,8 +130,8 @@ impl Ending {
                 let text = self.read_conclusion(cause);
                 let concluded = state.find_conclusion(id).and(state.hypotheses.get(&id));
                 if concluded.is_none_or(|concluded| !is_same_text(&concluded.text, text)) {
-                    let item = Some(id.into());
-                    commands.push(Command::set_attribute(item, Attribute::Conclusion, text));
+                    let text = text.to_owned();
+                    commands.push(Command::Hypothesis(id, HypothesisCommand::Conclude { text }));
                 }
             }
         }
@@ -206,7 +219,7 @@ fn write_own_cause(state: &State, text: &str) -> Result<Option<Command>, ApiErro
     }
     let written = state.attribute(None, Attribute::RootCause).unwrap_or_default();
     let is_new = !is_same_text(written, text);
-    Ok(is_new.then(|| Command::set_attribute(None, Attribute::RootCause, text)))
+    Ok(is_new.then(|| ReportField::RootCause.to_command(text)))
 }
 
 /// A form without scripts sends its line breaks as CRLF.

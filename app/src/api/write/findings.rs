@@ -189,11 +189,14 @@ pub async fn save_drafted_finding(
         severity: None,
         observed: parse_observed(&meaning.observed)?,
     };
-    let mut attributes = Vec::new();
-    if !settings.is_empty() {
-        attributes.push(AnalysisRequest::new(&analysis, settings).to_attribute());
-    }
-    let record = || Batch::with_attributes(record.clone(), None, attributes.clone());
+    let request = (!settings.is_empty()).then(|| AnalysisRequest::new(&analysis, settings));
+    let name_analysis = move |item| {
+        request
+            .iter()
+            .map(|request| Command::NameAnalysis { item, request: request.clone() })
+            .collect()
+    };
+    let record = || Batch::creating(record.clone(), name_analysis.clone());
     meaning.save_with(record, &text, slug, command_id).await
 }
 

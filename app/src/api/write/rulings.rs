@@ -12,9 +12,7 @@ use crate::api::request::{execute, invalid, parse_any_ids};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
+use ledger::model::command::{Command, HypothesisCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -31,15 +29,14 @@ pub async fn rule_out_hypothesis(
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
     let reasons = parse_any_ids(&refuted_by)?;
-    let are_findings =
-        !reasons.is_empty() && reasons.iter().all(|id| matches!(id, AnyId::FindingId(_)));
+    let links = rule_out(&[hypothesis], &reasons);
+    let are_findings = !reasons.is_empty() && links.len() == reasons.len();
     if are_findings && why.trim().is_empty() {
-        let links: Vec<_> = reasons.into_iter().map(|finding| link(hypothesis, finding)).collect();
         return execute(slug, command_id, links).await;
     }
     let state = load_snapshot(&slug, None).await?.state;
     let record = record_reason(&state, &reasons, &why, None)?;
-    let batch = Batch::creating(record, move |finding| vec![link(hypothesis, finding)]);
+    let batch = Batch::creating(record, move |finding| rule_out(&[hypothesis], &[finding]));
     execute(slug, command_id, batch).await
 }
 
@@ -57,23 +54,28 @@ pub async fn retract_and_rule_out(
 ) -> Result<CommandResult, ApiError> {
     let reasons = parse_any_ids(&killed_by)?;
     if hypotheses.is_empty() {
-        let retraction = Command::RetractWithReasons { claim, reasons, why, believed };
+        let retraction = Command::RetractClaim { claim, reasons, why, believed };
         return execute(slug, command_id, retraction).await;
     }
     let state = load_snapshot(&slug, None).await?.state;
     let record = record_reason(&state, &reasons, &why, Some(claim))?;
     // The retraction comes first, so that a reason which names the claim does not depend on it.
-    let commands = vec![Command::RetractWithReasons { claim, reasons, why, believed }, record];
-    let batch = Batch::with_dependents(commands, move |created| {
-        let findings = created.iter().filter(|id| matches!(id, AnyId::FindingId(_)));
-        findings.flat_map(|&finding| hypotheses.iter().map(move |&id| link(id, finding))).collect()
-    });
+    let commands = vec![Command::RetractClaim { claim, reasons, why, believed }, record];
+    let batch = Batch::with_dependents(commands, move |created| rule_out(&hypotheses, created));
     execute(slug, command_id, batch).await
 }
 
+/// Lets each finding among `items` rule out all the `hypotheses`.
 #[cfg(feature = "ssr")]
-fn link(hypothesis: HypothesisId, finding: AnyId) -> Command {
-    Command::set_attribute(Some(hypothesis.into()), Attribute::RuledOutBy, finding.to_string())
+fn rule_out(hypotheses: &[HypothesisId], items: &[AnyId]) -> Vec<Command> {
+    let mut commands = Vec::new();
+    for item in items {
+        let AnyId::FindingId(finding) = *item else { continue };
+        let link =
+            |id: &HypothesisId| Command::Hypothesis(*id, HypothesisCommand::RuleOut(finding));
+        commands.extend(hypotheses.iter().map(link));
+    }
+    commands
 }
 
 /// The finding goes into the stream of the first item that it cites, other than the `retracted` one.

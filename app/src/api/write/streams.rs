@@ -13,9 +13,7 @@ use api::records::RunForm;
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewStream};
-#[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
+use ledger::model::command::{Command, NewStream, StreamCommand};
 
 /// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]
@@ -52,8 +50,7 @@ pub async fn request_stream(
     command_id: CommandId,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::set_attribute(None, Attribute::StreamRequest, stream.0))
-        .await
+    execute(slug, command_id, Command::Stream(StreamCommand::Request { stream })).await
 }
 
 /// Declines the request of a member to become the `owner` of a stream.
@@ -64,8 +61,7 @@ pub async fn decline_stream_request(
     stream: StreamKey,
     owner: String,
 ) -> Result<CommandResult, ApiError> {
-    let request = ledger::access::stream_requests::name_request(&stream, &ActorId(owner));
-    let command = Command::set_attribute(None, Attribute::DeclinedStreamRequest, request);
+    let command = Command::Stream(StreamCommand::DeclineRequest { stream, member: ActorId(owner) });
     execute(slug, command_id, command).await
 }
 

@@ -12,9 +12,11 @@ use api::records::EffectForm;
 use api::services::Effects;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command, CommandResult, NewTimelineEntry};
+use ledger::model::command::{
+    ActionCommand, Command, CommandResult, NewTimelineEntry, TimelineEntryCommand,
+};
 use ledger::model::event::{
-    self, Attribute, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
+    self, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
 };
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::{ActionStatus, judge_action};
@@ -112,13 +114,12 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
     };
     let text = cite_hypothesis(input.text, input.hypothesis);
     let assignee = input.assignee.map(|name| find_assignee(context, &name)).transpose()?;
-    let values = [(Attribute::Title, input.title), (Attribute::Assignee, assignee)];
-    // Each field is its own command, because they need different roles.
-    let set_fields = move |action: AnyId| {
-        let given = values.iter().filter_map(|(attribute, value)| {
-            Some(Command::set_attribute(Some(action), *attribute, value.clone()?))
-        });
-        given.collect::<Vec<_>>()
+    let title = input.title;
+    let set_fields = move |item: AnyId| {
+        let AnyId::ActionId(action) = item else { return Vec::new() };
+        let name = title.clone().map(|title| Command::SetTitle { item, title });
+        let assign = assignee.clone().map(|assignee| ActionCommand::Assign { action, assignee });
+        name.into_iter().chain(assign.map(Command::Action)).collect()
     };
     let how = input.command;
     let Some(at) = context.parse_time("done_at", input.done_at.as_deref())? else {
@@ -143,10 +144,10 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
 }
 
 /// The ID of the member with this name or ID. An empty name stands for nobody.
-pub(super) fn find_assignee(context: &Context, name: &str) -> Result<String, Problem> {
+pub(super) fn find_assignee(context: &Context, name: &str) -> Result<Option<ActorId>, Problem> {
     let name = name.trim();
     if name.is_empty() {
-        return Ok(String::new());
+        return Ok(None);
     }
     // The caller becomes a member with their first write.
     let mut members: BTreeSet<&ActorId> = BTreeSet::from([&context.actor()?.id]);
@@ -157,7 +158,7 @@ pub(super) fn find_assignee(context: &Context, name: &str) -> Result<String, Pro
     let is_named = |id: &ActorId| id.0 == name || context.display_name(id).to_lowercase() == wanted;
     let matches: Vec<&ActorId> = members.iter().copied().filter(|id| is_named(id)).collect();
     let (detail, choices): (String, Vec<String>) = match matches.as_slice() {
-        [person] => return Ok(person.0.clone()),
+        [person] => return Ok(Some((*person).clone())),
         [] => (
             format!("\"{name}\" is not a person who contributes to this incident"),
             members.iter().map(|id| context.display_name(id)).collect(),
@@ -408,12 +409,15 @@ async fn add_timeline_entry(
         ..NewTimelineEntry::at(occurred, input.text)
     };
     let command = Command::AddMoments { moments: vec![entry] };
-    let mut values: Vec<_> =
-        input.title.map(|title| (Attribute::Title, title)).into_iter().collect();
-    if matches!(input.kind, Some(EntryKind::Recovery)) {
-        values.push((Attribute::EntryType, event::EntryType::Recovery.as_str().to_owned()));
-    }
-    let saved = context.execute(Batch::with_attributes(command, None, values)).await?;
+    let (title, is_recovery) = (input.title, matches!(input.kind, Some(EntryKind::Recovery)));
+    let set_fields = move |item: AnyId| {
+        let AnyId::MomentId(moment) = item else { return Vec::new() };
+        let name = title.clone().map(|title| Command::SetTitle { item, title });
+        let entry_type = Some(event::EntryType::Recovery);
+        let mark = Command::Moment(TimelineEntryCommand::SetType { moment, entry_type });
+        name.into_iter().chain(is_recovery.then_some(mark)).collect()
+    };
+    let saved = context.execute(Batch::creating(command, set_fields)).await?;
     let created = saved.ids.first().copied();
     let Receipt { id, mut warnings } = saved.into();
     context.refresh().await?;

@@ -16,8 +16,7 @@ use api::meaning::find_hypothesis;
 use api::numbers::Claim;
 use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::model::actor::ActorKind;
-use ledger::model::command::{ActionCommand, Command};
-use ledger::model::event::Attribute;
+use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
 use ledger::model::state::State;
 use ledger::rules::steps::Step;
 use ledger::rules::{find_dismissal, leading_hypothesis, passed_tests, root_cause, ruled_out_at};
@@ -122,10 +121,9 @@ async fn record_conclusion(
     commands.extend(rulings);
     commands.extend(list_supports(hypothesis, &steps));
     commands.push(Command::write_steps(hypothesis, &steps));
-    commands.push(Command::set_attribute(
-        Some(hypothesis.into()),
-        Attribute::DraftConclusion,
-        summary.clone(),
+    commands.push(Command::Hypothesis(
+        hypothesis,
+        HypothesisCommand::DraftConclusion { text: summary.clone() },
     ));
     let action_title = action.as_ref().and_then(|action| action.title.clone());
     if let Some(action) = action {
@@ -139,10 +137,11 @@ async fn record_conclusion(
     let batch = Batch::with_dependents(commands, move |created| {
         let mut commands = Vec::new();
         for (rival, id) in new.iter().zip(created) {
-            commands.extend(rival.findings.iter().map(|finding| rule_out(*id, *finding)));
+            let AnyId::HypothesisId(id) = *id else { continue };
+            commands.extend(rival.findings.iter().map(|finding| rule_out(id, *finding)));
         }
         if let (Some(action), Some(title)) = (find_action(created), &action_title) {
-            commands.push(Command::set_attribute(Some(action), Attribute::Title, title.clone()));
+            commands.push(Command::SetTitle { item: action, title: title.clone() });
         }
         // These come last, or the rulings of this write would mark them as out of date.
         commands.extend(impact.clone().map(|text| Command::WriteImpact { text }));
@@ -218,7 +217,7 @@ fn sort_rivals(
             Some(id) if id == concluded => {
                 return Err(Problem::invalid(format!("{id} is both the cause and ruled out")));
             }
-            Some(id) => rivals.rulings.push(rule_out(id.into(), finding)),
+            Some(id) => rivals.rulings.push(rule_out(id, finding)),
             None => match rivals.new.iter_mut().find(|rival| rival.text == text) {
                 Some(rival) => rival.findings.push(finding),
                 None => rivals.new.push(NewRival { text: text.into(), findings: vec![finding] }),
@@ -228,8 +227,8 @@ fn sort_rivals(
     Ok(rivals)
 }
 
-fn rule_out(hypothesis: AnyId, finding: FindingId) -> Command {
-    Command::set_attribute(Some(hypothesis), Attribute::RuledOutBy, finding)
+fn rule_out(hypothesis: HypothesisId, finding: FindingId) -> Command {
+    Command::Hypothesis(hypothesis, HypothesisCommand::RuleOut(finding))
 }
 
 /// The finding of a trigger or cause supports its hypothesis, as it does when given that meaning.
@@ -237,7 +236,7 @@ fn rule_out(hypothesis: AnyId, finding: FindingId) -> Command {
 fn list_supports(hypothesis: HypothesisId, steps: &[Step]) -> impl Iterator<Item = Command> {
     let observed = steps.iter().filter(|step| step.role.is_support() && !step.is_inferred);
     observed.filter_map(move |step| {
-        Some(Command::set_attribute(Some(hypothesis.into()), Attribute::SupportedBy, step.finding?))
+        Some(Command::Hypothesis(hypothesis, HypothesisCommand::Support(step.finding?)))
     })
 }
 

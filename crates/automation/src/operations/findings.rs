@@ -13,7 +13,7 @@ use api::batch::Batch;
 use api::meaning::Meaning;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
 use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Observed};
+use ledger::model::event::Observed;
 use ledger::rules::list_dependents;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -139,8 +139,7 @@ async fn record_finding(
         let has_details = reasoning.is_some() || could_not_check.is_some();
         let details =
             Command::CompleteFinding { finding, reasoning, ruled_out: None, could_not_check };
-        let title =
-            title.as_deref().map(|text| Command::set_attribute(Some(item), Attribute::Title, text));
+        let title = title.clone().map(|title| Command::SetTitle { item, title });
         has_details.then_some(details).into_iter().chain(title).collect()
     });
     let [kind, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
@@ -198,7 +197,7 @@ async fn retract_claim(
     mut context: Context,
     input: RetractClaim,
 ) -> Result<RetractionReceipt, Problem> {
-    let command = Command::RetractWithReasons {
+    let command = Command::RetractClaim {
         claim: input.claim,
         reasons: input.refuted_by,
         why: input.reason,

@@ -6,7 +6,6 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::id::ParagraphId;
 use ledger::model::command::{Command, PassEnd};
-use ledger::model::event::Attribute;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -73,7 +72,7 @@ async fn write_note(
         (_, Some(_)) => return Err(Problem::invalid("`revises` applies only to paragraphs")),
         (Section::Summary, None) => Command::WriteStand { text },
         (Section::Impact, None) => Command::WriteImpact { text },
-        (Section::NextStep, None) => Command::set_attribute(None, Attribute::NextStep, text),
+        (Section::NextStep, None) => Command::SetNextStep { text },
     };
     let receipt = context.execute(command).await?.into();
     Ok(CheckedReceipt::new(receipt, check_text(&context, claim.unwrap_or_default(), &[]).await))

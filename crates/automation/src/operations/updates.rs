@@ -7,11 +7,16 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::batch::Batch;
+use api::error::ApiError;
 use api::meaning::Meaning;
 use evidence::time::Micros;
-use ledger::id::{AnyId, HypothesisId, TimelineEntryId};
-use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::id::{ActorId, AnyId, HypothesisId, TimelineEntryId};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NewTimelineEntry, Original, QuestionCommand,
+    TimelineEntryCommand,
+};
 use ledger::model::event::{Amendment, Attribute, Milestone, Occurred, Pin};
+use ledger::model::refusal::Refusal;
 use ledger::model::state::TimelineEntry;
 use ledger::text::citations;
 use serde::{Deserialize, Serialize};
@@ -78,25 +83,24 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     let mut dispute = input.dispute;
     let objection = (dispute.take_if(|_| matches!(id, AnyId::FindingId(_))))
         .map(|text| Command::NoteContradiction { text, sides: vec![id] });
-    let values = [
-        (Attribute::Title, input.title),
-        (Attribute::Dispute, dispute),
-        (Attribute::ContributingFactor, input.contributing_factor),
-        (Attribute::SupersededBy, input.superseded_by.map(String::from)),
-        (Attribute::MergedInto, input.merge_into.map(String::from)),
-    ];
-    let values: Vec<_> =
-        values.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
     let mut warnings = Vec::new();
     let times = (input.at.as_deref().filter(|_| input.meaning.is_none()), input.until.as_deref());
     let correction = build_correction(&context, id, input.text, times, &mut warnings)?;
-    let attributes =
-        (!values.is_empty()).then_some(Command::SetAttributes { item: Some(id), values });
     let assignee = input.assignee.map(|name| find_assignee(&context, &name)).transpose()?;
-    let assignment =
-        assignee.map(|person| Command::set_attribute(Some(id), Attribute::Assignee, person));
-    let commands = [correction, build_pin(id, input.pinned)?, attributes, assignment, objection];
-    let commands: Vec<Command> = commands.into_iter().flatten().collect();
+    let mut commands: Vec<Command> =
+        correction.into_iter().chain(build_pin(id, input.pinned)?).collect();
+    commands.extend(input.title.map(|title| Command::SetTitle { item: id, title }));
+    let changes = [
+        dispute.map(Change::Dispute),
+        input.contributing_factor.map(Change::Contribution),
+        input.superseded_by.map(Change::Successor),
+        input.merge_into.map(Change::Original),
+        assignee.map(Change::Assignee),
+    ];
+    for change in changes.into_iter().flatten() {
+        commands.push(change.into_command(id).map_err(ApiError::from)?);
+    }
+    commands.extend(objection);
     if commands.is_empty() && input.meaning.is_none() {
         return Err(Problem::invalid("give at least one field besides `id`"));
     }
@@ -117,6 +121,47 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     let numbers = check_item(&context, id).await;
     warnings.extend(list_warnings(numbers.as_deref()));
     Ok(UpdateReceipt { item, warnings, numbers })
+}
+
+/// A field of [`UpdateItem`] that only some kinds of item have.
+enum Change {
+    Dispute(String),
+    Contribution(String),
+    Successor(HypothesisId),
+    Original(TimelineEntryId),
+    Assignee(Option<ActorId>),
+}
+
+impl Change {
+    fn into_command(self, item: AnyId) -> Result<Command, Refusal> {
+        let refuse = |field| Err(Refusal::misplaced(field, item));
+        Ok(match (self, item) {
+            (Self::Dispute(why), AnyId::QuestionId(id)) => {
+                Command::Question(id, QuestionCommand::Dispute { why })
+            }
+            (Self::Dispute(why), AnyId::HypothesisId(id)) => {
+                Command::Hypothesis(id, HypothesisCommand::Reopen { why })
+            }
+            (Self::Contribution(how), AnyId::HypothesisId(id)) => {
+                Command::Hypothesis(id, HypothesisCommand::MarkContributing { how })
+            }
+            (Self::Successor(successor), AnyId::HypothesisId(id)) => {
+                Command::Hypothesis(id, HypothesisCommand::Supersede { successor: Some(successor) })
+            }
+            (Self::Original(entry), AnyId::MomentId(moment)) => {
+                let original = Some(Original::Entry(entry));
+                Command::Moment(TimelineEntryCommand::Merge { moment, original })
+            }
+            (Self::Assignee(assignee), AnyId::ActionId(action)) => {
+                Command::Action(ActionCommand::Assign { action, assignee })
+            }
+            (Self::Dispute(_), _) => return refuse(Attribute::Dispute),
+            (Self::Contribution(_), _) => return refuse(Attribute::ContributingFactor),
+            (Self::Successor(_), _) => return refuse(Attribute::SupersededBy),
+            (Self::Original(_), _) => return refuse(Attribute::MergedInto),
+            (Self::Assignee(_), _) => return refuse(Attribute::Assignee),
+        })
+    }
 }
 
 fn build_correction(
@@ -209,8 +254,9 @@ pub(super) fn with_title(
     existing: Option<AnyId>,
     title: Option<String>,
 ) -> Batch {
-    let values: Vec<_> = title.map(|title| (Attribute::Title, title)).into_iter().collect();
-    Batch::with_attributes(command, existing, values)
+    Batch::saving(command, existing, move |item| {
+        title.iter().map(|title| Command::SetTitle { item, title: title.clone() }).collect()
+    })
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -20,8 +20,8 @@ use ledger::decide::{
 };
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, CommandResult, SystemCommand, WatchCommand};
-use ledger::model::event::{Attribute, Event, SourceMode};
+use ledger::model::command::{ActionCommand, Command, CommandResult, SystemCommand, WatchCommand};
+use ledger::model::event::{Event, SourceMode};
 use ledger::model::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::{LifecycleChange, State};
@@ -301,7 +301,9 @@ impl Engine {
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }
-            Command::SetAttributes { values, .. } => self.check_assignees(values).await,
+            Command::Action(ActionCommand::Assign { assignee: Some(person), .. }) => {
+                self.check_assignee(person).await
+            }
             Command::SetSourceMode { source, mode, .. } if actor.nature == ActorKind::Agent => {
                 self.check_agent_may_set_mode(state, source, *mode).await
             }
@@ -334,16 +336,14 @@ impl Engine {
         Ok(())
     }
 
-    async fn check_assignees(&self, values: &[(Attribute, String)]) -> Result<(), ApiError> {
-        for (_, person) in values.iter().filter(|(name, _)| *name == Attribute::Assignee) {
-            let names = self.auth.names().await.map_err(failed)?;
-            if names.0.get(&ActorId::from(person.trim())).is_some_and(|name| name.agent) {
-                return Err(refuse(
-                    "could not assign the action",
-                    "only people change production",
-                    "Assign it to a person.",
-                ));
-            }
+    async fn check_assignee(&self, person: &ActorId) -> Result<(), ApiError> {
+        let names = self.auth.names().await.map_err(failed)?;
+        if names.0.get(person).is_some_and(|name| name.agent) {
+            return Err(refuse(
+                "could not assign the action",
+                "only people change production",
+                "Assign it to a person.",
+            ));
         }
         Ok(())
     }

@@ -223,7 +223,7 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
     let first = incident.import_deployments().await;
     let retract = Command::RetractClaim {
         claim: TimelineEntryId(2).into(),
-        killed_by: vec![first],
+        reasons: vec![first.into()],
         why: "A test.".to_owned(),
         believed: String::new(),
     };

@@ -247,7 +247,6 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::AmendFinding { .. }
             | Command::Mend(FixCommand::Mend { .. })
             | Command::RetractClaim { .. }
-            | Command::RetractWithReasons { .. }
             | Command::EditText { .. }
             | Command::PinChart { .. }
             | Command::NoteHunch { .. }

@@ -9,7 +9,7 @@ use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{needs_second_review, underlying_evidence};
 use crate::text::citations;
 
-pub(super) fn retract(
+fn retract_on_evidence(
     context: &Context<'_>,
     claim: AnyId,
     refuted_by: &[EvidenceId],
@@ -88,7 +88,7 @@ fn record_retraction(
 }
 
 /// A claim that says more than its evidence shows needs no other evidence to be withdrawn.
-pub(super) fn retract_with_reasons(
+pub(super) fn retract(
     context: &Context<'_>,
     claim: AnyId,
     reasons: &[AnyId],
@@ -121,7 +121,7 @@ pub(super) fn retract_with_reasons(
             }
         }
     }
-    retract(context, claim, &evidence, &why, believed)
+    retract_on_evidence(context, claim, &evidence, &why, believed)
 }
 
 /// Whether the actor is reviewing a finding that someone else produced alone.

@@ -9,8 +9,8 @@ use crate::model::event::{
     Relation, Role, Score, SourceMode,
 };
 use crate::model::linked_runs::AnalysisRequest;
+use crate::model::proof_view::ProofView;
 use crate::model::trap::TrapCommand;
-use crate::proof::ProofView;
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
@@ -185,12 +185,11 @@ pub enum Command {
     },
     /// Records or verifies a fix for a finding.
     Mend(FixCommand),
-    /// Retracts a finding, hypothesis, timeline entry or piece of evidence. Prefer
-    /// [`Self::RetractWithReasons`], which also accepts findings as reasons.
+    /// Retracts a finding, hypothesis, timeline entry or piece of evidence.
     RetractClaim {
         claim: AnyId,
-        /// The refuting evidence: at least one item, already executed.
-        killed_by: Vec<EvidenceId>,
+        /// Evidence, or findings, which are replaced by their evidence. An overstatement needs none.
+        reasons: Vec<AnyId>,
         why: String,
         /// Why the claim was believed. May be empty.
         believed: String,
@@ -417,14 +416,6 @@ pub enum Command {
         onset: Option<Micros>,
         description: String,
         call_link: String,
-    },
-    /// Supersedes [`Self::RetractClaim`]. A reason is evidence, or a finding, which is replaced by
-    /// its evidence. An overstatement needs none.
-    RetractWithReasons {
-        claim: AnyId,
-        reasons: Vec<AnyId>,
-        why: String,
-        believed: String,
     },
 }
 

@@ -4,39 +4,12 @@ use super::{CitedEvidence, Claim};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::command::Command;
 use crate::model::event::Attribute;
+pub use crate::model::proof_view::ProofView;
 use crate::model::state::State;
 use crate::text::cited_lines;
 use evidence::secrets::mask_in_place;
-use evidence::time::{Micros, Window};
-use serde::{Deserialize, Serialize, Serializer};
-use serde_json::json;
-
-/// The value of [`Attribute::ProofView`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ProofView {
-    /// Once the claim no longer rests on this evidence, the view is ignored.
-    pub evidence: Option<EvidenceId>,
-    /// The only lines to show. Empty for those that the claim cites or matches.
-    pub lines: Vec<u32>,
-    /// The ends of a chart's time axis. Without them, a chart shows all its data.
-    pub from: Option<Micros>,
-    pub to: Option<Micros>,
-    /// The names that were switched off in a chart's legend.
-    pub hidden_series: Vec<String>,
-    /// The sentence that a page offered for the finding. It still identifies the page's row after the
-    /// author has reworded it, and is never printed.
-    pub draft: String,
-    /// Empty for the title of the evidence.
-    pub title: String,
-    /// Whether the cited lines of other evidence are left out.
-    pub is_alone: bool,
-    pub is_hidden: bool,
-    /// Whether the proof is the evidence that best matches the finding. Only stored views have this,
-    /// and one that names its evidence overrides it.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub is_legacy: bool,
-}
+use evidence::time::Window;
+use serde::{Serialize, Serializer};
 
 impl ProofView {
     pub fn find_range(&self) -> Option<Window> {
@@ -51,7 +24,7 @@ impl ProofView {
 
     /// `owner` is that of [`Claim::find_owner`].
     pub fn to_command(&self, owner: AnyId) -> Command {
-        Command::set_attribute(Some(owner), Attribute::ProofView, json!(self).to_string())
+        Command::ChooseProof { owner, view: Box::new(self.clone()) }
     }
 }
 

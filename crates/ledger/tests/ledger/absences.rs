@@ -22,7 +22,7 @@ fn sign(fixture: &Fixture, id: EvidenceId) -> ResultKind {
 fn retract(fixture: &mut Fixture, claim: EvidenceId, refuting: EvidenceId) {
     let command = Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Another cluster's numbers.".into(),
         believed: String::new(),
     };

@@ -338,7 +338,7 @@ fn retracting_a_measurement_flags_the_action() {
         &person("max"),
         Command::RetractClaim {
             claim: EvidenceId(2).into(),
-            killed_by: vec![refuting],
+            reasons: vec![refuting.into()],
             why,
             believed,
         },

@@ -19,7 +19,7 @@ fn refuse(fixture: &mut Fixture, command: &Command) -> String {
 }
 
 fn retract(claim: FindingId, reason: impl Into<AnyId>) -> Command {
-    Command::RetractWithReasons {
+    Command::RetractClaim {
         claim: claim.into(),
         reasons: vec![reason.into()],
         why: "Wrong pool.".into(),

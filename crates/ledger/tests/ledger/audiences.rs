@@ -103,7 +103,7 @@ fn every_audience_sees_a_retraction() {
     accept_draft(&mut fixture);
     let retract = Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by: vec![EvidenceId(2)],
+        reasons: vec![EvidenceId(2).into()],
         why: "Wrong host.".into(),
         believed: String::new(),
     };

@@ -48,7 +48,7 @@ fn any_use() -> impl Strategy<Value = Use> {
 fn list_commands(finding: FindingId, usage: Use) -> Vec<Command> {
     match usage {
         Use::Nothing => Vec::new(),
-        Use::Retract => vec![Command::RetractWithReasons {
+        Use::Retract => vec![Command::RetractClaim {
             claim: finding.into(),
             reasons: Vec::new(),
             why: "It was another host.".into(),

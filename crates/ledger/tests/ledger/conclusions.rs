@@ -44,11 +44,11 @@ fn concluded() -> Fixture {
 }
 
 fn retract(fixture: &mut Fixture, finding: FindingId) {
-    let refuted_by = vec![fixture.run_query(Outcome::Value, "0")];
+    let reasons = vec![fixture.run_query(Outcome::Value, "0").into()];
     let (why, believed) = ("It was another host.".to_owned(), String::new());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim { claim: finding.into(), killed_by: refuted_by, why, believed },
+        Command::RetractClaim { claim: finding.into(), reasons, why, believed },
     );
 }
 

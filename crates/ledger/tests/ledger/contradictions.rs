@@ -70,7 +70,7 @@ fn explanation_needs_no_citation_if_a_side_is_retracted() {
     let refuting = fixture.run_query(Outcome::Value, "1");
     let retract = Command::RetractClaim {
         claim: broker.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Its clock had stopped.".into(),
         believed: String::new(),
     };
@@ -119,7 +119,7 @@ fn retracting_its_evidence_flags_an_explanation() {
     let refuting = fixture.run_query(Outcome::Value, "1");
     let retract = Command::RetractClaim {
         claim: support.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Another client.".into(),
         believed: String::new(),
     };

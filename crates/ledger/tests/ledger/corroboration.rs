@@ -116,7 +116,7 @@ fn retracted_evidence_gives_no_support() {
     let finding = last_finding(&fixture);
     let retract = Command::RetractClaim {
         claim: run.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Other host.".into(),
         believed: String::new(),
     };

@@ -61,7 +61,7 @@ fn ask(text: &str) -> Command {
 fn retract(refuted_by: Vec<EvidenceId>) -> Command {
     Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by: refuted_by,
+        reasons: refuted_by.into_iter().map(Into::into).collect(),
         why: "The metric always reads zero.".into(),
         believed: String::new(),
     }
@@ -562,7 +562,6 @@ fn material_is_validated() {
 fn retraction_requires_executed_evidence() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
-    assert_refused(&mut fixture, "max", retract(Vec::new()), RefusalKind::Invalid, "no evidence");
     assert_refused(&mut fixture, "max", retract(vec![EvidenceId(9)]), RefusalKind::Missing, "E-9");
     let pending = fixture.submit_query();
     assert_refused(

@@ -49,7 +49,7 @@ fn disputed() -> Fixture {
 
 fn retract() -> Command {
     let (why, believed) = ("It came later.".into(), String::new());
-    Command::RetractWithReasons { claim: F1.into(), reasons: Vec::new(), why, believed }
+    Command::RetractClaim { claim: F1.into(), reasons: Vec::new(), why, believed }
 }
 
 fn uphold(text: &str) -> Command {

@@ -33,7 +33,7 @@ fn retract(fixture: &mut Fixture, entry: u32, by: EvidenceId) {
     let (claim, why) = (TimelineEntryId(entry).into(), "It was a test.".to_owned());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim { claim, killed_by: vec![by], why, believed: String::new() },
+        Command::RetractClaim { claim, reasons: vec![by.into()], why, believed: String::new() },
     );
 }
 

@@ -114,7 +114,7 @@ fn counts_redactions() {
 fn retract(claim: FindingId, refuted_by: ledger::id::EvidenceId) -> Command {
     Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![refuted_by],
+        reasons: vec![refuted_by.into()],
         why: "It always reads zero.".into(),
         believed: String::new(),
     }
@@ -289,7 +289,7 @@ fn truncation_keeps_retractions() {
     let refuting = fixture.run_query(Outcome::Value, "2");
     let retraction = Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "It was not.".into(),
         believed: String::new(),
     };

@@ -249,7 +249,7 @@ fn retracting_evidence_undoes_a_refutation() {
         &person("max"),
         Command::RetractClaim {
             claim: evidence.into(),
-            killed_by: vec![refuting],
+            reasons: vec![refuting.into()],
             why,
             believed: String::new(),
         },
@@ -353,7 +353,7 @@ fn retracting_its_evidence_flags_a_demotion() {
     let refuting = fixture.run_query(Outcome::Value, "0");
     let retract = Command::RetractClaim {
         claim: reason.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Other broker.".into(),
         believed: String::new(),
     };
@@ -374,7 +374,7 @@ fn retracting_a_hypothesis_flags_citing_paragraphs() {
         &person("max"),
         Command::RetractClaim {
             claim: H1.into(),
-            killed_by: vec![refuting],
+            reasons: vec![refuting.into()],
             why,
             believed: String::new(),
         },

@@ -66,10 +66,9 @@ fn decide_rollback(fixture: &mut Fixture, approve: bool, why: &str) {
 }
 
 fn retract(fixture: &mut Fixture, claim: AnyId) {
-    let refuted_by = vec![fixture.run_query(Outcome::Value, "2")];
+    let reasons = vec![fixture.run_query(Outcome::Value, "2").into()];
     let why = "Wrong service.".to_owned();
-    let command =
-        Command::RetractClaim { claim, killed_by: refuted_by, why, believed: String::new() };
+    let command = Command::RetractClaim { claim, reasons, why, believed: String::new() };
     fixture.execute(&person("max"), command);
 }
 

@@ -177,7 +177,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             "nnnyyyyyyy",
         ),
         (
-            Command::RetractWithReasons {
+            Command::RetractClaim {
                 claim: h1.into(),
                 reasons: Vec::new(),
                 why: text(),
@@ -260,7 +260,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (
             Command::RetractClaim {
                 claim: FindingId(1).into(),
-                killed_by: Vec::new(),
+                reasons: Vec::new(),
                 why: text(),
                 believed: text(),
             },
@@ -660,7 +660,7 @@ fn the_table_has_every_command() {
         format!("{} {nested}", name_variant(&command))
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 121);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 120);
 }
 
 #[test]

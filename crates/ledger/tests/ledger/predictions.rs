@@ -214,7 +214,7 @@ fn miss_contradicts_the_hypothesis_until_its_evidence_is_retracted() {
     let refuting = fixture.run_query(Outcome::Value, "1");
     let retract = Command::RetractClaim {
         claim: shown.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "Another cluster.".into(),
         believed: String::new(),
     };

@@ -36,7 +36,8 @@ fn rewrite(fixture: &mut Fixture, text: &str) -> String {
 
 fn retract(fixture: &mut Fixture, claim: AnyId) {
     let (why, believed) = ("Wrong host.".to_owned(), String::new());
-    let retract = Command::RetractClaim { claim, killed_by: vec![EvidenceId(4)], why, believed };
+    let retract =
+        Command::RetractClaim { claim, reasons: vec![EvidenceId(4).into()], why, believed };
     fixture.execute(&person("max"), retract);
 }
 

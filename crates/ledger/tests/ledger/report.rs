@@ -48,7 +48,7 @@ fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
 fn retract(fixture: &mut Fixture, claim: FindingId, refuted_by: EvidenceId) {
     let retract = Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![refuted_by],
+        reasons: vec![refuted_by.into()],
         why: "It was another host.".into(),
         believed: String::new(),
     };

@@ -32,7 +32,7 @@ fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
 fn retract(claim: impl Into<AnyId>, refuted_by: EvidenceId) -> Command {
     Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![refuted_by],
+        reasons: vec![refuted_by.into()],
         why: "It always reads zero.".into(),
         believed: String::new(),
     }

@@ -186,7 +186,7 @@ fn a_superseded_hypothesis_is_reopened() {
 #[test]
 fn a_retracted_hypothesis_takes_support_and_returns_under_a_new_id() {
     let mut fixture = proposed();
-    let retract = Command::RetractWithReasons {
+    let retract = Command::RetractClaim {
         claim: AnyId::from(H1),
         reasons: Vec::new(),
         why: "A guess.".into(),
@@ -241,7 +241,7 @@ fn a_hypothesis_that_only_repeats_a_finding_is_retracted_with_it() {
     add_step(&mut fixture, "max", StepRole::Cause);
     let retract = Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by: vec![fixture.run_query(Outcome::Value, "0")],
+        reasons: vec![fixture.run_query(Outcome::Value, "0").into()],
         why: "The old version throws too.".into(),
         believed: String::new(),
     };

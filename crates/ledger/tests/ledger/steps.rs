@@ -108,10 +108,9 @@ fn findings_decide_a_hypothesis_without_a_question() {
     assert_eq!(reason.as_deref(), Some("Traffic is flat. (F-1)"));
     assert!(fixture.state.questions.is_empty());
 
-    let refuted_by = vec![fixture.run_query(Outcome::Value, "2")];
+    let reasons = vec![fixture.run_query(Outcome::Value, "2").into()];
     let (why, believed) = ("Wrong service.".to_owned(), String::new());
-    let retract =
-        Command::RetractClaim { claim: flat.into(), killed_by: refuted_by, why, believed };
+    let retract = Command::RetractClaim { claim: flat.into(), reasons, why, believed };
     fixture.execute(&person("max"), retract);
     assert_eq!(state_of(&fixture.state, &fixture.state.hypotheses[&H1]), HypothesisState::Untested);
 }
@@ -174,7 +173,7 @@ fn a_retraction_flags_its_step_everywhere() {
     write(&mut fixture, &two_steps()).unwrap();
     let retract = Command::RetractClaim {
         claim: F1.into(),
-        killed_by: vec![EvidenceId(2)],
+        reasons: vec![EvidenceId(2).into()],
         why: "It was another disk.".into(),
         believed: String::new(),
     };

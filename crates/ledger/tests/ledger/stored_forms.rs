@@ -65,11 +65,13 @@ fn only_a_query_that_needs_version_2_gets_it() {
 }
 
 #[test]
-fn steps_are_stored_as_fields_however_they_were_given() {
+fn steps_are_stored_as_fields() {
     let mut fixture = with_hypothesis();
-    let lines = "cause|2026-09-10T12:59:00Z||Key hunter2 | expired\nimpact | | | Uploads fail";
-    let write = Command::set_attribute(Some(H1.into()), Attribute::Steps, lines);
-    fixture.execute(&person("max"), write);
+    let steps = [
+        Step::new(StepRole::Cause, Some(START.plus_secs(-60)), None, "Key hunter2 | expired"),
+        Step::new(StepRole::Impact, None, None, "Uploads fail"),
+    ];
+    fixture.execute(&person("max"), Command::write_steps(H1, &steps));
     let (record, body) = store_latest(&fixture);
     let at = START.plus_secs(-60).0;
     let expected = json!([
@@ -120,8 +122,7 @@ fn a_request_for_a_scan_does_not_depend_on_its_wording() {
         ask_question(&mut fixture, text);
     }
     let request = AnalysisRequest::new("changes", [("baseline".into(), "yesterday".into())].into());
-    let (attribute, value) = request.to_attribute();
-    let set = Command::set_attribute(Some(QuestionId(3).into()), attribute, value);
+    let set = Command::NameAnalysis { item: QuestionId(3).into(), request: request.clone() };
     fixture.execute(&person("carla"), set);
     let expected = json!({ "analysis": "changes", "settings": { "baseline": "yesterday" } });
     assert_eq!(store_latest(&fixture).1["value"], expected);
@@ -142,14 +143,10 @@ fn links_decide_what_one_run_collected_whatever_the_times() {
     }
     let expected = json!({ "analysis": "leadership", "first": "E-3", "part": "" });
     assert_eq!(store_latest(&fixture).1["value"], expected);
-    let by_hand = fixture.submit_query();
+    fixture.submit_query();
 
     let evidence: Vec<_> = fixture.state.evidence.values().collect();
     let is_with_second =
         |other: usize| fixture.state.are_from_one_run(evidence[1], evidence[other]);
     assert_eq!([0, 1, 2, 3].map(is_with_second), [true, true, false, false]);
-
-    let value = expected.to_string();
-    let claim = Command::set_attribute(Some(by_hand.into()), Attribute::AnalysisRun, value);
-    assert!(fixture.try_execute(&person("max"), &claim).is_err());
 }

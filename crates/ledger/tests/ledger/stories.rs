@@ -202,7 +202,7 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             claim: id(claim),
             why: why.into(),
             believed: String::new(),
-            killed_by: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
+            reasons: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
         },
         ["notes", text] => Command::NoteHunch { text: text.into() },
         ["proposes", text, "from", hunch] => Command::ProposeHypothesis {

@@ -153,7 +153,7 @@ fn a_late_retraction_does_not_widen_the_default_window() {
         &person("max"),
         Command::RetractClaim {
             claim: finding.into(),
-            killed_by: vec![refuting],
+            reasons: vec![refuting.into()],
             why,
             believed: String::new(),
         },
@@ -194,7 +194,7 @@ fn an_item_without_a_stream_uses_the_lane_of_its_citation() {
     let why = "The disk is idle.".to_owned();
     let retract = Command::RetractClaim {
         claim: finding.into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why,
         believed: String::new(),
     };

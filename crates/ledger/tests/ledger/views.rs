@@ -59,7 +59,7 @@ fn with_retraction() -> Fixture {
         &person("max"),
         Command::RetractClaim {
             claim: FindingId(1).into(),
-            killed_by: vec![refuting],
+            reasons: vec![refuting.into()],
             why: "It always reads zero.".into(),
             believed: String::new(),
         },
@@ -404,7 +404,7 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
     let refuting = fixture.run_query(Outcome::Value, "500");
     let retract = Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by: vec![refuting],
+        reasons: vec![refuting.into()],
         why: "It is not.".into(),
         believed: String::new(),
     };
@@ -426,13 +426,13 @@ fn the_median_of_an_even_count_averages_the_middle_values() {
     let mut fixture = Fixture::open();
     for (text, minutes) in [("one", 20), ("two", 40)] {
         let finding = fixture.record_finding(text);
-        let refuted_by = vec![fixture.run_query(Outcome::Value, "1")];
+        let reasons = vec![fixture.run_query(Outcome::Value, "1").into()];
         fixture.advance_secs(minutes * 60 - 1);
         fixture.execute(
             &person("max"),
             Command::RetractClaim {
                 claim: finding.into(),
-                killed_by: refuted_by,
+                reasons,
                 why: "It was not.".into(),
                 believed: String::new(),
             },

@@ -354,7 +354,7 @@ impl EntryParser<'_> {
             },
             _ => Command::RetractClaim {
                 claim: self.options.value("of")?,
-                killed_by: self.options.evidence("by")?,
+                reasons: self.options.ids("by")?,
                 why: text,
                 believed: String::new(),
             },

@@ -100,7 +100,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::Mend(FixCommand::Check { finding, .. }) => {
             format!("checking the fix for {finding}")
         }
-        Command::RetractClaim { claim, .. } | Command::RetractWithReasons { claim, .. } => {
+        Command::RetractClaim { claim, .. } => {
             format!("retracting {}", claim.mention())
         }
         Command::AffirmClaims { claims, .. } => {

@@ -70,7 +70,7 @@ fn the_mark_goes_with_a_retraction_or_a_ruling_out() {
     let mut fixture = investigated();
     let retract = Command::RetractClaim {
         claim: add_trigger(&mut fixture, "Release 4.2 went out", at).into(),
-        killed_by: vec![EvidenceId(2)],
+        reasons: vec![EvidenceId(2).into()],
         why: "It went to staging.".into(),
         believed: String::new(),
     };
