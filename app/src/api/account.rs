@@ -50,14 +50,14 @@ pub async fn sign_out() -> Result<(), ApiError> {
 #[server(prefix = "/rpc", endpoint = "sign-in-methods", input = GetUrl, output = Text)]
 pub async fn list_sign_in_methods() -> Result<SignInMethods, ApiError> {
     let (backend, _) = request_context().await?;
-    Ok(backend.administration()?.sign_in_methods())
+    Ok(backend.administration().sign_in_methods())
 }
 
 #[server(prefix = "/rpc", endpoint = "account-access", input = GetUrl, output = Text)]
 pub async fn load_account_access() -> Result<AccountAccess, ApiError> {
     let (backend, session) = request_context().await?;
     let cookie = session_cookie().unwrap_or_default();
-    backend.administration()?.load_account_access(&session, &cookie).await
+    backend.administration().load_account_access(&session, &cookie).await
 }
 
 /// Ends one of the caller's other sessions, or all of them without an `id`.
@@ -65,7 +65,7 @@ pub async fn load_account_access() -> Result<AccountAccess, ApiError> {
 pub async fn end_sessions(id: Option<String>) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let cookie = session_cookie().unwrap_or_default();
-    backend.administration()?.end_other_sessions(&session, &cookie, id.as_deref()).await
+    backend.administration().end_other_sessions(&session, &cookie, id.as_deref()).await
 }
 
 /// Signs the account out everywhere else.
@@ -79,16 +79,15 @@ pub async fn change_password(
     if password != confirmation {
         return Err(invalid("change the password", "the two new passwords differ"));
     }
-    let cookie = backend.administration()?.change_password(&session, &current, &password).await?;
+    let cookie = backend.administration().change_password(&session, &current, &password).await?;
     start_session(&cookie).await
 }
 
-/// A POST request, to keep the secret out of access logs. `None` if the backend has no previews.
+/// A POST request, to keep the secret out of access logs.
 #[server(prefix = "/rpc", endpoint = "preview-invitation", output = Text)]
-pub async fn preview_invitation(secret: String) -> Result<Option<InvitationPreview>, ApiError> {
+pub async fn preview_invitation(secret: String) -> Result<InvitationPreview, ApiError> {
     let (backend, session) = request_context().await?;
-    let Ok(administration) = backend.administration() else { return Ok(None) };
-    administration.preview_invitation(&session, &secret).await.map(Some)
+    backend.administration().preview_invitation(&session, &secret).await
 }
 
 /// The name under which the caller would follow a link; `None` if they would become a new guest.

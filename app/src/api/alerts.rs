@@ -33,7 +33,7 @@ use {ledger::id::TimelineEntryId, std::collections::BTreeMap};
 #[server(prefix = "/rpc", endpoint = "past-alerts", input = GetUrl, output = Text)]
 pub async fn load_past_alerts(#[server(default)] filter: String) -> Result<AlertList, ApiError> {
     let (backend, session) = request_context().await?;
-    let list = backend.alerts()?.filter_past_alerts(&session, &filter).await?;
+    let list = backend.alerts().list_past_alerts(&session, &filter).await?;
     Ok(crate::markup::past_alerts::draw_alert_list(&list))
 }
 
@@ -49,7 +49,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
         owner: Some(site.me.actor.id.clone()),
     });
     let streams: Vec<_> = streams.collect();
-    let slug = backend.alerts()?.open_past_alert(&session, &alert, streams).await?;
+    let slug = backend.alerts().open_past_alert(&session, &alert, streams).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));
     Ok(slug)
 }
@@ -58,7 +58,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
 #[server(prefix = "/rpc", endpoint = "scan-again")]
 pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.alerts()?.scan_again(&session, &slug).await?;
+    backend.alerts().scan_again(&session, &slug).await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
 }
@@ -67,7 +67,7 @@ pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
 #[server(prefix = "/rpc", endpoint = "scan-origin")]
 pub async fn scan_origin(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.alerts()?.scan_origin(&session, &slug).await?;
+    backend.alerts().scan_origin(&session, &slug).await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
 }
@@ -91,7 +91,7 @@ pub async fn set_level(
         }
     }
     let choice = ledger::rules::episodes::LevelChoice::new(evidence, &name, side, &level);
-    backend.alerts()?.set_level(&session, &slug, choice).await
+    backend.alerts().set_level(&session, &slug, choice).await
 }
 
 /// Each choice is the ID of a rule, a space, and the word `rule` or the time of an episode.
@@ -229,7 +229,7 @@ pub async fn start_incident(
             .await?;
     }
     if !alert.is_empty() {
-        backend.alerts()?.start_from_alert(&session, &slug, alert, true).await?;
+        backend.alerts().start_from_alert(&session, &slug, alert, true).await?;
     }
     Ok(slug)
 }
@@ -242,7 +242,8 @@ pub async fn load_alert(
 ) -> Result<Option<AlertView>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.alerts()?.describe_alert(&session, &slug, &snapshot.state).await
+    let report = backend.alerts().report_alert(&session, &slug, &snapshot.state).await?;
+    Ok(report.map(|report| report.view))
 }
 
 #[server(prefix = "/rpc", endpoint = "overview-first-screen", input = GetUrl, output = Text)]
@@ -251,7 +252,7 @@ pub async fn load_alert_screen(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<AlertScreen>, ApiError> {
     let (backend, session) = request_context().await?;
-    let alerts = backend.alerts()?;
+    let alerts = backend.alerts();
     if at.is_none()
         && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
     {
@@ -276,10 +277,8 @@ pub(super) async fn adapt_to_viewer(
     earlier: Option<&ledger::model::state::State>,
     mut screen: AlertScreen,
 ) -> AlertScreen {
-    if earlier.is_none()
-        && let Ok(alerts) = backend.alerts()
-    {
-        match alerts.list_shareable_sources(session, slug).await {
+    if earlier.is_none() {
+        match backend.alerts().list_shareable_sources(session, slug).await {
             Ok(sources) if sources.is_empty() => {}
             Ok(sources) => screen.scan = format!("Scan {} for all readers", sources.join(", ")),
             // The usual label would not say what the button shares.

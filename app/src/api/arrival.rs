@@ -41,13 +41,8 @@ pub async fn read_arrival(
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let arrival = build_arrival(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id)
         .ok_or(ApiError::Missing)?;
-    let first = match backend.alerts() {
-        Ok(alerts) => {
-            let report = alerts.report_alert(&session, &slug, &snapshot.state).await?;
-            report.and_then(|report| report.leads)
-        }
-        Err(_) => None,
-    };
+    let report = backend.alerts().report_alert(&session, &slug, &snapshot.state).await?;
+    let first = report.and_then(|report| report.leads);
     let leads = first.map(|first| list_leads(&slug, &first)).unwrap_or_default();
     Ok(ArrivalData { arrival, leads })
 }

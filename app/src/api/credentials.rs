@@ -21,26 +21,24 @@ pub async fn create_credential(
     let mut new = NewCredential::default();
     new.name = non_blank(name);
     new.hours = hours;
-    backend.credentials()?.create_credential(&session, new).await
+    backend.credentials().create_credential(&session, new).await
 }
 
 #[server(prefix = "/rpc", endpoint = "agent-credentials", input = GetUrl, output = Text)]
 pub async fn list_credentials() -> Result<Vec<CredentialInfo>, ApiError> {
     let (backend, session) = request_context().await?;
-    let Ok(credentials) = backend.credentials() else { return Ok(Vec::new()) };
-    credentials.list_credentials(&session).await
+    backend.credentials().list_credentials(&session).await
 }
 
 #[server(prefix = "/rpc", endpoint = "revoke-agent-credential")]
 pub async fn revoke_credential(id: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.credentials()?.revoke_credential(&session, &id).await
+    backend.credentials().revoke_credential(&session, &id).await
 }
 
 /// The members of an incident that joined with a credential.
 #[server(prefix = "/rpc", endpoint = "member-agents", input = GetUrl, output = Text)]
 pub async fn list_member_agents(slug: Slug) -> Result<Vec<MemberAgent>, ApiError> {
     let (backend, session) = request_context().await?;
-    let Ok(credentials) = backend.credentials() else { return Ok(Vec::new()) };
-    credentials.list_member_agents(&session, &slug).await
+    backend.credentials().list_member_agents(&session, &slug).await
 }

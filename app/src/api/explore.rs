@@ -41,14 +41,8 @@ pub async fn explore(
         None => Scope::Stream(StreamKey(stream), LogQuery { search, from, to }),
     };
     let request = ExploreRequest { scope, task: parse("the task", &task)? };
-    let explorer = backend.explorer()?;
-    match super::request::parse_id(&question)? {
-        question if scoped => {
-            explorer.explore_in_scope(&session, &slug, &command_id, request, question).await
-        }
-        Some(id) => explorer.explore_for_question(&session, &slug, &command_id, request, id).await,
-        None => explorer.explore(&session, &slug, &command_id, request).await,
-    }
+    let question = super::request::parse_id(&question)?;
+    backend.explorer().explore(&session, &slug, &command_id, request, question, scoped).await
 }
 
 /// Reads a result as of `at`. For a file or a tool's reply, `query` and `task` say what to compute.
@@ -62,7 +56,7 @@ pub async fn read_exploration(
 ) -> Result<Exploration, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let state = backend.load_snapshot(&session, &slug, at).await?.state;
-    let explorer = backend.explorer()?;
+    let explorer = backend.explorer();
     if state.find_run(evidence).is_some_and(|run| !run.query.ask.is_tool_call()) {
         return explorer.read_exploration(&session, &slug, &state, evidence).await;
     }

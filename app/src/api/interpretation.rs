@@ -19,7 +19,7 @@ pub async fn read_interpretation(
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let params = Params([("review".to_owned(), evidence.to_string())].into());
-    let analyses = backend.analyses()?;
+    let analyses = backend.analyses();
     let result = match analyses.analyze(&session, &slug, &snapshot.state, NAME, &params).await {
         Err(ApiError::Missing) => return Ok(None),
         result => result?,

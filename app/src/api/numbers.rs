@@ -19,7 +19,7 @@ pub async fn check_numbers(
     claims: Vec<Claim>,
 ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.numbers()?.trace_numbers(&session, &slug, &claims).await
+    backend.numbers().trace_numbers(&session, &slug, &claims).await
 }
 
 #[server(prefix = "/rpc", endpoint = "number-points", input = GetUrl, output = Text)]
@@ -29,17 +29,5 @@ pub async fn read_number_points(
 ) -> Result<NumberPoints, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    list_points(&*backend, &session, &slug, &snapshot.state).await
-}
-
-/// Empty for a backend that does not check numbers.
-#[cfg(feature = "ssr")]
-pub(super) async fn list_points(
-    backend: &dyn api::services::Services,
-    session: &api::backend::Session,
-    slug: &Slug,
-    state: &ledger::model::state::State,
-) -> Result<NumberPoints, ApiError> {
-    let Ok(numbers) = backend.numbers() else { return Ok(NumberPoints::default()) };
-    numbers.list_number_points(session, slug, state).await
+    backend.numbers().list_number_points(&session, &slug, &snapshot.state).await
 }

@@ -107,9 +107,8 @@ async fn load_alert(
     state: &ledger::model::state::State,
     at: Option<Micros>,
 ) -> Option<AlertScreen> {
-    if let Ok(alerts) = backend.alerts()
-        && let Ok(Some(report)) = alerts.report_alert(session, slug, state).await
-    {
+    let alerts = backend.alerts();
+    if let Ok(Some(report)) = alerts.report_alert(session, slug, state).await {
         let screen =
             super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;
         let earlier = at.map(|_| state);

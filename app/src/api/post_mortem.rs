@@ -37,7 +37,7 @@ pub(super) async fn load_preview(
     // Redactions apply to earlier times too.
     let redactions = snapshot.now.redactions.clone();
     let state = State { redactions, ..State::clone(&snapshot.state) };
-    let numbers = super::numbers::list_points(&*backend, &session, slug, &state).await?;
+    let numbers = backend.numbers().list_number_points(&session, slug, &state).await?;
     let mut pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
         .ok_or(ApiError::Missing)?;
     let proofs = backend.load_report_proofs(&session, slug, &state, pending.report_mut()).await?;

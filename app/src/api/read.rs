@@ -78,7 +78,7 @@ pub async fn brief(
 ) -> Result<Page<BriefPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let numbers = super::numbers::list_points(&*backend, &session, &slug, &snapshot.state).await?;
+    let numbers = backend.numbers().list_number_points(&session, &slug, &snapshot.state).await?;
     let view = ledger::post_mortem::pages::brief_page_as_of(
         &numbers.mark(&snapshot.state),
         &snapshot.names,

@@ -30,14 +30,14 @@ pub async fn load_title(slug: Slug) -> Result<String, ApiError> {
 #[server(prefix = "/rpc", endpoint = "merge-incident")]
 pub async fn merge_incident(slug: Slug, other: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.related()?.merge_incident(&session, &slug, &other).await?;
+    backend.related().merge_incident(&session, &slug, &other).await?;
     confirm(&slug, "The incident was merged.").await
 }
 
 #[server(prefix = "/rpc", endpoint = "move-alert")]
 pub async fn move_alert(slug: Slug, entry: TimelineEntryId) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.related()?.move_alert_out(&session, &slug, entry).await?;
+    backend.related().move_alert_out(&session, &slug, entry).await?;
     confirm(&slug, "The alert has its own incident, which the overview lists under Related.").await
 }
 
@@ -59,6 +59,6 @@ pub(super) async fn draw_related(
         backend.load_snapshot(session, slug, None).await?;
         return Ok(RelatedScreen::default());
     }
-    let relatives = backend.related()?.list_related_in_scope(session, slug).await?;
+    let relatives = backend.related().list_related(session, slug, true).await?;
     Ok(crate::markup::overview::related_list::draw(&relatives))
 }

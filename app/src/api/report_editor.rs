@@ -74,7 +74,7 @@ async fn load_draft(
     let (backend, session) = request_context().await?;
     let IncidentSnapshot { frame, state, names, .. } = snapshot;
     let slug = &frame.slug;
-    let numbers = super::numbers::list_points(&*backend, &session, slug, state).await?;
+    let numbers = backend.numbers().list_number_points(&session, slug, state).await?;
     let mut pending = PendingDraft::build(state, names, &frame.me.actor.id, profile, numbers)
         .ok_or(ApiError::Missing)?;
     let proofs = backend.load_report_proofs(&session, slug, state, pending.report_mut()).await?;

@@ -364,8 +364,8 @@ pub(super) fn session_cookie() -> Option<String> {
 /// hours.
 pub(super) async fn start_session(value: &str) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    if let (Ok(administration), Some(parts)) = (backend.administration(), use_context::<Parts>()) {
-        administration.label_session(value, find_user_agent(&parts.headers)).await;
+    if let Some(parts) = use_context::<Parts>() {
+        backend.administration().label_session(value, find_user_agent(&parts.headers)).await;
     }
     write_cookie(&format!("{SESSION_COOKIE}={value}"))
 }

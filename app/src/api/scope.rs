@@ -35,7 +35,7 @@ pub async fn load_scope_lines(
 #[server(prefix = "/rpc", endpoint = "scope-form", input = GetUrl, output = Text)]
 pub async fn load_scope_form(slug: Slug) -> Result<ScopeForm, ApiError> {
     let (backend, session) = request_context().await?;
-    Ok(fill_form(backend.scopes()?.list_scope_choices(&session, &slug).await?))
+    Ok(fill_form(backend.scopes().list_scope_choices(&session, &slug).await?))
 }
 
 /// Changes the scope, and scans it. `how` is `everything`, `cancel` to undo that, or else empty.
@@ -76,7 +76,7 @@ pub async fn change_scope(
     let (backend, session) = request_context().await?;
     let mut hint = None;
     if let NextScan::Caller(windows) =
-        backend.scopes()?.change_scope(&session, &slug, change).await?
+        backend.scopes().change_scope(&session, &slug, change).await?
     {
         let failure = super::changes::scan_scope(&slug, windows).await.err();
         hint = failure.map(|error| format!("The scope was saved, but Inquest {error}."));
@@ -87,7 +87,7 @@ pub async fn change_scope(
 #[server(prefix = "/rpc", endpoint = "forget-scope")]
 pub async fn forget_scope(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.scopes()?.forget_scope(&session, &slug).await?;
+    backend.scopes().forget_scope(&session, &slug).await?;
     confirm(&slug, Some("Later alerts of this rule no longer get that scope.".to_owned())).await
 }
 
@@ -138,7 +138,7 @@ pub(super) async fn draw_scope_lines(
     slug: &Slug,
     earlier: Option<&State>,
 ) -> Result<ScopeLines, ApiError> {
-    let scopes = backend.scopes()?;
+    let scopes = backend.scopes();
     let Some(report) = scopes.report_scope(session, slug, earlier).await? else {
         return Ok(ScopeLines::default());
     };

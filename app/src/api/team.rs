@@ -130,7 +130,7 @@ pub async fn remove_member_with_streams(
     let result = execute_with_owners(slug.clone(), command_id.clone(), &owners, removal).await?;
     // With the same command ID, this writes nothing more and only revokes the member's credentials.
     let (backend, session) = request_context().await?;
-    backend.administration()?.set_member(&session, &slug, command_id, member, None).await?;
+    backend.administration().set_member(&session, &slug, command_id, member, None).await?;
     Ok(result)
 }
 
@@ -175,7 +175,7 @@ async fn execute_with_owners(
             continue;
         }
         if let Some(owner) = &owner {
-            backend.administration()?.check_stream_owner(&session, &slug, &stream, owner).await?;
+            backend.administration().check_stream_owner(&session, &slug, &stream, owner).await?;
         }
         commands.push(Command::OwnStream { stream, owner });
     }
@@ -218,7 +218,7 @@ pub async fn list_barred_owners(slug: Slug) -> Result<BarredOwners, ApiError> {
     let (backend, session) = request_context().await?;
     let state = load_snapshot(&slug, None).await?.state;
     let mut barred = BarredOwners::default();
-    let Ok(administration) = backend.administration() else { return Ok(barred) };
+    let administration = backend.administration();
     for stream in &state.streams {
         for member in state.members.keys() {
             let key = &stream.key;

@@ -35,10 +35,7 @@ pub async fn load_wall_screen(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let state = &*snapshot.state;
-    let alert = match backend.alerts() {
-        Ok(alerts) => load_scene(alerts, &session, &slug, state, at).await,
-        Err(_) => Ok(None),
-    };
+    let alert = load_scene(backend.alerts(), &session, &slug, state, at).await;
     let leaders = backend.read_leaders(&session, &slug, state, at).await;
     let charts = backend.draw_chart_cards(&session, &slug, state).await;
     // The status must stay readable, so a part that fails only says so.

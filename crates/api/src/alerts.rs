@@ -39,13 +39,10 @@ pub type DrawAlert = fn(&Slug, &State, AlertReport, Option<AlertChart>, Present)
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]
 pub trait Alerts: Send + Sync {
-    /// A name and Alertmanager's JSON for each rule that fires on a source that the caller may use.
-    async fn list_firing(&self, session: &Session) -> Result<Vec<(String, String)>, ApiError>;
     /// The alerts of the last two weeks on the sources that the caller may use, as far as they have
     /// been read. It never waits for a source, so ask again while one is being read.
-    async fn list_past_alerts(&self, session: &Session) -> Result<PastAlerts, ApiError>;
-    /// Like [`Self::list_past_alerts`], for the alerts whose labels have all words of the filter.
-    async fn filter_past_alerts(
+    /// Only alerts whose labels have all words of `filter` are listed.
+    async fn list_past_alerts(
         &self,
         session: &Session,
         filter: &str,
@@ -67,13 +64,6 @@ pub trait Alerts: Send + Sync {
         json: String,
         runs_first_pass: bool,
     ) -> Result<(), ApiError>;
-    /// `None` for an incident without an alert.
-    async fn describe_alert(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Option<AlertView>, ApiError>;
     /// `None` unless the alert has a chart that can be read and is not retracted.
     async fn load_alert_chart(
         &self,
@@ -116,7 +106,7 @@ pub trait Alerts: Send + Sync {
     ) -> Result<Vec<String>, ApiError>;
     /// Repeats the scans of a first look at the first episode or the start of a climb.
     async fn scan_origin(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
-    /// Like [`Self::describe_alert`], with the leads in full.
+    /// `None` for an incident without an alert.
     async fn report_alert(
         &self,
         session: &Session,

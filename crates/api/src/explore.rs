@@ -29,32 +29,17 @@ use ledger::model::state::State;
 #[async_trait::async_trait]
 pub trait Explorer: Send + Sync {
     /// Records and sends the requests of a task. A [standalone](Task::is_standalone) task returns
-    /// once it is queued, and any other once its requests have ended.
+    /// once it is queued, and any other once its requests have ended. `question` is what the result
+    /// is collected for. `is_scoped` limits a new search to the incident's scope, while a task on an
+    /// earlier result always has the scope of that result.
     async fn explore(
         &self,
         session: &Session,
         slug: &Slug,
         command_id: &CommandId,
         request: ExploreRequest,
-    ) -> Result<RunStarted, ApiError>;
-    /// Like [`explore`](Self::explore), and records that the result was collected for `question`.
-    async fn explore_for_question(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: ExploreRequest,
-        question: QuestionId,
-    ) -> Result<RunStarted, ApiError>;
-    /// Like [`explore`](Self::explore), and limits a new search to the incident's scope. A task on an
-    /// earlier result always has the scope of that result.
-    async fn explore_in_scope(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: ExploreRequest,
         question: Option<QuestionId>,
+        is_scoped: bool,
     ) -> Result<RunStarted, ApiError>;
     /// Reads a result from the responses in `state`, and sends nothing. `Missing` unless
     /// [`explore`](Self::explore) recorded the evidence.

@@ -57,17 +57,8 @@ pub trait Files: Send + Sync {
         selected: &str,
     ) -> Result<Option<DumpComparison>, ApiError>;
 
+    /// Changes how a file is read. `base` is as in [`based_on`](crate::batch::Batch::based_on).
     async fn correct_file(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        evidence: EvidenceId,
-        settings: FileSettings,
-    ) -> Result<CommandResult, ApiError>;
-
-    /// Like [`Self::correct_file`], with a [base](crate::batch::Batch::based_on).
-    async fn correct_file_from(
         &self,
         session: &Session,
         slug: &Slug,

@@ -11,21 +11,13 @@ use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "backend")]
 use ledger::model::state::State;
 #[cfg(feature = "backend")]
-use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use ledger::post_mortem::NumberPoints;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]
 pub trait Numbers: Send + Sync {
     /// Returns the measurements of each claim, in reading order. Records nothing.
-    async fn check_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        claims: &[Claim],
-    ) -> Result<Vec<Vec<CheckedNumber>>, ApiError>;
-
-    /// Like [`check_numbers`](Self::check_numbers), and says why a number is not found.
     async fn trace_numbers(
         &self,
         session: &Session,
@@ -33,16 +25,8 @@ pub trait Numbers: Send + Sync {
         claims: &[Claim],
     ) -> Result<Vec<Vec<TracedNumber>>, ApiError>;
 
-    /// The numbers in `state` that are open points of the post-mortem.
-    async fn list_unmatched_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Vec<UnmatchedNumbers>, ApiError>;
-
-    /// Like [`list_unmatched_numbers`](Self::list_unmatched_numbers), but names the texts that it
-    /// could not check in time instead of failing.
+    /// The numbers in `state` that are open points of the post-mortem, and the texts that could not
+    /// be checked in time.
     async fn list_number_points(
         &self,
         session: &Session,

@@ -13,13 +13,13 @@ use {
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]
 pub trait Related: Send + Sync {
-    /// Leaves out every incident that the caller may not see.
-    async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError>;
-    /// Like [`Self::list_related`], but sets apart the nearby incidents outside the incident's scope.
-    async fn list_related_in_scope(
+    /// Leaves out every incident that the caller may not see. `is_scoped` sets apart the nearby
+    /// incidents outside the incident's scope.
+    async fn list_related(
         &self,
         session: &Session,
         slug: &Slug,
+        is_scoped: bool,
     ) -> Result<Relatives, ApiError>;
     /// Moves the alerts of `other` to `slug`, and closes `other`. Repeating it changes nothing.
     async fn merge_incident(

@@ -42,7 +42,6 @@ use crate::administration::Administration;
 use crate::alerts::Alerts;
 use crate::analyses::Analyses;
 use crate::credentials::Credentials;
-use crate::error::ApiError;
 use crate::explore::Explorer;
 use crate::files::Files;
 use crate::numbers::Numbers;
@@ -77,13 +76,13 @@ pub trait Services:
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone>;
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool;
-    fn alerts(&self) -> Result<&dyn Alerts, ApiError>;
-    fn analyses(&self) -> Result<&dyn Analyses, ApiError>;
-    fn credentials(&self) -> Result<&dyn Credentials, ApiError>;
-    fn explorer(&self) -> Result<&dyn Explorer, ApiError>;
-    fn files(&self) -> Result<&dyn Files, ApiError>;
-    fn numbers(&self) -> Result<&dyn Numbers, ApiError>;
-    fn related(&self) -> Result<&dyn Related, ApiError>;
-    fn scopes(&self) -> Result<&dyn Scopes, ApiError>;
-    fn administration(&self) -> Result<&dyn Administration, ApiError>;
+    fn alerts(&self) -> &dyn Alerts;
+    fn analyses(&self) -> &dyn Analyses;
+    fn credentials(&self) -> &dyn Credentials;
+    fn explorer(&self) -> &dyn Explorer;
+    fn files(&self) -> &dyn Files;
+    fn numbers(&self) -> &dyn Numbers;
+    fn related(&self) -> &dyn Related;
+    fn scopes(&self) -> &dyn Scopes;
+    fn administration(&self) -> &dyn Administration;
 }

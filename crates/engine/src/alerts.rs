@@ -35,8 +35,7 @@ use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::alerts::{
-    AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, KnownFix, PastAlerts,
-    Present,
+    AlertChart, AlertDrawing, AlertReport, Alerts, DrawAlert, KnownFix, PastAlerts, Present,
 };
 use api::backend::Session;
 use api::error::ApiError;
@@ -51,39 +50,10 @@ use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS, ScanPeri
 use ledger::rules::episodes::LevelChoice;
 use ledger::rules::{leading_hypothesis, passed_tests, root_cause};
 use ledger::view::timeline;
-use serde_json::json;
-
-/// The limit per rule, because one rule may fire for thousands of series.
-const MAX_LISTED_ALERTS: usize = 50;
 
 #[async_trait]
 impl Alerts for Engine {
-    async fn list_firing(&self, session: &Session) -> Result<Vec<(String, String)>, ApiError> {
-        let me = &self.require_account(session, "could not list the alerts")?.actor.id;
-        let mut listed = Vec::new();
-        let offered = self.list_default_sources();
-        for source in self.sources.known() {
-            if offered.contains(&source.name)
-                && self.authorize_source(me, &source.name).await.is_ok()
-            {
-                let rules = self.sources.list_alert_rules(&source.name).await;
-                for rule in rules.iter() {
-                    let alerts: Vec<_> = rule.list_firing().take(MAX_LISTED_ALERTS).collect();
-                    if !alerts.is_empty() {
-                        let name = format!("{} ({})", rule.name, source.name);
-                        listed.push((name, json!(alerts).to_string()));
-                    }
-                }
-            }
-        }
-        Ok(listed)
-    }
-
-    async fn list_past_alerts(&self, session: &Session) -> Result<PastAlerts, ApiError> {
-        self.read_past_alerts(session, "").await
-    }
-
-    async fn filter_past_alerts(
+    async fn list_past_alerts(
         &self,
         session: &Session,
         filter: &str,
@@ -132,15 +102,6 @@ impl Alerts for Engine {
         let first_look = FirstLook::new(Self(self.0.clone(), None), ledger, opener, firing);
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
         self.tasks().spawn("first_look", first_look.start(alert)).await.map_err(failed)?
-    }
-
-    async fn describe_alert(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Option<AlertView>, ApiError> {
-        Ok(self.report_alert(session, slug, state).await?.map(|report| report.view))
     }
 
     async fn report_alert(

@@ -21,13 +21,13 @@ pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
-use crate::parsing::{StoredEvidence, require_reads};
+use crate::parsing::require_reads;
 use api::backend::Session;
 use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;
 use async_trait::async_trait;
-use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
+use ledger::id::{HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
@@ -40,7 +40,6 @@ use ledger::post_mortem::{
 use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
 use ledger::view::steps::StepsView;
 use proofs::ProofOptions;
-use std::collections::BTreeMap;
 
 #[async_trait]
 impl Exports for Engine {
@@ -111,14 +110,6 @@ impl Exports for Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         self.find_later_retractions(&ledger, &state).await
     }
-
-    async fn load_post_mortem_excerpts(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<(AnyId, String)>, ApiError> {
-        Ok(self.list_post_mortem_excerpts(session, slug).await?.into_iter().collect::<Vec<_>>())
-    }
 }
 
 impl Engine {
@@ -134,28 +125,6 @@ impl Engine {
         let names = self.load_incident_names(state).await?;
         build_with_number_points(state, &names, profile, appendices, &numbers)
             .ok_or(ApiError::Missing)
-    }
-
-    /// The lines, rows and pasted texts that the internal post-mortem quotes, and all picked lines.
-    pub async fn list_post_mortem_excerpts(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<BTreeMap<AnyId, String>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let document = build(&state, Profile::Internal, &Appendix::ALL).ok_or(ApiError::Missing)?;
-        let blobs = self.bodies.as_ref();
-        require_reads(async {
-            let mut excerpts = proofs::load_excerpts(blobs, &ledger, &state, &document).await;
-            let stored = StoredEvidence { blobs, ledger: &ledger, state: &state };
-            let cited = proofs::quote_cited_lines(stored).await;
-            excerpts.extend(cited.quotes.into_iter().map(|(id, lines)| (AnyId::from(id), lines)));
-            for (id, remark) in cited.omissions {
-                excerpts.entry(AnyId::from(id)).or_insert(remark);
-            }
-            Ok(excerpts)
-        })
-        .await
     }
 
     /// A stream's findings with their queries, as Markdown.

@@ -7,6 +7,7 @@
 mod caches;
 mod derived;
 mod linked;
+mod losses;
 mod purge;
 mod repeats;
 mod reruns;
@@ -27,7 +28,7 @@ use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{LinkedRedactions, RedactForm, RedactionScope, describe_unsearched};
+use api::records::{RedactForm, RedactionScope, describe_unsearched};
 use api::services::Redactions;
 use async_trait::async_trait;
 use derived::Reach;
@@ -39,6 +40,7 @@ use ledger::model::record::{Record, body_sha256};
 use ledger::model::state::State;
 use ledger::post_mortem::published::StoredVersion;
 use ledger::redaction::Secret;
+use ledger::view::item_title::item_title;
 use reruns::Reruns;
 use rewrite::Rewriter;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -67,6 +69,11 @@ struct Target {
 
 /// The plan for each incident that a redaction reaches.
 type Plans = BTreeMap<LedgerId, RedactionPlan>;
+
+struct Preview {
+    plans: Plans,
+    scope: RedactionScope,
+}
 
 struct Recorded {
     scope: RedactionScope,
@@ -108,30 +115,8 @@ impl Redactions for Engine {
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        may(&state, &signed_in(session)?.actor, Act::Redact)?;
-        check_form(&form)?;
-        let target = self.find_targets(&ledger, &form).await?.remove(&ledger).unwrap_or_default();
-        let mut plan = RedactionPlan { target, ..RedactionPlan::default() };
-        self.extend_plan(&mut plan, &ledger, &state).await?;
-        self.check_not_empty(&plan, &ledger, &state).await?;
-        Ok(summarize(&plan))
-    }
-
-    async fn list_linked_redactions(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        form: &RedactForm,
-    ) -> Result<LinkedRedactions, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        may(&state, &signed_in(session)?.actor, Act::Redact)?;
-        check_form(form)?;
-        let mut targets = self.find_targets(&ledger, form).await?;
-        targets.remove(&ledger);
-        let mut plans = Plans::new();
-        self.extend_plans(&mut plans, targets).await?;
-        self.describe_linked(session, &plans, &form.text).await
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        Ok(self.plan_redaction(session, &ledger, &form).await?.scope)
     }
 
     async fn apply_redaction(
@@ -140,52 +125,73 @@ impl Redactions for Engine {
         slug: &Slug,
         command_id: CommandId,
         form: RedactForm,
+        listed: Option<String>,
     ) -> Result<RedactionScope, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        let (engine, session) = (self.clone(), session.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
         // to its end.
-        self.tasks()
-            .spawn(
-                "removal",
-                async move { engine.redact(&actor, &ledger, &command_id, &form).await },
-            )
-            .await
-            .map_err(failed)?
-    }
-
-    async fn list_unsearchable_files(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<EvidenceId>, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        may(&state, &signed_in(session)?.actor, Act::Redact)?;
-        self.find_unsearchable(&ledger, &state).await
+        let redacting = async move {
+            engine.redact(&session, &ledger, &command_id, &form, listed.as_deref()).await
+        };
+        self.tasks().spawn("removal", redacting).await.map_err(failed)?
     }
 }
 
 impl Engine {
+    /// Scans the incident and those that are linked to it. Refuses a form that would erase nothing.
+    async fn plan_redaction(
+        &self,
+        session: &Session,
+        ledger: &LedgerId,
+        form: &RedactForm,
+    ) -> Result<Preview, ApiError> {
+        may(&*self.state(ledger).await?, &signed_in(session)?.actor, Act::Redact)?;
+        check_form(form)?;
+        let mut plans = Plans::new();
+        self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
+        let own = plans.remove(ledger).unwrap_or_default();
+        let state = self.state(ledger).await?;
+        self.check_not_empty(&own, ledger, &state).await?;
+        let mut scope = summarize(&own);
+        if !form.text.is_empty() {
+            scope.unsearched = self.find_unsearchable(ledger, &state).await?;
+            scope.unsearched.retain(|id| !scope.evidence.contains(id));
+        }
+        scope.linked = self.describe_linked(session, &plans, &form.text).await?;
+        scope.losses = losses::list_losses(&state, &scope, form.evidence);
+        let title =
+            |id: &EvidenceId| format!("{id} {}", item_title(&state, *id).unwrap_or_default());
+        scope.titles = scope.evidence.iter().map(title).collect();
+        plans.insert(ledger.clone(), own);
+        Ok(Preview { plans, scope })
+    }
+
     /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
     /// It does the same in the incidents that have copies of its alerts.
-    pub(crate) async fn redact(
+    async fn redact(
         &self,
-        actor: &Actor,
+        session: &Session,
         ledger: &LedgerId,
         command_id: &CommandId,
         form: &RedactForm,
+        listed: Option<&str>,
     ) -> Result<RedactionScope, ApiError> {
-        check_command_id(command_id)?;
-        check_reason(form)?;
-        check_form(form)?;
-        may(&*self.state(ledger).await?, actor, Act::Redact)?;
-        if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
-            return self.purge_after_redaction().await.map(|()| RedactionScope::default());
-        }
         // Scanning is slow and the locks block writers, so scan first and check only what is new
         // under them.
-        let mut plans = Plans::new();
-        self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
+        let Preview { mut plans, scope } =
+            Box::pin(self.plan_redaction(session, ledger, form)).await?;
+        if let Some(listed) = listed {
+            scope.check_listed(listed)?;
+        }
+        check_command_id(command_id)?;
+        check_reason(form)?;
+        let RedactionScope { mut unsearched, linked, .. } = scope;
+        if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
+            self.purge_after_redaction().await?;
+            return Ok(RedactionScope { unsearched, linked, ..RedactionScope::default() });
+        }
+        let actor = &signed_in(session)?.actor;
         let leases = self.stop_linked_notifications(ledger).await?;
         self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
         let own = plans.remove(ledger).unwrap_or_default();
@@ -198,7 +204,8 @@ impl Engine {
                 .await?;
         drop(leases);
         self.purge_after_redaction().await.and(recorded.caught_up)?;
-        Ok(recorded.scope)
+        unsearched.retain(|id| !recorded.scope.evidence.contains(id));
+        Ok(RedactionScope { unsearched, linked, ..recorded.scope })
     }
 
     /// Carries out the plan for one incident, except for the purge.
@@ -472,5 +479,6 @@ fn summarize(plan: &RedactionPlan) -> RedactionScope {
     RedactionScope {
         events: plan.records.iter().map(|record| record.seq).collect(),
         evidence: plan.evidence.iter().map(|(id, _)| *id).collect(),
+        ..RedactionScope::default()
     }
 }

@@ -219,7 +219,10 @@ async fn a_rest_result_is_cited_exported_and_redacted() {
     assert_contains(&site.open("s/agents/findings.md").await, &["The disk is new.", "replaced"]);
 
     let form = RedactForm { text: "replaced".into(), evidence: None, why: "Private.".into() };
-    site.engine.apply_redaction(&site.session, &site.slug, ids::command(), form).await.unwrap();
+    site.engine
+        .apply_redaction(&site.session, &site.slug, ids::command(), form, None)
+        .await
+        .unwrap();
     assert!(!site.open("E-1").await.contains("disk replaced"));
     assert!(!site.open("s/agents/findings.md").await.contains("replaced"));
 }

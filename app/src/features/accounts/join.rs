@@ -40,15 +40,10 @@ pub fn JoinPage() -> impl IntoView {
     }
 }
 
-fn join_form(
-    secret: &str,
-    invitation: Option<InvitationPreview>,
-    known_name: Option<String>,
-) -> AnyView {
-    let access =
-        invitation.as_ref().map(|link| format!("Guests get {} access. ", role_word(link.role)));
-    let inviter = invitation.as_ref().map(|link| format!("{} invited you to", link.invited_by));
-    let title = invitation.map_or_else(|| "Join the incident".to_owned(), |link| link.title);
+fn join_form(secret: &str, invitation: InvitationPreview, known_name: Option<String>) -> AnyView {
+    let InvitationPreview { title, role, invited_by } = invitation;
+    let access = format!("Guests get {} access. ", role_word(role));
+    let inviter = format!("{invited_by} invited you to");
     let sign_in = format!("/sign-in?next=/join/{secret}");
     let controls = match known_name {
         Some(name) => {

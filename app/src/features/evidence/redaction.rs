@@ -1,6 +1,6 @@
 //! Permanently removes a secret or personal data from an incident.
 
-use crate::api::redaction::{ConfirmRedaction, PreviewRedaction, RedactionReply, find_unlisted};
+use crate::api::redaction::{ConfirmRedaction, PreviewRedaction};
 use crate::format::capitalize;
 use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::error::FormError;
@@ -24,16 +24,10 @@ const WARNING: &str = "This cannot be undone, and existing backups keep the cont
 
 impl FormResponse for RedactionScope {
     fn told(&self) -> FormOutcome {
-        FormOutcome::Made(None)
-    }
-}
-
-impl FormResponse for RedactionReply {
-    fn told(&self) -> FormOutcome {
         let remarks =
             self.linked.describe().into_iter().chain(describe_unsearched(&self.unsearched));
         match remarks.collect::<Vec<_>>().as_slice() {
-            [] => self.scope.told(),
+            [] => FormOutcome::Made(None),
             remarks => FormOutcome::Hint(format!("Redacted. {}", remarks.join(" "))),
         }
     }
@@ -69,7 +63,7 @@ pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> D
 }
 
 /// The fields that say what to redact. Changing one requests a new preview.
-fn render_search(preview: Submission<RedactionReply>) -> AnyView {
+fn render_search(preview: Submission<RedactionScope>) -> AnyView {
     let button = NodeRef::<html::Button>::new();
     let send = move || {
         let form = button.try_get_untracked().flatten().and_then(|button| button.form());
@@ -110,11 +104,11 @@ fn render_search(preview: Submission<RedactionReply>) -> AnyView {
 /// Shows the preview, and tells the server what the user has seen: the preview, or else the list in
 /// its last refusal.
 fn render_listing(
-    action: Submission<RedactionReply>,
-    preview: Submission<RedactionReply>,
+    action: Submission<RedactionScope>,
+    preview: Submission<RedactionScope>,
 ) -> AnyView {
     let error = form_error(action);
-    let find_refused = move || find_unlisted(&error.get()?);
+    let find_refused = move || RedactionScope::find_unlisted(&error.get()?);
     effect(move |_| {
         if find_refused().is_some() {
             preview.value.set(None);
@@ -137,7 +131,7 @@ fn render_listing(
     .into_any()
 }
 
-fn render_losses(reply: RedactionReply) -> AnyView {
+fn render_losses(reply: RedactionScope) -> AnyView {
     let render_list = |items: Vec<String>| {
         view! { <ul>{items.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul> }
     };

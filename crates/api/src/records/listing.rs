@@ -16,12 +16,6 @@ pub struct IncidentListing {
     pub overdue_follow_ups: usize,
 }
 
-impl From<IncidentPage> for IncidentListing {
-    fn from(page: IncidentPage) -> Self {
-        Self { page, remarks: BTreeMap::new(), overdue_follow_ups: 0 }
-    }
-}
-
 /// What in an incident may need attention.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IncidentRemarks {

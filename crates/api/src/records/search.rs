@@ -1,10 +1,14 @@
 //! Full-text search and redaction.
 
+use crate::error::ApiError;
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::view::chip::Chip;
 use serde::{Deserialize, Serialize};
+
+const NOT_LISTED: &str = "nothing was erased yet";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hits {
@@ -41,13 +45,50 @@ pub struct RedactForm {
     pub why: String,
 }
 
-/// The items affected by a redaction or its preview.
+/// What a redaction removes, and where its text may remain.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RedactionScope {
     /// The sequence numbers of the rewritten events.
     pub events: Vec<u64>,
     /// Evidence whose response or file is deleted entirely.
     pub evidence: Vec<EvidenceId>,
+    /// The files that are kept although they could not be searched.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unsearched: Vec<EvidenceId>,
+    #[serde(default, skip_serializing_if = "LinkedRedactions::is_empty")]
+    pub linked: LinkedRedactions,
+    /// In a preview, everything that is erased. Each clause continues "This redaction".
+    pub losses: Vec<String>,
+    /// In a preview, the ID and title of each result or file that is deleted.
+    pub titles: Vec<String>,
+}
+
+impl RedactionScope {
+    /// The whole preview in one sentence, with which a user confirms it.
+    pub fn summarize(&self) -> String {
+        let unsearched: Vec<_> = self.unsearched.iter().map(ToString::to_string).collect();
+        let mut clauses = self.losses.clone();
+        clauses.extend(
+            (!unsearched.is_empty()).then(|| format!("cannot search {}", unsearched.join(", "))),
+        );
+        format!("this redaction {}", clauses.join("; "))
+    }
+
+    /// Refuses with the summary, unless that is what the user was shown.
+    pub fn check_listed(&self, listed: &str) -> Result<(), Refusal> {
+        let summary = self.summarize();
+        if listed == summary {
+            return Ok(());
+        }
+        let hint = "If that is what you want, send the form again.";
+        Err(Refusal::new(RefusalKind::Conflict, NOT_LISTED, &summary, hint))
+    }
+
+    /// The summary with which [`Self::check_listed`] has refused.
+    pub fn find_unlisted(error: &ApiError) -> Option<String> {
+        let ApiError::Refused { refusal } = error else { return None };
+        (refusal.what == NOT_LISTED).then(|| refusal.why.clone())
+    }
 }
 
 /// The other incidents that a redaction reaches, because alerts have moved to or from them.
@@ -64,7 +105,10 @@ pub struct LinkedRedaction {
     pub slug: Option<Slug>,
     /// Without the text.
     pub title: String,
-    pub scope: RedactionScope,
+    /// The sequence numbers of its rewritten events.
+    pub events: Vec<u64>,
+    /// Its evidence that is deleted entirely.
+    pub evidence: Vec<EvidenceId>,
 }
 
 impl LinkedRedactions {
@@ -75,11 +119,11 @@ impl LinkedRedactions {
     /// Names the incidents, and what each of them loses. `None` if there are none.
     pub fn describe(&self) -> Option<String> {
         let describe_one = |incident: &LinkedRedaction| {
-            let RedactionScope { events, evidence } = &incident.scope;
+            let LinkedRedaction { title, events, evidence, .. } = incident;
             let changed = (!events.is_empty()).then(|| format_count(events.len(), "event"));
             let items: Vec<_> =
                 changed.into_iter().chain(evidence.iter().map(ToString::to_string)).collect();
-            format!("“{}” ({})", incident.title, items.join(", "))
+            format!("“{title}” ({})", items.join(", "))
         };
         let hidden = (self.hidden > 0)
             .then(|| format!("{} that you cannot open", format_count(self.hidden, "incident")));

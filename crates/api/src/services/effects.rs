@@ -18,15 +18,6 @@ pub trait Effects {
         slug: &Slug,
         form: EffectForm,
     ) -> Result<Effect, ApiError>;
-    /// Compares an action's metric between the results from before and after it.
-    async fn measure_from_results(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        action: ActionId,
-        windows: (EvidenceId, EvidenceId),
-    ) -> Result<CommandResult, ApiError>;
     /// Queries an action's metric before and after it, and records the comparison.
     async fn measure_action(
         &self,

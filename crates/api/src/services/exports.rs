@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::charts::{ChartCards, ProofSize};
 use crate::error::ApiError;
 use async_trait::async_trait;
-use ledger::id::{AnyId, HypothesisId, Slug};
+use ledger::id::{HypothesisId, Slug};
 use ledger::model::state::State;
 use ledger::post_mortem::published::LaterRetractions;
 use ledger::post_mortem::report::Report;
@@ -60,10 +60,4 @@ pub trait Exports {
         session: &Session,
         slug: &Slug,
     ) -> Result<Vec<LaterRetractions>, ApiError>;
-    /// The lines, rows and pasted texts that the internal post-mortem quotes.
-    async fn load_post_mortem_excerpts(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<(AnyId, String)>, ApiError>;
 }

@@ -2,14 +2,13 @@
 //! served by [`crate::analyses::Analyses`].
 
 use crate::backend::Session;
-use crate::charts::LeadershipDashboard;
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
 use crate::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
 use crate::leaders::{DrawnLeaders, Leaders, LeadersLayout};
 use crate::records::{
-    LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
-    QueueMapQueryForm, QueueMapSubmission, RunStarted,
+    LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapQueryForm, QueueMapSubmission,
+    RunStarted,
 };
 use async_trait::async_trait;
 use evidence::time::Micros;
@@ -26,14 +25,6 @@ pub trait Kafka {
         state: &State,
         params: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError>;
-    /// Like [`leadership`](Self::leadership), with the page's charts.
-    async fn leadership_dashboard(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        params: LeadershipParams,
-    ) -> Result<LeadershipDashboard, ApiError>;
     /// Analyses consumer groups from stored evidence.
     async fn consumer_groups(
         &self,
@@ -50,14 +41,6 @@ pub trait Kafka {
         command_id: CommandId,
         query: ConsumerGroupsQuery,
     ) -> Result<RunStarted, ApiError>;
-    /// Analyzes where requests spend their time from the evidence in `state`.
-    async fn queue_map(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        params: QueueMapParams,
-    ) -> Result<QueueMapPage, ApiError>;
     /// Queues the queries for a queue map.
     async fn take_queue_map(
         &self,

@@ -2,37 +2,27 @@
 
 use crate::backend::Session;
 use crate::error::ApiError;
-use crate::records::{LinkedRedactions, RedactForm, RedactionScope};
+use crate::records::{RedactForm, RedactionScope};
 use async_trait::async_trait;
-use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::id::{CommandId, Slug};
 
 #[async_trait]
 pub trait Redactions {
-    /// Previews a redaction.
+    /// Says what a redaction would erase, and changes nothing.
     async fn preview_redaction(
         &self,
         session: &Session,
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError>;
+    /// Redacts. With `listed`, it refuses unless that is the [summary](RedactionScope::summarize) of
+    /// the preview.
     async fn apply_redaction(
         &self,
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
         form: RedactForm,
+        listed: Option<String>,
     ) -> Result<RedactionScope, ApiError>;
-    /// Previews what the redaction removes from other incidents.
-    async fn list_linked_redactions(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        form: &RedactForm,
-    ) -> Result<LinkedRedactions, ApiError>;
-    /// Lists the files in which a redaction could miss a text, such as archives, images and PDFs.
-    async fn list_unsearchable_files(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<EvidenceId>, ApiError>;
 }

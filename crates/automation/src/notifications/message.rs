@@ -65,7 +65,7 @@ impl Poster {
                 return None;
             }
             let session = command_line_session();
-            let alert = self.engine.describe_alert(&session, &slug, &state).await.ok()??;
+            let alert = self.engine.report_alert(&session, &slug, &state).await.ok()??.view;
             if !alert.leads.is_empty() || !alert.order.is_empty() {
                 "first look, with leads to check".clone_into(&mut news);
             }

@@ -177,7 +177,8 @@ async fn explore_source(
     let before = context.state.clone();
     let request = ExploreRequest { scope: Scope::Stream(stream.clone(), query), task };
     let Context { slug, command_id, .. } = &context;
-    let exploring = context.engine().explore(context.session(), slug, command_id, request);
+    let exploring =
+        context.engine().explore(context.session(), slug, command_id, request, None, false);
     let started = context.limit_to_deadline(exploring).await.transpose()?;
     context.refresh().await?;
     let id = match started {

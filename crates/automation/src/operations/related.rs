@@ -88,12 +88,8 @@ enum IncidentLink {
 
 async fn list_related(context: Context, input: ListRelated) -> Result<RelatedIncidents, Problem> {
     let (engine, session) = (context.engine(), context.session());
-    let relatives = match input.scope {
-        Some(RelatedScope::Incident) => {
-            engine.list_related_in_scope(session, &context.slug).await?
-        }
-        None => engine.list_related(session, &context.slug).await?,
-    };
+    let is_scoped = matches!(input.scope, Some(RelatedScope::Incident));
+    let relatives = engine.list_related(session, &context.slug, is_scoped).await?;
     let nearby = relatives.nearby.into_iter().map(|other| NearbyIncident {
         slug: other.slug.0,
         title: other.title,

@@ -18,7 +18,7 @@ mod untouched;
 
 pub use routing::{AlertRoute, RoutedIncident};
 
-use crate::incidents::alert_facts::{IncidentLocation, SENDER_LABEL};
+use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
 use crate::tasks::Rounds;
@@ -45,18 +45,61 @@ const MAX_NEARBY: usize = 5;
 
 #[async_trait]
 impl Related for Engine {
-    async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
-        self.find_relatives(session, slug, &|_, _| true).await
-    }
-
-    async fn list_related_in_scope(
+    async fn list_related(
         &self,
         session: &Session,
         slug: &Slug,
+        is_scoped: bool,
     ) -> Result<Relatives, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let transfers = state.transfers();
+        let began =
+            state.find_first_firing().or(timeline::onset(&state)).filter(|_| !state.is_over());
+        let mut relatives = Relatives::default();
+        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
+            return Ok(relatives);
+        }
+        let mut summaries = self.list_summaries(session).await?;
+        // A drill is related to nothing. An earlier drill would give its answer away.
+        summaries.retain(|summary| !summary.is_drill);
+        relatives.links = list_links(&transfers, &summaries);
+        let own = summaries.iter().find(|summary| summary.ledger == ledger);
+        let Some(own) = own else { return Ok(relatives) };
+        relatives.previous = self.find_previous(own, &summaries).await;
+        let Some(began) = began else { return Ok(relatives) };
+
+        let is_linked =
+            |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
+        let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
+        let mut nearby: Vec<_> = others
+            .filter_map(|other| Some((measure_offset(own, other)?, other.as_ref())))
+            .collect();
+        nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
+        relatives.may_change = !nearby.is_empty()
+            || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
+        let actor = &signed_in(session)?.actor;
         let roles = self.sources.merge_roles();
-        self.find_relatives(session, slug, &|own, other| scope::shares_scope(own, other, &roles))
-            .await
+        for (offset_secs, other) in nearby {
+            let is_inside = !is_scoped
+                || scope::shares_scope(&own.alerts.whereabouts, &other.alerts.whereabouts, &roles);
+            let rows = if is_inside {
+                relatives.unlisted += usize::from(relatives.nearby.len() == MAX_NEARBY);
+                &mut relatives.nearby
+            } else {
+                relatives.outside_count += 1;
+                &mut relatives.outside
+            };
+            if rows.len() == MAX_NEARBY {
+                continue;
+            }
+            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
+            let other_state = other_incident.lock().await.state.clone();
+            let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
+            row.has_alert = other.alerts.first_fired.is_some();
+            row.can_merge = check_merge(&other_state, &state, actor).is_ok();
+            rows.push(row);
+        }
+        Ok(relatives)
     }
 
     async fn merge_incident(
@@ -94,61 +137,6 @@ impl Related for Engine {
 }
 
 impl Engine {
-    /// `is_inside` takes this incident and a nearby one.
-    async fn find_relatives(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        is_inside: &(dyn Fn(&IncidentLocation, &IncidentLocation) -> bool + Sync),
-    ) -> Result<Relatives, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let transfers = state.transfers();
-        let began =
-            state.find_first_firing().or(timeline::onset(&state)).filter(|_| !state.is_over());
-        let mut relatives = Relatives::default();
-        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
-            return Ok(relatives);
-        }
-        let mut summaries = self.list_summaries(session).await?;
-        // A drill is related to nothing. An earlier drill would give its answer away.
-        summaries.retain(|summary| !summary.is_drill);
-        relatives.links = list_links(&transfers, &summaries);
-        let own = summaries.iter().find(|summary| summary.ledger == ledger);
-        let Some(own) = own else { return Ok(relatives) };
-        relatives.previous = self.find_previous(own, &summaries).await;
-        let Some(began) = began else { return Ok(relatives) };
-
-        let is_linked =
-            |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
-        let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
-        let mut nearby: Vec<_> = others
-            .filter_map(|other| Some((measure_offset(own, other)?, other.as_ref())))
-            .collect();
-        nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
-        relatives.may_change = !nearby.is_empty()
-            || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
-        let actor = &signed_in(session)?.actor;
-        for (offset_secs, other) in nearby {
-            let rows = if is_inside(&own.alerts.whereabouts, &other.alerts.whereabouts) {
-                relatives.unlisted += usize::from(relatives.nearby.len() == MAX_NEARBY);
-                &mut relatives.nearby
-            } else {
-                relatives.outside_count += 1;
-                &mut relatives.outside
-            };
-            if rows.len() == MAX_NEARBY {
-                continue;
-            }
-            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
-            let other_state = other_incident.lock().await.state.clone();
-            let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
-            row.has_alert = other.alerts.first_fired.is_some();
-            row.can_merge = check_merge(&other_state, &state, actor).is_ok();
-            rows.push(row);
-        }
-        Ok(relatives)
-    }
-
     /// Finishes the moves that a crash has interrupted. With `close_after`, it also closes the incidents
     /// that nobody has touched, once their alerts have been resolved for that long. Runs forever.
     pub(crate) async fn tidy_alerts(self, rounds: Rounds, close_after: Option<Duration>) {

@@ -32,68 +32,6 @@ impl Explorer for Engine {
         session: &Session,
         slug: &Slug,
         command_id: &CommandId,
-        request: ExploreRequest,
-    ) -> Result<RunStarted, ApiError> {
-        self.start_task(session, slug, command_id, request, None, false).await
-    }
-
-    async fn explore_for_question(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: ExploreRequest,
-        question: QuestionId,
-    ) -> Result<RunStarted, ApiError> {
-        self.start_task(session, slug, command_id, request, Some(question), false).await
-    }
-
-    async fn explore_in_scope(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: ExploreRequest,
-        question: Option<QuestionId>,
-    ) -> Result<RunStarted, ApiError> {
-        self.start_task(session, slug, command_id, request, question, true).await
-    }
-
-    async fn read_exploration(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        evidence: EvidenceId,
-    ) -> Result<Exploration, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state };
-        require_reads(hold_memory(log_explorer::read(&stored, evidence))).await
-    }
-
-    async fn explore_file(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        file: EvidenceId,
-        query: LogQuery,
-        task: Task,
-    ) -> Result<Exploration, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        if state.find_run(file).is_some_and(|run| run.query.ask.is_tool_call()) {
-            return self.explore_reply(session, (&ledger, state), file, query, task).await;
-        }
-        self.explore_uploaded_log(session, (&ledger, state), file, query, task).await
-    }
-}
-
-impl Engine {
-    async fn start_task(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
         ExploreRequest { scope, task }: ExploreRequest,
         question: Option<QuestionId>,
         is_scoped: bool,
@@ -132,6 +70,36 @@ impl Engine {
         self.tasks().spawn("log_exploration", job.run(request)).await.map_err(failed)?
     }
 
+    async fn read_exploration(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Exploration, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state };
+        require_reads(hold_memory(log_explorer::read(&stored, evidence))).await
+    }
+
+    async fn explore_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        file: EvidenceId,
+        query: LogQuery,
+        task: Task,
+    ) -> Result<Exploration, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        if state.find_run(file).is_some_and(|run| run.query.ask.is_tool_call()) {
+            return self.explore_reply(session, (&ledger, state), file, query, task).await;
+        }
+        self.explore_uploaded_log(session, (&ledger, state), file, query, task).await
+    }
+}
+
+impl Engine {
     /// Resolves typed times, and fills in the source's defaults.
     fn resolve_log_query(
         &self,

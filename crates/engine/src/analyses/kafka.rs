@@ -7,7 +7,6 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::{Engine, failed};
 use api::backend::Session;
-use api::charts::LeadershipDashboard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
@@ -40,18 +39,6 @@ impl Kafka for Engine {
         require_reads(hold_memory(leadership::build_page(&context, params))).await
     }
 
-    async fn leadership_dashboard(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        params: LeadershipParams,
-    ) -> Result<LeadershipDashboard, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let context = self.open_context(&ledger, state).in_zone_of(session);
-        Ok(require_reads(hold_memory(leadership::build_screen(&context, params))).await?.dashboard)
-    }
-
     async fn consumer_groups(
         &self,
         session: &Session,
@@ -77,17 +64,6 @@ impl Kafka for Engine {
         let source =
             source.in_zone_of(session).for_filtered_analysis(consumer_groups::NAME, &query.only);
         consumer_groups::run_queries(&source, &query).await
-    }
-
-    async fn queue_map(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        params: QueueMapParams,
-    ) -> Result<QueueMapPage, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        Ok(self.analyze_request_path(&ledger, state, params).await?.0)
     }
 
     async fn take_queue_map(

@@ -19,7 +19,7 @@ use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::numbers::{CheckedNumber, Claim, Numbers, TracedNumber};
+use api::numbers::{Claim, Numbers, TracedNumber};
 use async_trait::async_trait;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::Names;
@@ -52,18 +52,6 @@ static CHECKS: FairQueue = FairQueue::new(2);
 
 #[async_trait]
 impl Numbers for Engine {
-    async fn check_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        claims: &[Claim],
-    ) -> Result<Vec<Vec<CheckedNumber>>, ApiError> {
-        let traced = self.trace_numbers(session, slug, claims).await?.into_iter();
-        Ok(traced
-            .map(|numbers| numbers.into_iter().map(|traced| traced.number).collect())
-            .collect())
-    }
-
     async fn trace_numbers(
         &self,
         session: &Session,
@@ -85,15 +73,6 @@ impl Numbers for Engine {
             results.push(self.trace_passages(&ledger, &state, claim, deadline).await?);
         }
         Ok(results)
-    }
-
-    async fn list_unmatched_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-        require_complete(self.list_number_points(session, slug, state).await?)
     }
 
     async fn list_number_points(

@@ -82,17 +82,6 @@ impl Files for Engine {
         command_id: CommandId,
         evidence: EvidenceId,
         settings: FileSettings,
-    ) -> Result<CommandResult, ApiError> {
-        self.correct_file_from(session, slug, command_id, evidence, settings, None).await
-    }
-
-    async fn correct_file_from(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        evidence: EvidenceId,
-        settings: FileSettings,
         base: Option<u64>,
     ) -> Result<CommandResult, ApiError> {
         self.authorize_read(session, slug).await?;

@@ -70,20 +70,6 @@ impl Effects for Engine {
         })
     }
 
-    async fn measure_from_results(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        action: ActionId,
-        windows: (EvidenceId, EvidenceId),
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
-        let command = Command::Action(ActionCommand::Measure { action, before, after });
-        Ok(self.execute(&signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
-    }
-
     async fn measure_action(
         &self,
         session: &Session,

@@ -194,13 +194,6 @@ impl Summaries {
 
 #[async_trait]
 impl Listing for Engine {
-    async fn list_incidents(&self, session: &Session) -> Result<Incidents, ApiError> {
-        let frame = self.load_site_frame(session).await?;
-        let summaries = self.list_summaries(session).await?;
-        let rows = summaries.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone()));
-        Ok(Incidents { rows: rows.collect(), ..frame })
-    }
-
     async fn summarize_incidents(
         &self,
         session: &Session,
@@ -224,15 +217,6 @@ impl Listing for Engine {
         })
     }
 
-    async fn load_incident_page(
-        &self,
-        session: &Session,
-        only_open: bool,
-        page: PageRequest,
-    ) -> Result<IncidentPage, ApiError> {
-        Ok(self.load_incident_listing(session, only_open, page).await?.page)
-    }
-
     async fn load_incident_listing(
         &self,
         session: &Session,
@@ -249,14 +233,13 @@ impl Listing for Engine {
         let overdue = summaries.iter().map(|summary| summary.count_overdue(now)).sum();
         let shown: Vec<_> = paging.select(summaries).collect();
         let incidents = shown.iter().map(|summary| summary.to_record(&names)).collect();
-        let mut listing =
-            IncidentListing::from(IncidentPage { list, incidents, paging, all, open });
-        listing.remarks = shown
-            .iter()
-            .map(|summary| (summary.row.slug.clone(), summary.to_remarks(now)))
-            .collect();
-        listing.overdue_follow_ups = overdue;
-        Ok(listing)
+        let remarks =
+            shown.iter().map(|summary| (summary.row.slug.clone(), summary.to_remarks(now)));
+        Ok(IncidentListing {
+            page: IncidentPage { list, incidents, paging, all, open },
+            remarks: remarks.collect(),
+            overdue_follow_ups: overdue,
+        })
     }
 }
 

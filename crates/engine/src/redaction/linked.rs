@@ -10,7 +10,7 @@ use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{LinkedRedaction, LinkedRedactions, RedactForm};
+use api::records::{LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::{EvidenceKind, State};
@@ -101,10 +101,12 @@ impl Engine {
             };
             let title = &state.incident.as_ref().ok_or(ApiError::Missing)?.title;
             let redacted = Secret::new(text, Vec::new()).replace(title);
+            let RedactionScope { events, evidence, .. } = summarize(plan);
             linked.incidents.push(LinkedRedaction {
                 slug: redacted.is_none().then_some(slug),
                 title: redacted.unwrap_or_else(|| title.clone()),
-                scope: summarize(plan),
+                events,
+                evidence,
             });
         }
         Ok(linked)

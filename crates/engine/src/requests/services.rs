@@ -6,7 +6,6 @@ use api::administration::Administration;
 use api::alerts::Alerts;
 use api::analyses::Analyses;
 use api::credentials::Credentials;
-use api::error::ApiError;
 use api::explore::Explorer;
 use api::files::Files;
 use api::numbers::Numbers;
@@ -34,40 +33,40 @@ impl Services for Engine {
         zone(name, around)
     }
 
-    fn alerts(&self) -> Result<&dyn Alerts, ApiError> {
-        Ok(self)
+    fn alerts(&self) -> &dyn Alerts {
+        self
     }
 
-    fn analyses(&self) -> Result<&dyn Analyses, ApiError> {
-        Ok(self)
+    fn analyses(&self) -> &dyn Analyses {
+        self
     }
 
-    fn credentials(&self) -> Result<&dyn Credentials, ApiError> {
-        Ok(self)
+    fn credentials(&self) -> &dyn Credentials {
+        self
     }
 
-    fn explorer(&self) -> Result<&dyn Explorer, ApiError> {
-        Ok(self)
+    fn explorer(&self) -> &dyn Explorer {
+        self
     }
 
-    fn files(&self) -> Result<&dyn Files, ApiError> {
-        Ok(self)
+    fn files(&self) -> &dyn Files {
+        self
     }
 
-    fn numbers(&self) -> Result<&dyn Numbers, ApiError> {
-        Ok(self)
+    fn numbers(&self) -> &dyn Numbers {
+        self
     }
 
-    fn scopes(&self) -> Result<&dyn Scopes, ApiError> {
-        Ok(self)
+    fn scopes(&self) -> &dyn Scopes {
+        self
     }
 
-    fn related(&self) -> Result<&dyn Related, ApiError> {
-        Ok(self)
+    fn related(&self) -> &dyn Related {
+        self
     }
 
-    fn administration(&self) -> Result<&dyn Administration, ApiError> {
-        Ok(self)
+    fn administration(&self) -> &dyn Administration {
+        self
     }
 
     fn uses_https(&self) -> bool {

@@ -376,9 +376,12 @@ async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
     let (file, bytes) = fixture.make_pipe(first).await;
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
     let redacting =
-        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form);
+        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, None);
     let meanwhile = async {
-        let mut pipe = open_pipe(file).await;
+        let mut pipe = open_pipe(file.clone()).await;
+        // The redaction opens the file again, to see whether all of it can be searched.
+        fs::remove_file(&file).unwrap();
+        fs::write(&file, &bytes).unwrap();
         let second = fixture.paste("second-paste", "hunter2 again").await;
         pipe.write_all(&bytes).unwrap();
         second
@@ -456,8 +459,10 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let trigger = "create trigger damage after insert on events when new.kind = 'text.redacted' begin update events set hash = x'00' where ledger_id = new.ledger_id and seq = new.seq; end";
     database.execute(trigger).await.unwrap();
     let form = RedactForm { text: String::new(), evidence: Some(evidence), why: "A name.".into() };
-    let redacted =
-        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form).await;
+    let redacted = fixture
+        .engine
+        .apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, None)
+        .await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
 }

@@ -186,7 +186,7 @@ async fn an_agent_cannot_read_list_or_search_another_incident() {
     for role in [investigator(), AgentRole::Coordinator, AgentRole::Reader] {
         let (Caller { engine, session, .. }, _) = fixture.connect(&fixture.ada, Some(role)).await;
         assert_eq!(engine.authorize_read(&session, &other).await.err(), Some(ApiError::Missing));
-        assert_eq!(engine.list_incidents(&session).await.unwrap().rows.len(), 1);
+        assert_eq!(engine.summarize_incidents(&session).await.unwrap().len(), 1);
         assert!(engine.search_incidents(&session, "payroll").await.unwrap().hits.is_empty());
     }
 }

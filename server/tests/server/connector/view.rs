@@ -132,7 +132,10 @@ async fn a_views_rows_are_cited_calculated_exported_and_redacted() {
 
     // The rows do not contain this text, but they were computed from it.
     let form = RedactForm { text: "fan noisy".into(), evidence: None, why: "Private.".into() };
-    site.engine.apply_redaction(&site.session, &site.slug, ids::command(), form).await.unwrap();
+    site.engine
+        .apply_redaction(&site.session, &site.slug, ids::command(), form, None)
+        .await
+        .unwrap();
     for page in ["E-1", "E-2", "post-mortem.md"] {
         assert!(!site.open(page).await.contains(cited), "{page}");
     }

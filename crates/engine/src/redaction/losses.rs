@@ -26,6 +26,7 @@ pub(super) fn list_losses(
     let actions = state.actions.values().filter(|action| loses_measurement(action, scope));
     let findings = state.findings.values().filter(|finding| loses_evidence(finding, scope));
     let versions = state.published.iter().filter(|version| may_change(state, version, scope));
+    let linked = scope.linked.incidents.len() + scope.linked.hidden;
     let losses = [
         name_all("deletes the stored data of", named.filter(|_| is_whole)),
         name_all(&deletion, others),
@@ -40,6 +41,8 @@ pub(super) fn list_losses(
             versions.map(|published| format!("version {}", published.version)),
         ),
         describe_events(state, scope),
+        (linked > 0)
+            .then(|| format!("erases the copies in {}", format_count(linked, "linked incident"))),
     ];
     losses.into_iter().flatten().collect()
 }
