@@ -19,7 +19,7 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, NewIncident, NewStream, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Role;
 use ledger::rules::episodes::Side;
@@ -106,8 +106,6 @@ pub async fn set_alerts_aside(
     #[server(default)] unrelated: Vec<String>,
     #[server(default)] earlier: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    use ledger::model::event::Attribute;
-
     let (mut chosen, earlier) = (group_by_rule(&unrelated)?, group_by_rule(&earlier)?);
     for rule in earlier.keys() {
         chosen.entry(*rule).or_default();
@@ -127,12 +125,14 @@ pub async fn set_alerts_aside(
             }
         }
     }
-    let commands: Vec<_> = chosen
-        .into_iter()
-        .map(|(rule, choices)| {
-            Command::set_attribute(Some(rule.into()), Attribute::SetAside, choices.join(" "))
-        })
-        .collect();
+    let mut commands = Vec::new();
+    for (rule, choices) in chosen {
+        let Some(choice) = SetAside::parse(&choices.join(" ")) else {
+            let why = "the choice is neither a rule nor the time of an episode";
+            return Err(invalid("set an alert aside", why));
+        };
+        commands.push(Command::Moment(TimelineEntryCommand::SetAside { rule, choice }));
+    }
     execute(slug, command_id, api::batch::Batch::from(commands).based_on(base)).await
 }
 
@@ -207,8 +207,7 @@ pub async fn start_incident(
         usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
     let onset = parse_event_time("onset", &onset, &time_context(backend.now()))?;
-    let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
-    let command = open(NewIncident {
+    let command = Command::OpenIncident(NewIncident {
         title,
         severity,
         onset,
@@ -216,6 +215,7 @@ pub async fn start_incident(
         labels: parse_labels(&labels),
         streams,
         solo: solo.is_some(),
+        private,
     });
     let slug = backend.create_incident(&session, command_id.clone(), command).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));

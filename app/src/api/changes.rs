@@ -216,8 +216,7 @@ pub async fn dismiss_lead(
     key: String,
     #[server(default)] restore: bool,
 ) -> Result<CommandResult, ApiError> {
-    let attribute = if restore { Attribute::RestoredLead } else { Attribute::DismissedLead };
-    execute(slug, command_id, Command::set_attribute(None, attribute, key)).await
+    execute(slug, command_id, Command::DismissLead { key, is_dismissed: !restore }).await
 }
 
 /// The ID of one of a form's commands, which is the same on a retry.
@@ -328,7 +327,10 @@ async fn ask_for_scans(
         metric: None,
     };
     let questions = streams.into_iter().map(ask).collect();
-    let batch = Batch::with_attribute_on_each(questions, request.to_attribute());
+    let batch = Batch::with_dependents(questions, move |created| {
+        let name = |item| Command::NameAnalysis { item, request: request.clone() };
+        created.iter().copied().map(name).collect()
+    });
     execute(slug.clone(), command_id, batch).await.map(drop)
 }
 

@@ -16,11 +16,9 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, DocumentCommand, FollowUpCommand};
+use ledger::model::command::{Command, DocumentCommand, FollowUpCommand, ReportField};
 #[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
-#[cfg(feature = "ssr")]
-use ledger::model::publication::{Appendix, encode_appendices};
+use ledger::model::publication::Appendix;
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -58,7 +56,7 @@ pub async fn publish_version(
     let appendices =
         Appendix::parse_list(&appendices).map_err(|why| invalid("read the appendices", &why))?;
     let commands = vec![
-        Command::set_attribute(None, Attribute::Appendices, encode_appendices(&appendices)),
+        Command::Document(DocumentCommand::ChooseAppendices(appendices)),
         Command::Document(DocumentCommand::Publish { profile, why }),
     ];
     execute(slug, command_id, commands).await
@@ -84,8 +82,11 @@ pub async fn accept_for_customers(
     title: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    let values = vec![(Attribute::CustomerTitle, title), (Attribute::CustomerText, text)];
-    execute(slug, command_id, Command::SetAttributes { item: None, values }).await
+    let commands = vec![
+        ReportField::CustomerTitle.to_command(title),
+        ReportField::CustomerText.to_command(text),
+    ];
+    execute(slug, command_id, commands).await
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -113,6 +114,10 @@ pub async fn save_follow_up(
         Some(follow_up) => FollowUpCommand::Assign { follow_up, owner, due, ticket },
         None => FollowUpCommand::Record { text, answers: parse_id(&answers)?, owner, due, ticket },
     });
-    let values = vec![(Attribute::Priority, priority)];
-    execute(slug, command_id, Batch::with_attributes(command, id.map(AnyId::from), values)).await
+    let batch = Batch::saving(command, id.map(AnyId::from), move |item| {
+        let AnyId::FollowUpId(follow_up) = item else { return Vec::new() };
+        let priority = priority.clone();
+        vec![Command::FollowUp(FollowUpCommand::Prioritize { follow_up, priority })]
+    });
+    execute(slug, command_id, batch).await
 }

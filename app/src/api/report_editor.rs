@@ -22,8 +22,7 @@ use {
     crate::ui::page::may_write,
     api::backend::IncidentSnapshot,
     ledger::model::authoring::{ReportEdit, SectionKey, SuggestedChange},
-    ledger::model::command::Command,
-    ledger::model::event::Attribute,
+    ledger::model::command::ReportField,
     ledger::post_mortem::SectionTemplate,
     ledger::post_mortem::draft::PendingDraft,
 };
@@ -203,14 +202,14 @@ pub async fn set_report_title(
     #[server(default)] initial_owner: String,
     #[server(default)] renames_incident: bool,
 ) -> Result<CommandResult, ApiError> {
-    let set = |attribute, initial: &str, typed: &str| {
-        find_change(initial, typed).map(|value| Command::set_attribute(None, attribute, value))
+    let set = |field: ReportField, initial: &str, typed: &str| {
+        find_change(initial, typed).map(|value| field.to_command(value))
     };
     let state = load_snapshot(&slug, None).await?.state;
     let commands = [
         renames_incident.then(|| super::incident::rename(&state, &title)),
-        set(Attribute::ReportTitle, &initial_title, &title),
-        set(Attribute::PostMortemOwner, &initial_owner, &owner),
+        set(ReportField::Title, &initial_title, &title),
+        set(ReportField::Owner, &initial_owner, &owner),
     ];
     execute(slug, command_id, commands.into_iter().flatten().collect::<Vec<_>>()).await
 }

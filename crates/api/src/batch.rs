@@ -3,7 +3,6 @@
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::command::Command;
-use ledger::model::event::Attribute;
 
 /// Takes the created IDs, and the time found in [`Batch::undated`].
 type BuildCommands = dyn Fn(&[AnyId], Option<Micros>) -> Vec<Command> + Send + Sync;
@@ -44,32 +43,6 @@ impl Batch {
     ) -> Self {
         let build = move |created: &[AnyId], _: Option<Micros>| build(created);
         Self { for_created: Some(Box::new(build)), ..Self::from(commands) }
-    }
-
-    /// Runs `commands`, then sets one attribute on every item that they created.
-    pub fn with_attribute_on_each(
-        commands: Vec<Command>,
-        (attribute, value): (Attribute, String),
-    ) -> Self {
-        Self::with_dependents(commands, move |created| {
-            let set = |item: &AnyId| Command::set_attribute(Some(*item), attribute, value.clone());
-            created.iter().map(set).collect()
-        })
-    }
-
-    /// Runs `command`, then sets `values` on the `existing` item or else on the one it created.
-    pub fn with_attributes(
-        command: Command,
-        existing: Option<AnyId>,
-        values: Vec<(Attribute, String)>,
-    ) -> Self {
-        match existing {
-            _ if values.is_empty() => command.into(),
-            Some(_) => vec![command, Command::SetAttributes { item: existing, values }].into(),
-            None => Self::creating(command, move |item| {
-                vec![Command::SetAttributes { item: Some(item), values: values.clone() }]
-            }),
-        }
     }
 
     /// Like [`creating`](Self::creating), but `build` gets the `existing` item if there is one.

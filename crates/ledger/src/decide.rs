@@ -20,7 +20,6 @@ use std::collections::BTreeSet;
 
 mod action;
 mod assignee;
-mod attributes;
 mod broad_question;
 mod check;
 mod conclusion;
@@ -108,7 +107,7 @@ pub fn decide(
     now: Micros,
 ) -> Result<Decision, Refusal> {
     let context = Context { state, permit, now, operation: describe_act(Act::Write(command)) };
-    let opens = matches!(command, Command::OpenIncident(_) | Command::OpenPrivateIncident(_));
+    let opens = matches!(command, Command::OpenIncident(_));
     let permitted = match permit.act() {
         Act::Write(allowed) => allowed == command,
         Act::OpenIncident => opens,
@@ -181,12 +180,10 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::CloseIncident { .. }
             | Command::Join { .. }
             | Command::OwnStream { .. }
-            | Command::HandOver { .. }
             | Command::TransferCommand { .. }
             | Command::SetMember { .. }
             | Command::SetVisibility { .. }
             | Command::SetSourceMode { .. }
-            | Command::SetAttributes { .. }
             | Command::Hypothesis(..)
             | Command::Question(..)
             | Command::Stream(_)
@@ -249,13 +246,11 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::CloseIncident { why } => incident::close(context, why),
         Command::ReopenIncident { why } => incident::reopen(context, why),
         Command::Join { role } => incident::join(context, *role),
-        Command::HandOver { to } => member::swap_roles(context, to),
         Command::TransferCommand { to, streams_to } => {
             member::transfer_command(context, to, streams_to.as_ref())
         }
         Command::SetMember { member, role } => member::set_member(context, member, *role),
         Command::StartSolo => member::start_solo(context),
-        Command::OpenPrivateIncident(new) => visibility::open_private(context, new),
         Command::SetVisibility { private } => Ok(visibility::set(context, *private)),
         Command::SetSourceMode { source, mode, why } => {
             source_mode::set(context, source, *mode, why)
@@ -264,7 +259,6 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::EditIncident { title, onset, description, call_link } => {
             incident::edit_details(context, title, *onset, description, call_link)
         }
-        Command::SetAttributes { item, values } => attributes::decide(context, *item, values),
         Command::Hypothesis(id, command) => revision::decide(context, *id, command),
         Command::Question(id, command) => question::decide(context, *id, command),
         Command::Stream(StreamCommand::Request { stream }) => {

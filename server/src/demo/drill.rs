@@ -165,6 +165,7 @@ fn plan_incident(scenario: &Drill) -> NewIncident {
             Engine::plan_alert_stream(),
         ],
         solo: true,
+        private: false,
     }
 }
 

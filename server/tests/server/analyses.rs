@@ -137,6 +137,7 @@ impl Fixture {
             labels: Default::default(),
             streams: vec![NewStream { name: "metrics".into(), source, owner }],
             solo: true,
+            private: false,
         });
         let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let (stop, stopped) = watch::channel(false);

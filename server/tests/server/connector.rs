@@ -135,6 +135,7 @@ impl Site {
             labels: Default::default(),
             streams: vec![stream("people", Some("Ada".into())), stream("agents", None)],
             solo: true,
+            private: false,
         });
         let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let role = AgentRole::Investigator { stream: "agents".into() };

@@ -193,6 +193,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
         labels,
         streams,
         solo: false,
+        private: false,
     });
     Ok(engine.create_incident(session, ids::command(), command).await?)
 }

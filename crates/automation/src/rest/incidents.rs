@@ -82,8 +82,7 @@ pub(super) async fn open_incident(
 ) -> Result<(StatusCode, Json<Incident>), Problem> {
     let Caller { engine, session, .. } = client.require_person()?;
     let input: OpenIncident = decode(body)?;
-    let open = if input.private { Command::OpenPrivateIncident } else { Command::OpenIncident };
-    let command = open(NewIncident {
+    let command = Command::OpenIncident(NewIncident {
         title: input.title,
         severity: input.severity.unwrap_or(DEFAULT_SEVERITY),
         onset: input
@@ -94,6 +93,7 @@ pub(super) async fn open_incident(
         labels: input.labels,
         streams: plan_streams(engine, input.sources)?,
         solo: input.solo,
+        private: input.private,
     });
     let slug = engine.create_incident(session, command_id, command).await?;
     let (_, state, _) = engine.authorize_read(session, &slug).await?;

@@ -294,9 +294,7 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         match command {
-            Command::HandOver { to } | Command::TransferCommand { to, .. } => {
-                self.check_can_coordinate(to).await
-            }
+            Command::TransferCommand { to, .. } => self.check_can_coordinate(to).await,
             Command::Trap(TrapCommand::Save(trap)) => crate::traps::check_trap(state, trap),
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
@@ -572,7 +570,7 @@ impl Engine {
 fn suggest_slug(command: &Command) -> Option<String> {
     match command {
         // A slug made from the title would show in proxy logs, and as a collision to outsiders.
-        Command::OpenPrivateIncident(_) => {
+        Command::OpenIncident(new) if new.private => {
             Some(format!("p-{:.12}", Uuid::new_v4().simple().to_string()))
         }
         // Without its punctuation, a secret could not be recognized and masked later.

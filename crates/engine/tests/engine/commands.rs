@@ -69,6 +69,7 @@ impl Fixture {
             labels: Default::default(),
             streams: vec![stream],
             solo: true,
+            private: false,
         };
         let slug = engine
             .open_incident(&actor, &"open-incident".into(), &Command::OpenIncident(incident))
@@ -263,14 +264,20 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
 #[tokio::test]
 async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     let fixture = Fixture::new().await;
-    let to_agent = Command::HandOver { to: fixture.add_member("robot", ActorKind::Agent).await };
+    let to_agent = Command::TransferCommand {
+        to: fixture.add_member("robot", ActorKind::Agent).await,
+        streams_to: None,
+    };
     let error = fixture
         .engine
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent)
         .await
         .unwrap_err();
     assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
-    let to_person = Command::HandOver { to: fixture.add_member("grace", ActorKind::Person).await };
+    let to_person = Command::TransferCommand {
+        to: fixture.add_member("grace", ActorKind::Person).await,
+        streams_to: None,
+    };
     fixture
         .engine
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person)

@@ -54,6 +54,7 @@ fn describe_incident(title: &str) -> NewIncident {
         labels: Default::default(),
         streams: vec![stream("metrics"), stream("payments")],
         solo: false,
+        private: false,
     }
 }
 
@@ -213,7 +214,8 @@ async fn it_writes_nothing_until_it_joins_and_then_works_as_its_owners_agent() {
 #[tokio::test]
 async fn it_sees_a_private_incident_only_while_its_owner_does() {
     let fixture = Fixture::new().await;
-    let open = Command::OpenPrivateIncident(describe_incident("Payroll outage"));
+    let open =
+        Command::OpenIncident(NewIncident { private: true, ..describe_incident("Payroll outage") });
     let slug = fixture.engine.create_incident(&fixture.ada, ids::command(), open).await.unwrap();
     let agent = fixture.connect(&fixture.ben).await;
     assert_eq!(find_payroll(&agent, &slug).await, [false; 3]);
@@ -281,7 +283,8 @@ async fn it_follows_its_owners_groups_and_last_sign_in() {
 #[tokio::test]
 async fn an_administrators_agent_has_none_of_their_rights() {
     let fixture = Fixture::new().await;
-    let open = Command::OpenPrivateIncident(describe_incident("Payroll outage"));
+    let open =
+        Command::OpenIncident(NewIncident { private: true, ..describe_incident("Payroll outage") });
     let private = fixture.engine.create_incident(&fixture.ben, ids::command(), open).await.unwrap();
     let issued = fixture.issue(&fixture.ada).await;
     let agent = fixture.authenticate(&issued.secret).await.unwrap();

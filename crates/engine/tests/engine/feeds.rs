@@ -73,6 +73,7 @@ impl Incident {
                 owner: Some(ada.id.clone()),
             }],
             solo: true,
+            private: false,
         });
         let slug = engine.open_incident(&ada, &ids::command(), &command).await.unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();

@@ -74,7 +74,7 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
     // Links are dated by the system clock, and must be newer than the incident.
     engine.clock.set(START.plus_secs(-1000 * DAY));
     let (_, coordinator) = sign_in(engine, "1", "staff").await;
-    let open = Command::OpenPrivateIncident(NewIncident {
+    let open = Command::OpenIncident(NewIncident {
         title: "Leaked keys".into(),
         severity: 2,
         onset: None,
@@ -82,6 +82,7 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
         labels: BTreeMap::new(),
         streams: Vec::new(),
         solo: false,
+        private: true,
     });
     let slug = engine.create_incident(&coordinator, ids::command(), open).await.unwrap();
     let link = engine.create_join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();

@@ -74,6 +74,7 @@ async fn open_incident(engine: &Engine, session: &Session, title: &str) -> Slug 
         labels: Default::default(),
         streams: vec![stream("metrics"), stream("other")],
         solo: false,
+        private: false,
     };
     engine.create_incident(session, ids::command(), Command::OpenIncident(incident)).await.unwrap()
 }

@@ -14,7 +14,7 @@ use crate::model::command::{
     NewStream, NewTimelineEntry, QuestionCommand, ReportField, ResolutionCommand, StreamCommand,
     TimelineEntryCommand, WatchCommand,
 };
-use crate::model::event::{Attribute, Material, Role, TimelineEntryKind};
+use crate::model::event::{Material, Role, TimelineEntryKind};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{EvidenceKind, State};
 use crate::model::trap::TrapCommand;
@@ -160,7 +160,7 @@ enum Rule<'a> {
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
     /// The coordinator, the action's assignee, or its proposer until it is decided. Any person who
     /// contributes may take an unassigned action.
-    Assign(ActionId, &'a str),
+    Assign(ActionId, Option<&'a ActorId>),
     /// Anyone whose account or link allows the role.
     Join(Role),
 }
@@ -169,14 +169,14 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
     match act {
         Act::ListIncidents => Rule::Account,
         Act::ReadIncident => Rule::Anybody,
-        Act::OpenIncident | Act::Write(Command::OpenIncident(_)) => Rule::PersonWithAccount,
+        Act::OpenIncident => Rule::PersonWithAccount,
         Act::RunHouse => Rule::Admin,
         Act::MakeLink | Act::Redact => Rule::Coordinate,
         Act::MakeUploadToken(_) => Rule::Contribute,
         Act::SetLevel => Rule::Judge,
         Act::GetHelp(stream) => Rule::Ask(stream),
         Act::Write(command) => match command {
-            Command::OpenIncident(_) | Command::OpenPrivateIncident(_) => Rule::PersonWithAccount,
+            Command::OpenIncident(_) => Rule::PersonWithAccount,
             Command::Join { role } => Rule::Join(*role),
             // The onset is a result of the investigation.
             Command::DescribeIncident { title: None, description: None, .. } => Rule::Direct,
@@ -191,7 +191,6 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::TransferCommand { .. }
             | Command::StartSolo
             | Command::SetVisibility { .. }
-            | Command::HandOver { .. }
             | Command::EndSolo { .. }
             | Command::ShowKafkaViews { .. }
             | Command::Stream(StreamCommand::DeclineRequest { .. }) => Rule::Coordinate,
@@ -204,7 +203,6 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::SetNextStep { .. }
             | Command::Stream(StreamCommand::Dismiss { .. })
             | Command::SetUpdateDue { .. } => Rule::Direct,
-            Command::SetAttributes { item, values } => rule_for_attributes(*item, values),
             Command::Action(command) => rule_for_action(command),
             Command::Document(command) => rule_for_document(command),
             Command::Hypothesis(_, command) => rule_for_hypothesis(command),
@@ -282,39 +280,10 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
     }
 }
 
-/// Returns a rule that is strict enough for every field.
-fn rule_for_attributes(item: Option<AnyId>, values: &[(Attribute, String)]) -> Rule<'_> {
-    use Attribute::{CallLink, KafkaViews, NextStep, Outcome, OutcomeNote, RootCause};
-    let sets = |group: &[Attribute]| values.iter().any(|(attribute, _)| group.contains(attribute));
-    match (item, values) {
-        (Some(AnyId::ActionId(id)), [(Attribute::Assignee, person)]) => {
-            return Rule::Assign(id, person.trim());
-        }
-        _ if sets(&[Attribute::Assignee, Attribute::DeclinedStreamRequest]) => {
-            return Rule::Coordinate;
-        }
-        _ => {}
-    }
-    let needs_coordinator = sets(&[CallLink, KafkaViews, NextStep, Attribute::DismissedStreams]);
-    let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause])
-        || sets(&[Attribute::CustomerTitle, Attribute::CustomerText, Attribute::Conclusion])
-        || sets(&[Attribute::Fixes, Attribute::ImpactPeriods, Attribute::ReportTitle])
-        || sets(&[Attribute::AbsorbedBy])
-        || sets(&[Attribute::SetAside, Attribute::Level, Attribute::ReportEdit]);
-    match (needs_coordinator, needs_person) {
-        (true, true) => Rule::Coordinate,
-        (true, false) => Rule::Direct,
-        (false, true) => Rule::Judge,
-        (false, false) => Rule::Contribute,
-    }
-}
-
 fn rule_for_action(command: &ActionCommand) -> Rule<'_> {
     match command {
         ActionCommand::Decide { .. } => Rule::Coordinate,
-        ActionCommand::Assign { action, assignee } => {
-            Rule::Assign(*action, assignee.as_ref().map_or("", |person| &person.0))
-        }
+        ActionCommand::Assign { action, assignee } => Rule::Assign(*action, assignee.as_ref()),
         ActionCommand::Done { .. }
         | ActionCommand::Correct { .. }
         | ActionCommand::Confirm { .. }
@@ -651,7 +620,7 @@ fn is_takeover(state: &State, actor: &Actor, act: Act<'_>) -> bool {
 }
 
 fn is_self_appointment(actor: &Actor, act: Act<'_>) -> bool {
-    matches!(act, Act::Write(Command::HandOver { to } | Command::TransferCommand { to, .. }) if *to == actor.id)
+    matches!(act, Act::Write(Command::TransferCommand { to, .. }) if *to == actor.id)
 }
 
 /// A webhook goes on raising the severity after a member has replaced its account as coordinator.
@@ -670,7 +639,7 @@ fn scores_own_prediction(state: &State, actor: &Actor, act: Act<'_>) -> bool {
 }
 
 /// For a contributor who does not coordinate.
-fn may_assign(state: &State, actor: &Actor, id: ActionId, person: &str) -> bool {
+fn may_assign(state: &State, actor: &Actor, id: ActionId, person: Option<&ActorId>) -> bool {
     // `decide` reports a missing action.
     let Some(action) = state.actions.get(&id) else { return true };
     if action.decided.is_none() && action.proposed.by == actor.id {
@@ -678,7 +647,7 @@ fn may_assign(state: &State, actor: &Actor, id: ActionId, person: &str) -> bool 
     }
     let is_own_or_free = match state.assignee(id) {
         Some(current) => current.person == actor.id,
-        None => person == actor.id.0,
+        None => person == Some(&actor.id),
     };
     is_own_or_free && actor.nature == ActorKind::Person
 }

@@ -1,7 +1,7 @@
 //! Decides commands for incident details, members and streams.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, field};
+use super::{Context, Decision, field, visibility};
 use crate::access::agents::find_stream_to_give_up;
 use crate::access::authorization::{Act, Audience, may};
 use crate::id::{ActorId, StreamKey, slug_of};
@@ -57,6 +57,10 @@ pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision,
             }
         }
         events.push(opened);
+    }
+    if new.private {
+        let owners = new.streams.iter().filter_map(|stream| stream.owner.as_ref());
+        events.extend(visibility::make_private(context, owners.collect()));
     }
     Ok(Decision { events, hint: None })
 }

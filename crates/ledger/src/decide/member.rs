@@ -41,11 +41,6 @@ pub(super) fn set_member(
     Ok(reassign_after(Event::RoleAssigned { member: member.clone(), role }, &released, None))
 }
 
-/// Hands over and gives the successor's streams to the previous coordinator.
-pub(super) fn swap_roles(context: &Context<'_>, to: &ActorId) -> Result<Decision, Refusal> {
-    transfer_command(context, to, coordinator(context))
-}
-
 pub(super) fn transfer_command(
     context: &Context<'_>,
     to: &ActorId,

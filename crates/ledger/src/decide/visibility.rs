@@ -1,18 +1,9 @@
 //! Decides whether an incident is private.
 
-use super::{Context, Decision, incident};
+use super::{Context, Decision};
 use crate::id::ActorId;
-use crate::model::command::NewIncident;
 use crate::model::event::{Event, Role};
-use crate::model::refusal::Refusal;
 use std::collections::BTreeSet;
-
-pub(super) fn open_private(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {
-    let mut decision = incident::open(context, new)?;
-    let owners = new.streams.iter().filter_map(|stream| stream.owner.as_ref());
-    decision.events.extend(make_private(context, owners.collect()));
-    Ok(decision)
-}
 
 pub(super) fn set(context: &Context<'_>, private: bool) -> Decision {
     if context.state.is_private() == private {
@@ -26,7 +17,7 @@ pub(super) fn set(context: &Context<'_>, private: bool) -> Decision {
 }
 
 /// Stream owners who have not joined yet become members, so that they keep their access.
-fn make_private(context: &Context<'_>, mut owners: BTreeSet<&ActorId>) -> Vec<Event> {
+pub(super) fn make_private(context: &Context<'_>, mut owners: BTreeSet<&ActorId>) -> Vec<Event> {
     owners.remove(&context.permit.actor().id);
     owners.retain(|owner| !context.state.members.contains_key(*owner));
     let role = Some(Role::Investigator);

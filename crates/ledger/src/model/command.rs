@@ -5,8 +5,8 @@ use crate::id::{
     PredictionId, QuestionId, StreamKey,
 };
 use crate::model::event::{
-    Amendment, Attribute, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
-    Relation, Role, Score, SourceMode,
+    Amendment, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating, Relation,
+    Role, Score, SourceMode,
 };
 use crate::model::linked_runs::AnalysisRequest;
 use crate::model::proof_view::ProofView;
@@ -68,12 +68,6 @@ pub enum Command {
     /// Adds the actor as a member, with a role that their account or link allows.
     Join {
         role: Role,
-    },
-    /// Makes another member the coordinator. The previous coordinator becomes an investigator and
-    /// takes over the successor's source streams. Kept for released clients; use
-    /// [`Self::TransferCommand`].
-    HandOver {
-        to: ActorId,
     },
     /// Leaves solo mode. The coordinator's streams go to `streams_to` or become unowned.
     EndSolo {
@@ -363,11 +357,6 @@ pub enum Command {
         /// Applies to the timestamps that have no offset.
         zone: String,
     },
-    /// Sets optional fields of an item, or of the incident if `item` is `None`.
-    SetAttributes {
-        item: Option<AnyId>,
-        values: Vec<(Attribute, String)>,
-    },
     Trap(TrapCommand),
     /// Rewords a hypothesis, hunch or action.
     EditText {
@@ -385,15 +374,12 @@ pub enum Command {
         role: Option<Role>,
     },
     /// Makes `to` the coordinator. Their source streams go to `streams_to` or become unowned.
-    /// Supersedes [`Self::HandOver`].
     TransferCommand {
         to: ActorId,
         streams_to: Option<ActorId>,
     },
     /// Lets a coordinator without investigators run queries.
     StartSolo,
-    /// Like [`Self::OpenIncident`], for an incident that only its members ever see.
-    OpenPrivateIncident(NewIncident),
     SetVisibility {
         private: bool,
     },
@@ -417,14 +403,4 @@ pub enum Command {
         description: String,
         call_link: String,
     },
-}
-
-impl Command {
-    pub fn set_attribute(
-        item: Option<AnyId>,
-        attribute: Attribute,
-        value: impl Into<String>,
-    ) -> Self {
-        Self::SetAttributes { item, values: vec![(attribute, value.into())] }
-    }
 }

@@ -9,7 +9,7 @@ use crate::rules::find_relapse;
 use evidence::time::{Micros, Window, parse_timestamp};
 
 /// The value of [`Attribute::Fixes`] which says that no recorded action fixed the incident.
-pub const NO_FIX: &str = "none";
+pub(crate) const NO_FIX: &str = "none";
 
 /// One word of [`Attribute::ImpactPeriods`]: two RFC 3339 times around a slash.
 pub fn encode_period(period: Window) -> String {
@@ -29,12 +29,12 @@ pub(crate) fn are_in_order(periods: &[Window]) -> bool {
         && periods.is_sorted_by(|earlier, later| earlier.end <= later.start)
 }
 
-pub(crate) fn parse_periods(value: &str) -> Option<Vec<Window>> {
+fn parse_periods(value: &str) -> Option<Vec<Window>> {
     let periods: Vec<_> = value.split_whitespace().map(parse_period).collect::<Option<_>>()?;
     are_in_order(&periods).then_some(periods)
 }
 
-pub(crate) fn parse_fixes(value: &str) -> Option<Vec<ActionId>> {
+fn parse_fixes(value: &str) -> Option<Vec<ActionId>> {
     if value == NO_FIX {
         return Some(Vec::new());
     }

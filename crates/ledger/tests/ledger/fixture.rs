@@ -186,12 +186,13 @@ pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
         labels: BTreeMap::new(),
         streams,
         solo,
+        private: false,
     })
 }
 
 pub fn open_private_incident(streams: Vec<NewStream>) -> Command {
     match open_incident(streams, false) {
-        Command::OpenIncident(new) => Command::OpenPrivateIncident(new),
+        Command::OpenIncident(new) => Command::OpenIncident(NewIncident { private: true, ..new }),
         other => panic!("{other:?}"),
     }
 }

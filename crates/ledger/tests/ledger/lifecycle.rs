@@ -36,7 +36,11 @@ fn minutes(fixture: &Fixture) -> [Option<i64>; 3] {
 
 #[test]
 fn opening_status_and_handover_reach_the_timeline_without_taking_ids() {
-    let state = play([change(Mitigated), Command::HandOver { to: "max".into() }]).state;
+    let state = play([
+        change(Mitigated),
+        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+    ])
+    .state;
     let texts = |names: &Names| {
         state.lifecycle.iter().map(|entry| entry.describe(names)).collect::<Vec<_>>()
     };

@@ -50,7 +50,10 @@ fn the_note_is_newest_first_with_each_prediction_in_its_pass() {
 #[test]
 fn only_the_successor_is_told_of_a_handover_until_their_first_update() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("carla"), Command::HandOver { to: "max".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+    );
     assert_eq!(overview(&fixture, "max", 0).handover.expect("a notice").by.name, "Carla");
     assert_eq!(overview(&fixture, "carla", 0).handover, None);
     fixture.execute(&person("max"), note());

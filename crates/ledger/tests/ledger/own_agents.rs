@@ -366,7 +366,10 @@ fn a_handover_ends_its_work_alone() {
     join(&mut fixture, "carla-1");
     set_role(&mut fixture, "max", Some(Role::Responder));
     assert_eq!(seat(&fixture, "carla-1"), Some(SeatRole::Alone));
-    fixture.execute(&person("carla"), Command::HandOver { to: "max".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+    );
     assert_eq!(seat(&fixture, "carla-1"), in_team(None));
 }
 

@@ -144,7 +144,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::WriteStand { text: text() }, "nnnnynnyyn"),
         (Command::SetUpdateDue { at: None }, "nnnnynnyyn"),
         (Command::ReassignQuestion { question: q1, stream: "war-room".into() }, "nnnnynnyyn"),
-        (Command::HandOver { to: someone.clone() }, "nnnnynnyyn"),
+        (Command::TransferCommand { to: someone.clone(), streams_to: None }, "nnnnynnyyn"),
         (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
         (Command::StartSolo, "nnnnynnyyn"),
         (Command::SetVisibility { private: true }, "nnnnynnyyn"),
@@ -660,7 +660,7 @@ fn the_table_has_every_command() {
         format!("{} {nested}", name_variant(&command))
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 120);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 118);
 }
 
 #[test]

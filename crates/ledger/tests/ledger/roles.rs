@@ -8,7 +8,7 @@ use ledger::model::refusal::RefusalKind;
 use ledger::rules::needs_second_review;
 
 fn hand_over(to: &str) -> Command {
-    Command::HandOver { to: to.into() }
+    Command::TransferCommand { to: to.into(), streams_to: Some("carla".into()) }
 }
 
 /// Opens a solo incident with one metrics stream.

@@ -125,6 +125,7 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             labels: Default::default(),
             streams: Vec::new(),
             solo: false,
+            private: false,
         }),
         ["opens", "stream", name] => {
             Command::OpenStream(NewStream { name: name.into(), source: None, owner: None })

@@ -197,6 +197,7 @@ impl EntryParser<'_> {
             labels,
             streams,
             solo: self.options.has("solo"),
+            private: false,
         }))
     }
 

@@ -323,6 +323,7 @@ fn plan_incident(alerts: &[ChosenAlert], json: &str, streams: Vec<NewStream>) ->
         labels: shared.take(MAX_LABELS).map(|(name, value)| (clip(name), clip(value))).collect(),
         streams,
         solo: true,
+        private: false,
     }
 }
 

@@ -249,10 +249,9 @@ impl Engine {
             labels,
             streams: sources.chain([Self::plan_alert_stream()]).collect(),
             solo: false,
+            private: source.is_private(),
         };
-        let open =
-            if source.is_private() { Command::OpenPrivateIncident } else { Command::OpenIncident };
-        self.open_incident(actor, &departure.command, &open(new)).await?;
+        self.open_incident(actor, &departure.command, &Command::OpenIncident(new)).await?;
         let members = source.members.iter().filter(|_| source.is_private());
         for (id, member) in members.filter(|(id, member)| **id != actor.id && !member.by_link) {
             let role =

@@ -27,9 +27,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Act::Write(command) => command,
     };
     match command {
-        Command::OpenIncident(_) | Command::OpenPrivateIncident(_) => {
-            "opening the incident".to_owned()
-        }
+        Command::OpenIncident(_) => "opening the incident".to_owned(),
         Command::DescribeIncident { .. } | Command::EditIncident { .. } => {
             "describing the incident".to_owned()
         }
@@ -38,13 +36,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::CloseIncident { .. } => "closing the incident".to_owned(),
         Command::ReopenIncident { .. } => "reopening the incident".to_owned(),
         Command::Join { .. } => "joining the incident".to_owned(),
-        Command::HandOver { .. } | Command::TransferCommand { .. } => {
-            "handing over command".to_owned()
-        }
+        Command::TransferCommand { .. } => "handing over command".to_owned(),
         Command::Resolve { .. } => "resolving the incident".to_owned(),
-        Command::SetAttributes { item: Some(item), .. } => describe_edit(*item),
-        Command::SetAttributes { item: None, .. }
-        | Command::SetNextStep { .. }
+        Command::SetNextStep { .. }
         | Command::ShowKafkaViews { .. }
         | Command::DismissLead { .. }
         | Command::Stream(_)

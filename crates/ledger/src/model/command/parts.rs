@@ -31,6 +31,8 @@ pub struct NewIncident {
     pub streams: Vec<NewStream>,
     /// Solo mode: the coordinator may also run queries.
     pub solo: bool,
+    /// Whether only its members ever see it.
+    pub private: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
