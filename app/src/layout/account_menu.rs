@@ -42,11 +42,6 @@ pub fn AccountMenu(
     button_menu("Account", "nav-item", face.into_any(), items)
 }
 
-#[component]
-pub fn ThemeSwitch() -> impl IntoView {
-    menu("Theme", theme_items())
-}
-
 pub(super) fn theme_items() -> Vec<MenuItem> {
     [("Light theme", "light"), ("Dark theme", "dark"), ("System theme", "system")]
         .map(|(text, theme)| MenuItem::action(text, move || set_theme(theme)))

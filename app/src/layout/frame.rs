@@ -35,9 +35,6 @@ pub enum Tab {
     Stream(StreamKey),
     Hypotheses,
     Timeline,
-    Leadership,
-    /// The request path.
-    QueueMap,
     PostMortem,
     /// Any other page, by its title.
     Other(String),

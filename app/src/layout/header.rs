@@ -94,8 +94,6 @@ fn document_title(page: PageContext, tab: Tab, inbox: Inbox) -> impl IntoView {
         }
         Tab::Hypotheses => "Hypotheses".to_owned(),
         Tab::Timeline => "Timeline".to_owned(),
-        Tab::Leadership => "Leadership".to_owned(),
-        Tab::QueueMap => "Request path".to_owned(),
         Tab::PostMortem => "Post-mortem".to_owned(),
         Tab::Other(title) => title,
     };

@@ -19,19 +19,6 @@ use ledger::model::event::Role;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 
-/// The ID and name of each person who may write, except the coordinator.
-pub fn other_contributors(header: &Header) -> Vec<(String, String)> {
-    let others = header.members.iter().filter(|(person, role)| {
-        *role != Role::Reader && person.id != header.coordinator.id && !person.agent
-    });
-    others.map(|(person, _)| (person.id.0.clone(), person.name.clone())).collect()
-}
-
-#[component]
-pub fn InboxButton(page: PageContext) -> impl IntoView {
-    render_button(Inbox::new(page))
-}
-
 pub(super) fn render_button(inbox: Inbox) -> AnyView {
     let count = move || {
         let count = inbox.count();

@@ -179,13 +179,6 @@ pub(crate) fn stream_choices(page: PageContext) -> Vec<(String, String)> {
     page.streams.get_untracked().into_iter().map(|(key, name)| (key.0, name)).collect()
 }
 
-/// An `<option>` for each stream, following live updates.
-pub fn stream_options(
-    streams: Memo<Vec<(StreamKey, String)>>,
-) -> impl Fn() -> AnyView + Copy + Send + Sync + 'static {
-    move || stream_options_with(&streams.read(), None)
-}
-
 /// An `<option>` for each stream, with `chosen` selected.
 pub fn stream_options_with(streams: &[(StreamKey, String)], chosen: Option<&StreamKey>) -> AnyView {
     let options = streams.iter().map(|(key, name)| (key.0.clone(), name.clone()));

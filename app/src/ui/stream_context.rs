@@ -18,8 +18,6 @@ pub struct StreamContext {
     /// Previews of the cited items.
     pub chips: Signal<Chips>,
     pub sources: Signal<Vec<SourceDescription>>,
-    /// The key and name of each stream.
-    pub streams: Memo<Vec<(StreamKey, String)>>,
     pub reads_only: Memo<bool>,
 }
 
@@ -28,7 +26,7 @@ impl StreamContext {
         let me = Memo::new(move |_| page.header.with(|header| header.me.clone()));
         let reads_only = Memo::new(move |_| !page.can_write());
         let (stream, actor) = (StoredValue::new(stream), StoredValue::new(page.me()));
-        Self { stream, actor, me, chips, sources: page.sources, streams: page.streams, reads_only }
+        Self { stream, actor, me, chips, sources: page.sources, reads_only }
     }
 
     /// Whether the user owns this stream.

@@ -144,18 +144,6 @@ pub struct LeadershipDashboard {
     pub times: Vec<Micros>,
 }
 
-/// A [`LeadershipDashboard`] with its banner and lanes.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LeadershipScreen {
-    pub dashboard: LeadershipDashboard,
-    /// The main result in one sentence. Empty before the first reading.
-    pub headline: String,
-    /// The lines below it: other results, the coverage and advice.
-    pub caveats: Vec<String>,
-    /// The history as markup in which all user text is escaped; may be empty.
-    pub lanes: String,
-}
-
 /// What the Leadership page shows. As JSON, it has every field of a [`LeadershipScreen`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LeadershipDisplay {

@@ -17,7 +17,7 @@ mod titles;
 pub(crate) mod versions;
 
 pub use post_mortem::{ExportRequest, ExportedFile, require_internal};
-pub use render::{ExportContent, ExportFormat};
+pub use render::ExportFormat;
 
 use crate::Engine;
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
@@ -113,20 +113,6 @@ impl Exports for Engine {
 }
 
 impl Engine {
-    /// Returns the document, and the open points that its export lists.
-    pub async fn build_post_mortem(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        profile: Profile,
-        appendices: &[Appendix],
-    ) -> Result<(Document, Vec<String>), ApiError> {
-        let numbers = self.find_export_numbers(ledger, state, profile).await?;
-        let names = self.load_incident_names(state).await?;
-        build_with_number_points(state, &names, profile, appendices, &numbers)
-            .ok_or(ApiError::Missing)
-    }
-
     /// A stream's findings with their queries, as Markdown.
     pub async fn export_findings(
         &self,
@@ -144,16 +130,6 @@ impl Engine {
     pub async fn export_note(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
         let text = self.export_markdown(session, slug, running_note_with_names).await?;
         self.audit_export(session, slug, "Running note").await?;
-        Ok(text)
-    }
-
-    /// The handover brief as Markdown.
-    pub async fn export_brief(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
-        let now = self.clock.now();
-        let text = self
-            .export_markdown(session, slug, |state, names| brief_as_of(state, names, now))
-            .await?;
-        self.audit_export(session, slug, "Handover brief").await?;
         Ok(text)
     }
 

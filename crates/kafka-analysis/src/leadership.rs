@@ -30,7 +30,6 @@ mod tests;
 mod views;
 mod worst_time;
 
-pub use self::display::build_screen;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
 use self::kinds::{

@@ -60,7 +60,7 @@ pub use html::{Article, html, html_with_attachments};
 pub(crate) use lint::list_gaps;
 pub use lint::{IMPACT_GAP, Lint, Place, UNRESOLVED_GAP, lint};
 pub use markdown::{chart_file, markdown, markdown_with_attachments};
-pub use note::{running_note, running_note_with_names};
+pub use note::running_note_with_names;
 pub use output::{ImageUrls, ReportExport, ReportMedia};
 pub use own_sections::SectionTemplate;
 pub use profile::{build, build_report, build_with_number_points, for_profile};
@@ -104,15 +104,6 @@ impl Document {
     /// The image evidence that is embedded in the text.
     pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
         images_in(&self.sections).into_iter().filter(|id| is_image(state, *id)).collect()
-    }
-
-    /// The evidence that is quoted in place of a chart.
-    pub fn list_excerpts(&self, state: &State) -> Vec<EvidenceId> {
-        let quoted = |id| match id {
-            AnyId::EvidenceId(id) if figures::is_quoted(state, id) => Some(id),
-            _ => None,
-        };
-        charts_of(self).into_iter().filter_map(quoted).collect()
     }
 
     /// Replaces the draft mark.

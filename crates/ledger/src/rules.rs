@@ -102,9 +102,6 @@ pub use support::{
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};
 pub(crate) use test_result::{choose_result, predates};
 
-/// Identifies the rules that a derived state was computed with.
-pub const RULES_VERSION: u16 = 1;
-
 /// There is deliberately no "confirmed" state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

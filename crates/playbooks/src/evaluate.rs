@@ -210,11 +210,6 @@ impl Check {
     }
 }
 
-/// Evaluates one check on its own. [`assess`](super::assess()) also relates it to the others.
-pub fn evaluate_query(check: &Check, query: &Query, reading: &Reading) -> Evaluation {
-    measure_query(check, query, reading).evaluate_alone(check)
-}
-
 pub fn measure_query(check: &Check, query: &Query, reading: &Reading) -> Measurement {
     if check.reads_logs() && !query.ask.is_promql() {
         return measure_rebalances(reading);

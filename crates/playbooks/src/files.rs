@@ -17,18 +17,6 @@ pub struct AnalyzedFile<'a, Id> {
     pub captured_at: Option<Micros>,
 }
 
-/// Returns the result and the files it rests on, or `None` if the check does not read files.
-/// Content dated outside `window` is ignored.
-pub fn evaluate_files<Id: Copy + PartialEq>(
-    check: &Check,
-    files: &[AnalyzedFile<'_, Id>],
-    window: Option<Window>,
-) -> Option<(Evaluation, Vec<Id>)> {
-    let measurement = measure_files(check, files, window)?;
-    let all: Vec<_> = measurement.observations.iter().collect();
-    Some((measurement.evaluate(check, &all), list_files(check, &all, files)))
-}
-
 /// The files with a match, or all that were used if there is none.
 pub(super) fn list_files<Id: Copy + PartialEq>(
     check: &Check,

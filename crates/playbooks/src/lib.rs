@@ -23,8 +23,8 @@ pub use definition::{
     Check, FileMeasure, Hypothesis, InvalidPlaybook, Playbook, Question, StreamRole, Test,
     Threshold,
 };
-pub use evaluate::{Evaluation, Measurement, Status, evaluate_query, measure_query};
-pub use files::{AnalyzedFile, evaluate_files};
+pub use evaluate::{Evaluation, Measurement, Status, measure_query};
+pub use files::AnalyzedFile;
 pub use library::{built_in, load_file, load_folder};
 pub use logs::{LogIndex, choose_log_scope, plan_log_searches};
 pub use plan::{PlannedCheck, plan_check_queries};

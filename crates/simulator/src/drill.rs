@@ -136,10 +136,6 @@ impl Drill {
         if self.has_applied(Remedy::AddPublishers, at) { 30 } else { 11 }
     }
 
-    pub fn find_publisher_version(&self, at: i64) -> &'static str {
-        if at < self.released_at() { FORMER_VERSION } else { RELEASED_VERSION }
-    }
-
     /// Whether the cluster has begun to react to a remedy by `at`.
     pub fn has_applied(&self, remedy: Remedy, at: i64) -> bool {
         self.find_applied(remedy).is_some_and(|applied_at| applied_at <= at)

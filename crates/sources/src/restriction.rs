@@ -92,10 +92,6 @@ impl Restrictions {
         self.active.iter().filter(|one| one.source == source).collect()
     }
 
-    pub fn list_set_by(&self, ledger: &LedgerId) -> Vec<&Restriction> {
-        self.active.iter().filter(|one| one.ledger == *ledger).collect()
-    }
-
     /// The strictest mode that any incident has set.
     pub fn mode(&self, source: &str) -> SourceMode {
         self.list(source).iter().map(|one| one.mode).max().unwrap_or_default()

@@ -84,12 +84,6 @@ impl SqliteStore {
         People { database: self.database.clone() }
     }
 
-    /// Counts the redactions in all ledgers.
-    pub async fn count_redactions(&self) -> Result<i64, StoreError> {
-        let text = "select count(*) from events where kind = 'text.redacted'";
-        sql("count the redactions", text).fetch_one(&self.database).await.map(|(count,)| count)
-    }
-
     /// Writes a consistent snapshot to a new file. Other processes may keep writing.
     pub async fn copy_to(&self, file: &std::path::Path) -> Result<(), StoreError> {
         let copy = sql("copy the database", "vacuum into $1").bind(&*file.to_string_lossy());

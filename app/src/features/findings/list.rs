@@ -1,4 +1,4 @@
-//! Findings as rows with a menu.
+//! A finding with its flags and its menu.
 
 use super::meaning::{OFFER, render_meanings};
 use crate::layout::claims::render_author;
@@ -19,30 +19,6 @@ use ledger::id::FindingId;
 use ledger::view::chip::Chips;
 use ledger::view::finding::FindingView;
 use leptos::prelude::*;
-
-#[component]
-pub fn Findings(#[prop(into)] findings: Signal<Vec<FindingView>>) -> impl IntoView {
-    let chips = expect_context::<StreamContext>().chips;
-    let ids = move || findings.read().iter().map(|finding| finding.id).collect::<Vec<_>>();
-    let row = move |id| {
-        let finding = Memo::new(move |_| findings.read().iter().find(|row| row.id == id).cloned());
-        move || finding.get().map(|finding| render_row(finding, chips))
-    };
-    let is_empty = move || findings.read().is_empty();
-    view! {
-        <ul aria-label="Findings"><For each=ids key=|id| *id children=row/></ul>
-        <Show when=is_empty>
-            {empty_state(Icon::Flag, "No findings yet", "Record what each result shows.", None)}
-        </Show>
-    }
-}
-
-fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
-    let id = finding.id;
-    let byline = view! { {render_author(id)} {short_time(finding.at)} }.into_any();
-    let claim = render_claim(finding, chips, ().into_any(), byline);
-    view! { <li class="row multiline" id=id.to_string()>{claim}</li> }.into_any()
-}
 
 /// A finding's text, flags and menu. `source` goes beneath the text, and `byline` before the flags.
 pub(crate) fn render_claim(

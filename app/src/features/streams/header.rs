@@ -54,12 +54,6 @@ pub(super) fn StreamHeader(
     }
 }
 
-/// The owner's name and the stream's menu.
-#[component]
-pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) -> impl IntoView {
-    view! { <div class="cluster push">{render_owner(page, card)} {render_menu(page, card)}</div> }
-}
-
 fn render_owner(page: PageContext, card: Signal<StreamCard>) -> AnyView {
     let owner = move || match &card.read().owner {
         Some(owner) if owner.is_me => "You".to_owned(),

@@ -47,20 +47,6 @@ pub(super) fn build_dialog(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Longest gaps", list.render())
 }
 
-/// The longest periods without an entry.
-#[component]
-pub fn Gaps(
-    slug: StoredValue<Slug>,
-    page: Memo<TimelinePage>,
-    ask: RwSignal<TimelineParams>,
-    desk: StreamContext,
-) -> impl IntoView {
-    move || {
-        let (slug, can_write) = (slug.get_value(), !desk.reads_only.get());
-        GapList { slug, page: page.get(), params: ask.get(), stream: None, can_write }.render()
-    }
-}
-
 struct GapList {
     slug: Slug,
     page: TimelinePage,

@@ -70,11 +70,6 @@ pub(super) fn match_severe(schema: &Schema) -> Option<Value> {
     match_levels(schema, &(Severity::Error..=Severity::Warn))
 }
 
-/// Like [`match_severe`], without the warnings.
-pub(super) fn match_errors(schema: &Schema) -> Option<Value> {
-    match_levels(schema, &(Severity::Error..=Severity::Error))
-}
-
 /// The sub-aggregations of a histogram. `None` if the index has no known level or message field.
 pub(super) fn count_levels(schema: &Schema) -> Option<Value> {
     let mut filters = Map::new();

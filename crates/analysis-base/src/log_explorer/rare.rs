@@ -16,7 +16,7 @@ use super::annotation::{Annotation, Part, find_comparison};
 use super::counts::find_unfinished;
 use super::filter::{all_of, build_query, none_of};
 use super::kinds::{Kind, fit_kinds, list_kinds};
-use super::levels::{match_errors, match_severe};
+use super::levels::match_severe;
 use super::plan::Planner;
 use super::sample::Sample;
 use super::stored::{find_part, load_pages, load_whole_groups};
@@ -75,20 +75,6 @@ impl Planner<'_> {
     /// The next pages for a result of patterns. Ask again once they are answered, until there are none.
     pub async fn plan_pages(&self, store: &dyn EvidenceStore, result: EvidenceId) -> Vec<Query> {
         self.find_next_pages(store, result).await.unwrap_or_default()
-    }
-
-    /// A page of the errors just before the window. `None` if the index shows no levels. A scan needs no
-    /// such request, because [`plan_pages`](Self::plan_pages) covers that time.
-    pub fn plan_lead_in(&self) -> Option<Query> {
-        let query = build_query(self.search, self.schema).ok()?;
-        let end = self.window.start;
-        let window = Window { start: end.plus_secs(-MAX_LEAD_IN_SECS), end };
-        let errors = vec![query, match_errors(self.schema)?];
-        Some(self.request_page(
-            Annotation::new(self.search, &Task::Lines, Part::Main),
-            window,
-            errors,
-        ))
     }
 
     async fn find_next_pages(

@@ -139,15 +139,6 @@ impl Engine {
         checking.await.map_err(failed)?
     }
 
-    /// The numbers that are open points of the post-mortem. Fails unless all texts were checked.
-    pub async fn find_unmatched_numbers(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-    ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-        require_complete(self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await?)
-    }
-
     /// Checks the texts of the post-mortem until `max_wait` is over or the evidence store fails. A
     /// text that cites no evidence is left out, because the ledger already reports it.
     pub async fn find_number_points(

@@ -287,16 +287,6 @@ impl Engine {
         Ok(summaries)
     }
 
-    /// Finds the newest incident within the session's scope that has a label.
-    pub async fn find_by_label(
-        &self,
-        session: &Session,
-        name: &str,
-        value: &str,
-    ) -> Result<Option<IncidentRow>, ApiError> {
-        Ok(self.list_by_label(session, name, value).await?.into_iter().next())
-    }
-
     /// Lists the incidents within the session's scope that have a label, newest first.
     pub async fn list_by_label(
         &self,

@@ -219,12 +219,6 @@ impl<'a> Totals<'a> {
         is_close && *most > 0 && !self.0.counts.only_leaders
     }
 
-    /// Like [`Self::is_skewed`], among the brokers that are left to lead the partitions.
-    pub fn is_skewed_among_remaining(self, led: u64) -> bool {
-        let share = self.reporting_share();
-        led as f64 > share.ceil() && led as f64 / share >= SKEWED_RATIO
-    }
-
     /// Whether leading `led` partitions is clearly more than an even share. Four partitions on
     /// three brokers are as even as they can be, whatever the ratio. Offline partitions count
     /// towards the share, since losing them gives the other brokers no more to lead.

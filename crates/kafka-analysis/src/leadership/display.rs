@@ -15,21 +15,6 @@ use api::records::{LeadershipPage, LeadershipParams};
 use charts::LeadershipLayout;
 use evidence::time::Micros;
 
-/// Builds the page of the selected reading, or else of the pinned or newest one, and caches its view.
-pub async fn build_screen(
-    context: &dyn Context,
-    params: LeadershipParams,
-) -> Result<LeadershipScreen, ApiError> {
-    let (page, view) = load_page(context, params).await?;
-    let LeadershipDisplay { mut dashboard, headline, caveats, chart, has_lanes, .. } =
-        draw_page(context, page, view.as_deref()).await?;
-    let lanes = if has_lanes { chart.clone() } else { String::new() };
-    if let Some(card) = dashboard.snapshot.first_mut() {
-        card.html = chart;
-    }
-    Ok(LeadershipScreen { dashboard, headline, caveats, lanes })
-}
-
 pub(super) struct BuiltDisplay {
     pub display: LeadershipDisplay,
     /// The page of the pinned or newest reading, if it was passed over for a wider set of partitions.

@@ -9,11 +9,6 @@ use crate::model::actor::Names;
 use crate::model::state::{Paragraph, State};
 use crate::text::escape_markdown;
 
-/// The note as a document of its own; `None` before the incident is opened.
-pub fn running_note(state: &State) -> Option<Document> {
-    running_note_with_names(state, &Names::default())
-}
-
 /// Like [`running_note`], and names the suppliers of evidence who are in `names`.
 pub fn running_note_with_names(state: &State, names: &Names) -> Option<Document> {
     let title = state.incident.as_ref()?.title.clone();

@@ -176,18 +176,6 @@ pub(super) fn link_images(
     images.map(|id| (id, format!("{incident_url}/{id}/raw"))).collect()
 }
 
-/// The page, and what a caller needs in order to render its document.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PostMortemEditor {
-    pub page: PostMortemPage,
-    pub appendices: Vec<Appendix>,
-    /// The open points that the export lists.
-    pub exported_points: Vec<String>,
-    pub images: Vec<EvidenceId>,
-    /// Pasted texts that the document quotes.
-    pub excerpts: Vec<EvidenceId>,
-}
-
 /// A published version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionRow {
@@ -207,41 +195,6 @@ pub struct VersionRow {
 pub struct BriefPage {
     pub document: Document,
     pub chips: Chips,
-}
-
-/// Returns `None` before the incident is opened.
-pub fn post_mortem_page(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    profile: Profile,
-) -> Option<PostMortemPage> {
-    let (appendices, numbers) = (Appendix::defaults(), NumberPoints::default());
-    Some(build_post_mortem_editor(state, names, viewer, profile, &appendices, &numbers)?.page)
-}
-
-/// Returns `None` before the incident is opened. `numbers` are among the exported open points.
-pub fn build_post_mortem_editor(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    profile: Profile,
-    appendices: &[Appendix],
-    numbers: &NumberPoints,
-) -> Option<PostMortemEditor> {
-    let (mut document, exported_points) =
-        build_with_number_points(state, names, profile, appendices, numbers)?;
-    // The editor lists the open points for every audience.
-    if document.lint.is_empty() {
-        document.lint = lint(state);
-    }
-    Some(PostMortemEditor {
-        appendices: appendices.to_vec(),
-        exported_points,
-        images: document.list_images(state),
-        excerpts: document.list_excerpts(state),
-        page: build_page(state, names, viewer, profile, document),
-    })
 }
 
 fn build_page(
@@ -286,11 +239,6 @@ fn build_page(
             .is_some_and(|incident| incident.coordinator == *viewer),
         document,
     }
-}
-
-/// Returns `None` before the incident is opened.
-pub fn brief_page(state: &State, names: &Names, viewer: &ActorId) -> Option<BriefPage> {
-    brief_page_as_of(state, names, viewer, state.at)
 }
 
 /// Like [`brief_page`], for somebody who reads it at `now`.

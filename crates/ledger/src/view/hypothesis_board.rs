@@ -154,19 +154,6 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
     summaries
 }
 
-/// What a summary's status does not say: the tests of the best explanations, and other roles.
-pub fn hypothesis_remarks(state: &State) -> Vec<(HypothesisId, String)> {
-    let best = rules::explanations(state).into_iter();
-    let tests = best.map(|best| {
-        let objections =
-            rules::describe_objections(state, best).map(|text| name_items(state, &text));
-        (best.id, objections.unwrap_or_else(|| rules::count_tests(state, best).describe()))
-    });
-    let roles = (state.hypotheses.keys())
-        .filter_map(|id| Some((*id, rules::causal_role(state, *id)?.label().to_owned())));
-    tests.chain(roles).collect()
-}
-
 pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> HypothesisBoard {
     let mut page = hypotheses_page(state, names, viewer);
     let build_card = |summary: HypothesisSummary| {

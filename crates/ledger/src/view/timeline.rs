@@ -169,19 +169,6 @@ pub fn timeline_page(
     TimelinePage { drawing, ..page_of(state, &items, params) }
 }
 
-/// Returns the requested window and its SVG, which is all that a zoom step must update immediately;
-/// `None` without items. The window defaults to the incident from `onset`. `width` is the lane
-/// width in pixels.
-pub fn draw_window(
-    items: &[Item],
-    page: (&Slug, Option<&Zone>),
-    params: TimelineParams,
-    onset: Option<Micros>,
-    width: f64,
-) -> Option<(Window, String)> {
-    draw_linked(&State::default(), items, page, params, onset, width)
-}
-
 /// Like [`draw_window`], with the onset, short titles and entry types of an incident.
 pub fn draw_incident(
     state: &State,

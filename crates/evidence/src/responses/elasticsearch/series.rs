@@ -12,7 +12,6 @@ use crate::time::{Micros, Window};
 use crate::values::number::Number;
 use serde_json::{Value, json};
 
-
 pub(crate) const AGGREGATION: &str = "inquest_series";
 /// The percentiles that are requested.
 pub const PERCENTILES: [u8; 3] = [50, 95, 99];

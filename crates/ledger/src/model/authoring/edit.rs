@@ -122,32 +122,6 @@ impl ReportEdit {
     pub fn to_command(&self) -> Command {
         Command::Document(DocumentCommand::Edit(self.clone()))
     }
-
-    /// The edits that make the report print the text of `part`, where an author has replaced or
-    /// removed its sections.
-    pub fn list_for_part(state: &State, part: Part, base: Option<u64>) -> Vec<Self> {
-        let prints_part = |key: &SectionKey| {
-            *key == SectionKey::of_part(part) || part == Part::WhatHappened && key.is_own_section()
-        };
-        let mut edits = Vec::new();
-        let outline = state.read_outline();
-        let hides_own_section = outline.hides_own_section();
-        for entry in outline.entries.iter().filter(|entry| prints_part(&entry.key)) {
-            if state.read_section_edits(&entry.key).text.is_some() {
-                edits.push(Self::Restore { section: entry.key.clone(), base });
-            }
-            if entry.key.is_own_section() && entry.heading.is_some() {
-                edits.push(Self::Rename { section: entry.key.clone(), heading: String::new() });
-            }
-            if entry.key.is_own_section() && entry.is_for_management && hides_own_section {
-                edits.push(Self::ShowToManagement { section: entry.key.clone(), is_shown: false });
-            }
-            if entry.is_removed {
-                edits.push(Self::Include { section: entry.key.clone(), is_included: true });
-            }
-        }
-        edits
-    }
 }
 
 /// Offers a text or a remark for a section. Agents may do this too. An agent's text replaces the one
