@@ -12,4 +12,4 @@ pub mod cli;
 pub mod demo;
 pub mod http;
 mod oidc;
-pub mod serve;
+mod serve;

@@ -61,14 +61,6 @@ pub enum ServeError {
     Ended(io::Error),
 }
 
-/// Serves until SIGTERM or Ctrl-C, then waits for running queries and closes the store.
-///
-/// # Errors
-/// Fails if the configuration, data folder or listen address is unusable.
-pub async fn run(options: Options) -> Result<(), ServeError> {
-    run_with_flags(options, Flags::default()).await
-}
-
 /// Settings that only the command line provides.
 #[derive(Default)]
 pub(crate) struct Flags {
@@ -79,7 +71,8 @@ pub(crate) struct Flags {
     pub location: Option<Location>,
 }
 
-pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {
+/// Serves until SIGTERM or Ctrl-C, then waits for running queries and closes the store.
+pub(crate) async fn run(options: Options, flags: Flags) -> Result<(), ServeError> {
     huge_pages::disable();
     let settings = Settings::load(&options, flags)?;
     file_limit::raise();

@@ -23,13 +23,13 @@ fn only_markup_that_was_escaped_elsewhere_is_trusted() {
         // These two take the SVG that ECharts has drawn.
         ("crates/charts/src/leadership_chart/plan.rs", 1),
         ("crates/engine/src/exports/drawing.rs", 1),
-        // The style sheet, and the charts and drawings of released types.
+        // The style sheet, and the charts and drawings that arrive as strings.
         ("crates/ledger/src/post_mortem/html.rs", 3),
-        // The released trait `DraftControls` returns strings.
+        // The trait `DraftControls` returns strings.
         ("crates/ledger/src/post_mortem/html/report/editing.rs", 2),
         // `crates/engine/src/exports/stored_markup.rs` checks a chart that comes from storage.
         ("crates/ledger/src/proof/html.rs", 2),
-        // The released trait `Resolver` returns strings.
+        // The trait `Resolver` returns strings.
         ("crates/ledger/src/text/html.rs", 2),
     ];
     let expected: Vec<&str> =

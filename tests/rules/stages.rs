@@ -25,7 +25,7 @@ fn no_layer_of_a_crate_imports_a_later_one() {
             let Ok(inner) = path.strip_prefix(&folder) else { continue };
             let inner = inner.to_string_lossy();
             let layer = leading_name(&inner);
-            if ["lib", "compat"].contains(&layer) || inner.contains("tests") {
+            if layer == "lib" || inner.contains("tests") {
                 continue;
             }
             assert!(layers.contains(&layer), "add `{layer}` to the table in {name}'s lib.rs");
@@ -38,7 +38,7 @@ fn no_layer_of_a_crate_imports_a_later_one() {
 }
 
 #[test]
-fn a_layer_may_import_neither_a_later_one_nor_a_released_alias() {
+fn a_layer_may_import_neither_a_later_one_nor_an_alias() {
     let layers = list_layers("//! | Module |\n//! | [`id`] |\n//! | `model` |\n//! | `view` |");
     let source = "use crate::id::Slug; use crate::{failed, view::Page}; use super::super::view;
         use crate::state::State; use super::event::Event;
@@ -81,8 +81,8 @@ fn list_layers(crate_root: &str) -> Vec<&str> {
         .collect()
 }
 
-/// `file` is relative to the crate's `src`. Comments and the file's tests may name any layer. The
-/// released alias of a module is forbidden, as it hides its layer.
+/// `file` is relative to the crate's `src`. Comments and the file's tests may name any layer. An
+/// alias of a module is forbidden, as it hides its layer.
 fn list_upward_imports(layers: &[&str], file: &str, source: &str) -> Vec<String> {
     let rank = |name: &str| layers.iter().position(|layer| *layer == name);
     let is_upward = |path: &&str| {
@@ -91,7 +91,7 @@ fn list_upward_imports(layers: &[&str], file: &str, source: &str) -> Vec<String>
             name.starts_with(char::is_lowercase) && path.starts_with(&format!("{name}::"));
         match rank(name) {
             Some(other) => Some(other) > rank(leading_name(file)),
-            None => is_module && name != "compat",
+            None => is_module,
         }
     };
     let lines = source.lines().take_while(|line| !line.ends_with("mod tests {"));

@@ -18,9 +18,7 @@ pub async fn create_credential(
     hours: u32,
 ) -> Result<IssuedCredential, ApiError> {
     let (backend, session) = request_context().await?;
-    let mut new = NewCredential::default();
-    new.name = non_blank(name);
-    new.hours = hours;
+    let new = NewCredential { name: non_blank(name), hours, ..NewCredential::default() };
     backend.credentials().create_credential(&session, new).await
 }
 

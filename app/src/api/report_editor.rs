@@ -182,11 +182,13 @@ pub async fn suggest_for_report(
     #[server(default)] remark: String,
     #[server(default)] initial: InitialSection,
 ) -> Result<CommandResult, ApiError> {
-    let mut change = SuggestedChange::default();
-    change.section = parse_key(section);
-    change.heading = heading;
-    change.text = find_change(&initial.text, &text).unwrap_or_default();
-    change.remark = remark;
+    let change = SuggestedChange {
+        section: parse_key(section),
+        heading,
+        text: find_change(&initial.text, &text).unwrap_or_default(),
+        remark,
+        ..SuggestedChange::default()
+    };
     execute(slug, command_id, change.to_command()).await
 }
 

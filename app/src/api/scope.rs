@@ -59,9 +59,11 @@ pub async fn change_scope(
 ) -> Result<CommandResult, ApiError> {
     let change = match how.as_str() {
         "" => {
-            let mut edit = ScopeEdit::default();
-            edit.seen_change = seen_change;
-            edit.added = parse_difference(&members, &seen_members)?;
+            let mut edit = ScopeEdit {
+                seen_change,
+                added: parse_difference(&members, &seen_members)?,
+                ..ScopeEdit::default()
+            };
             edit.added.extend(parse_typed(&namespace, &service));
             edit.removed = parse_difference(&seen_members, &members)?;
             edit.label_filter = FilterEdit { seen: seen_labels, wanted: labels };

@@ -3,7 +3,7 @@
 use crate::api::account::{BecomePerson, SignOut};
 use crate::ui::dom::set_theme;
 use crate::ui::icon::{Icon, icon};
-use crate::ui::menu::{MenuItem, button_menu, menu};
+use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
 use api::records::{DemoPerson, Me};
 use leptos::prelude::*;

@@ -14,9 +14,6 @@ pub(super) use unread::Inbox;
 
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
-use crate::ui::page::PageContext;
-use ledger::model::event::Role;
-use ledger::view::header::Header;
 use leptos::prelude::*;
 
 pub(super) fn render_button(inbox: Inbox) -> AnyView {

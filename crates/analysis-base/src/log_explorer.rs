@@ -42,7 +42,7 @@ mod plan;
 mod rare;
 mod read;
 mod remainder;
-pub mod result_view;
+pub(crate) mod result_view;
 mod sample;
 mod schema;
 mod scope;

@@ -29,7 +29,7 @@ impl NewCredential {
     /// As for a token.
     pub const MAX_HOURS: u32 = 365 * 24;
     /// What an agent's token gets for its one day.
-    pub const DEFAULT_DAILY_QUERIES: u32 = 1000;
+    pub(crate) const DEFAULT_DAILY_QUERIES: u32 = 1000;
 }
 
 impl Default for NewCredential {

@@ -12,7 +12,7 @@ use evidence::time::{
 pub const DEFAULT_POINTS: u32 = 250;
 
 /// With this step, a stall of ten minutes has two points, and a `rate` over five minutes misses nothing.
-pub const PEAK_STEP_SECS: u32 = 300;
+pub(crate) const PEAK_STEP_SECS: u32 = 300;
 
 /// The value of the step field that selects an instant query.
 pub const INSTANT: &str = "instant";

@@ -94,8 +94,6 @@ pub struct Page<V> {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Incidents {
     pub me: Me,
-    /// Newest first.
-    pub rows: Vec<(Slug, IncidentRow)>,
     /// The sources available to a new incident.
     pub sources: Vec<SourceDescription>,
     /// As in [`Frame`].
@@ -108,7 +106,7 @@ pub struct Incidents {
 /// One page of the list of incidents.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IncidentPage {
-    /// The user, sources and clock. Holds no rows.
+    /// The user, sources and clock.
     pub list: Incidents,
     pub incidents: Vec<IncidentSummary>,
     /// The position of `incidents` among the ones that pass the filter.

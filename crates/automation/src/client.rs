@@ -63,7 +63,7 @@ impl Client {
         Ok(())
     }
 
-    pub async fn join_without_stream(&mut self, slug: &Slug) -> Result<(), ApiError> {
+    pub(crate) async fn join_without_stream(&mut self, slug: &Slug) -> Result<(), ApiError> {
         if let Bearer::Credential(caller) = &self.bearer {
             self.seat = Some(caller.join_without_stream(slug).await?);
         }
@@ -71,7 +71,7 @@ impl Client {
     }
 
     /// Whether this is a credential that has entered an incident, but is not yet a member.
-    pub fn needs_to_join(&self) -> bool {
+    pub(crate) fn needs_to_join(&self) -> bool {
         self.seat.as_ref().is_some_and(|seat| !seat.has_joined)
     }
 
@@ -83,7 +83,7 @@ impl Client {
         }
     }
 
-    pub fn holds_credential(&self) -> bool {
+    pub(crate) fn holds_credential(&self) -> bool {
         self.credential().is_some()
     }
 
@@ -123,7 +123,7 @@ impl Client {
         }
     }
 
-    pub fn queries_left(&self) -> u32 {
+    pub(crate) fn queries_left(&self) -> u32 {
         match &self.bearer {
             Bearer::Token(caller) => caller.token.queries_left(),
             Bearer::Credential(caller) => caller.credential.queries_left(),
@@ -148,7 +148,7 @@ impl Client {
         }
     }
 
-    pub fn role_name(&self) -> &'static str {
+    pub(crate) fn role_name(&self) -> &'static str {
         match self.role() {
             Role::Person => "personal",
             Role::Reader => "reader",
@@ -158,12 +158,12 @@ impl Client {
         }
     }
 
-    pub fn works_alone(&self) -> bool {
+    pub(crate) fn works_alone(&self) -> bool {
         self.role() == Role::Solo
     }
 
     /// The stream that an investigating agent is limited to.
-    pub fn own_stream(&self) -> Option<&StreamKey> {
+    pub(crate) fn own_stream(&self) -> Option<&StreamKey> {
         match &self.bearer {
             Bearer::Token(caller) => caller.token.scope.stream(),
             Bearer::Credential(_) => match &self.seat()?.role {
@@ -174,13 +174,13 @@ impl Client {
     }
 
     /// Refuses all but a personal token.
-    pub fn require_person(&self) -> Result<&Caller, Problem> {
+    pub(crate) fn require_person(&self) -> Result<&Caller, Problem> {
         Engine::reject_alert_token(&self.secret)?;
         self.require_alert_sender()
     }
 
     /// Refuses all but a personal token and an alert token. Both act as their owner.
-    pub fn require_alert_sender(&self) -> Result<&Caller, Problem> {
+    pub(crate) fn require_alert_sender(&self) -> Result<&Caller, Problem> {
         match &self.bearer {
             Bearer::Token(caller) if caller.token.scope == TokenScope::Personal => Ok(caller),
             _ => Err(Problem::new(
@@ -192,7 +192,7 @@ impl Client {
     }
 
     /// Fails if the secret has expired or been revoked since the request arrived.
-    pub async fn reauthenticate(&self) -> Result<(), ApiError> {
+    pub(crate) async fn reauthenticate(&self) -> Result<(), ApiError> {
         self.engine().authenticate_bearer(&self.secret).await.map(drop)
     }
 

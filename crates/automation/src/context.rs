@@ -97,14 +97,14 @@ impl Context {
     }
 
     /// Loads the current state, and checks again that the client may read it.
-    pub async fn refresh(&mut self) -> Result<(), Problem> {
+    pub(crate) async fn refresh(&mut self) -> Result<(), Problem> {
         (_, self.state, self.names) =
             self.engine().authorize_read(self.session(), &self.slug).await?;
         Ok(())
     }
 
     /// Returns `None` if `work` outlasts the call's deadline, or the server shuts down.
-    pub async fn limit_to_deadline<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+    pub(crate) async fn limit_to_deadline<T>(&self, work: impl Future<Output = T>) -> Option<T> {
         tokio::select! {
             biased;
             result = work => Some(result),
@@ -130,11 +130,11 @@ impl Context {
         Ok(())
     }
 
-    pub fn works_alone(&self) -> bool {
+    pub(crate) fn works_alone(&self) -> bool {
         self.client.works_alone()
     }
 
-    pub fn holds_credential(&self) -> bool {
+    pub(crate) fn holds_credential(&self) -> bool {
         self.client.holds_credential()
     }
 
@@ -167,25 +167,25 @@ impl Context {
     }
 
     /// Who supplied a piece of evidence, or the evidence of a finding. `None` if Inquest fetched it.
-    pub fn describe_provenance(&self, id: AnyId) -> Option<String> {
+    pub(crate) fn describe_provenance(&self, id: AnyId) -> Option<String> {
         Some(self.state.find_sourcing(id, &self.names)?.to_label(&self.state, &self.names))
     }
 
     /// A warning for each input of an analysis that Inquest did not fetch.
-    pub fn warn_of_supplied(&self, evidence: &[EvidenceId]) -> Vec<String> {
+    pub(crate) fn warn_of_supplied(&self, evidence: &[EvidenceId]) -> Vec<String> {
         let warn =
             |id: &EvidenceId| Some(format!("{id}: {}.", self.describe_provenance((*id).into())?));
         evidence.iter().filter_map(warn).collect()
     }
 
     /// One warning if any of the evidence is simulated.
-    pub fn warn_of_simulated(&self, evidence: &[EvidenceId]) -> Option<String> {
+    pub(crate) fn warn_of_simulated(&self, evidence: &[EvidenceId]) -> Option<String> {
         let is_simulated = evidence.iter().any(|id| self.state.is_simulated(*id));
         is_simulated.then(|| "The data is simulated.".to_owned())
     }
 
     /// The warnings about where the inputs of an analysis came from.
-    pub fn warn_of_origins(&self, evidence: &[EvidenceId]) -> Vec<String> {
+    pub(crate) fn warn_of_origins(&self, evidence: &[EvidenceId]) -> Vec<String> {
         let mut warnings = self.warn_of_supplied(evidence);
         warnings.extend(self.warn_of_simulated(evidence));
         warnings
@@ -204,7 +204,7 @@ impl Context {
         Ok(text.map(|text| self.times().parse(field, text)).transpose()?)
     }
 
-    pub fn parse_window(
+    pub(crate) fn parse_window(
         &self,
         from: Option<&str>,
         to: Option<&str>,

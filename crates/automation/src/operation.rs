@@ -138,7 +138,7 @@ impl Operation {
     }
 
     /// Adds optional text inputs, for an input type that flattens them into a map.
-    pub fn with_fields(mut self, fields: &[Field]) -> Self {
+    pub(crate) fn with_fields(mut self, fields: &[Field]) -> Self {
         for field in fields {
             let schema = json!({ "type": "string", "description": field.label });
             self.input.properties.entry(&field.name).or_insert(schema);
@@ -148,7 +148,7 @@ impl Operation {
 
     /// Masks likely secrets in the result. Use this for results that quote evidence which nobody
     /// has selected.
-    pub fn masking_secrets(self) -> Self {
+    pub(crate) fn masking_secrets(self) -> Self {
         let handler = self.handler;
         let masking: Box<Handler> = Box::new(move |context, arguments| {
             let reply = handler(context, arguments);
@@ -161,41 +161,41 @@ impl Operation {
         Self { handler: masking, ..self }
     }
 
-    pub fn keeping_whole(self, field: &'static str) -> Self {
+    pub(crate) fn keeping_whole(self, field: &'static str) -> Self {
         Self { kept_field: Some(field), ..self }
     }
 
-    pub fn rest_only(self) -> Self {
+    pub(crate) fn rest_only(self) -> Self {
         Self { is_tool: false, ..self }
     }
 
-    pub fn destructive(self) -> Self {
+    pub(crate) fn destructive(self) -> Self {
         Self { is_destructive: true, ..self }
     }
 
-    pub fn open_world(self) -> Self {
+    pub(crate) fn open_world(self) -> Self {
         Self { is_open_world: true, ..self }
     }
 
-    pub fn cancellable(self) -> Self {
+    pub(crate) fn cancellable(self) -> Self {
         Self { is_cancellable: true, ..self }
     }
 
     /// Skips loading the names of people and agents, for a result that shows none.
-    pub fn without_names(self) -> Self {
+    pub(crate) fn without_names(self) -> Self {
         Self { shows_names: false, ..self }
     }
 
-    pub fn paged(self) -> Self {
+    pub(crate) fn paged(self) -> Self {
         self.with_page_fields(&PAGE_FIELDS)
     }
 
     /// Accepts `max_bytes`, for a result that can be large but has no pages.
-    pub fn sized(self) -> Self {
+    pub(crate) fn sized(self) -> Self {
         self.with_page_fields(&["max_bytes"])
     }
 
-    pub fn with_page_fields(mut self, names: &[&str]) -> Self {
+    pub(crate) fn with_page_fields(mut self, names: &[&str]) -> Self {
         let fields = NamedSchema::of::<PageParams>().into_input().properties.into_iter();
         self.input.properties.extend(fields.filter(|(name, _)| names.contains(&name.as_str())));
         self

@@ -50,7 +50,7 @@ impl Default for Pager {
 }
 
 impl Pager {
-    pub fn with_params(self, params: PageParams) -> Result<Self, Problem> {
+    pub(crate) fn with_params(self, params: PageParams) -> Result<Self, Problem> {
         let cursor = params.cursor.map(|cursor| cursor.parse()).transpose();
         Ok(Self {
             cursor: cursor
@@ -63,17 +63,17 @@ impl Pager {
     }
 
     /// `None` keeps the caller's default.
-    pub fn with_compact(self, is_compact: Option<bool>) -> Self {
+    pub(crate) fn with_compact(self, is_compact: Option<bool>) -> Self {
         Self { is_compact: is_compact.unwrap_or(self.is_compact), ..self }
     }
 
     /// For short rows, of which the default number would leave most of a page empty.
-    pub fn without_default_limit(self) -> Self {
+    pub(crate) fn without_default_limit(self) -> Self {
         Self { limit: self.limit.or(Some(usize::MAX)), ..self }
     }
 
     /// Leaves room for another part of the result.
-    pub fn reserve(self, part: &impl Serialize) -> Self {
+    pub(crate) fn reserve(self, part: &impl Serialize) -> Self {
         Self { max_bytes: self.max_bytes.saturating_sub(measure(part)), ..self }
     }
 
@@ -83,7 +83,7 @@ impl Pager {
     }
 
     /// Returns the keyed rows that fit, but at least one, and the cursor for the rest.
-    pub fn fill<T: Serialize>(
+    pub(crate) fn fill<T: Serialize>(
         self,
         rows: impl Iterator<Item = (u64, T)>,
     ) -> (Vec<T>, Option<String>) {

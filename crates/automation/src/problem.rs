@@ -101,7 +101,7 @@ impl Problem {
         Self::new(ProblemCode::InvalidInput, detail.to_string(), "Correct it and try again.")
     }
 
-    pub fn missing_item(id: impl Display) -> Self {
+    pub(crate) fn missing_item(id: impl Display) -> Self {
         let detail = format!("this incident has no {id}");
         Self::new(ProblemCode::NotFound, detail, "Look up the ID with list_items.")
     }
@@ -111,11 +111,11 @@ impl Problem {
         engine::failed(error).into()
     }
 
-    pub fn with_offers(self, offers: Vec<QueryOffer>) -> Self {
+    pub(crate) fn with_offers(self, offers: Vec<QueryOffer>) -> Self {
         Self { offers: Some(offers.into()), ..self }
     }
 
-    pub fn retry_after(self, secs: u64) -> Self {
+    pub(crate) fn retry_after(self, secs: u64) -> Self {
         Self { retry_after_secs: Some(secs), ..self }
     }
 }

@@ -40,7 +40,7 @@ impl NamedSchema {
         }
     }
 
-    pub fn into_input(self) -> InputSchema {
+    pub(crate) fn into_input(self) -> InputSchema {
         let mut root = self.definitions.get(&self.name).cloned().unwrap_or_default();
         visit_objects(&mut root, &|schema| self.inline_reference(schema));
         InputSchema {
@@ -63,7 +63,7 @@ impl NamedSchema {
 }
 
 impl InputSchema {
-    pub fn is_required(&self, name: &str) -> bool {
+    pub(crate) fn is_required(&self, name: &str) -> bool {
         self.required.iter().any(|required| required == name)
     }
 
@@ -75,7 +75,7 @@ impl InputSchema {
     }
 
     /// Like [`without_nulls`](Self::without_nulls), for only the fields that `arguments` has.
-    pub fn describe_arguments(&self, arguments: &Object) -> Object {
+    pub(crate) fn describe_arguments(&self, arguments: &Object) -> Object {
         let describe = |name: &String| {
             let mut schema = self.properties.get(name)?.clone();
             visit_objects(&mut schema, &remove_null_type);
@@ -84,7 +84,7 @@ impl InputSchema {
         arguments.keys().filter_map(describe).collect()
     }
 
-    pub fn to_object(&self) -> Object {
+    pub(crate) fn to_object(&self) -> Object {
         let required: Vec<_> =
             self.properties.keys().filter(|name| self.is_required(name)).collect();
         Object::from_iter([
@@ -96,7 +96,10 @@ impl InputSchema {
     }
 
     /// Converts the text of URL parameters to their declared types.
-    pub fn parse_parameters(&self, parameters: Vec<(String, String)>) -> Result<Object, Problem> {
+    pub(crate) fn parse_parameters(
+        &self,
+        parameters: Vec<(String, String)>,
+    ) -> Result<Object, Problem> {
         let plain = self.without_nulls();
         let mut arguments = Object::new();
         for (name, text) in parameters {

@@ -26,12 +26,12 @@ pub(crate) enum StreamClue<'a> {
 
 impl Context {
     /// The stream that an investigating agent is limited to.
-    pub fn own_stream(&self) -> Option<&StreamKey> {
+    pub(crate) fn own_stream(&self) -> Option<&StreamKey> {
         self.client.own_stream()
     }
 
     /// Whether the agent's own stream has a source to query.
-    pub fn has_source(&self) -> bool {
+    pub(crate) fn has_source(&self) -> bool {
         if self.works_alone() {
             return !self.list_queryable_streams().is_empty();
         }
@@ -40,26 +40,26 @@ impl Context {
     }
 
     /// The streams that a credential may query. Empty for a token.
-    pub fn list_queryable_streams(&self) -> Vec<Arc<Stream>> {
+    pub(crate) fn list_queryable_streams(&self) -> Vec<Arc<Stream>> {
         let keys = self.client.seat().into_iter().flat_map(|seat| &seat.queryable);
         keys.filter_map(|key| self.state.stream(key).cloned()).collect()
     }
 
-    pub fn find_source_of(&self, stream: &Stream) -> Option<&Source> {
+    pub(crate) fn find_source_of(&self, stream: &Stream) -> Option<&Source> {
         self.engine().sources.find(stream.source.as_ref()?)
     }
 
     /// Defaults to the agent's own stream, or to the only one that it can query.
-    pub fn find_stream(&self, key: Option<String>) -> Result<Arc<Stream>, Problem> {
+    pub(crate) fn find_stream(&self, key: Option<String>) -> Result<Arc<Stream>, Problem> {
         self.choose_stream(key, StreamClue::Source(&|_| true))
     }
 
-    pub fn find_stream_key(&self, key: Option<String>) -> Result<StreamKey, Problem> {
+    pub(crate) fn find_stream_key(&self, key: Option<String>) -> Result<StreamKey, Problem> {
         Ok(self.find_stream(key)?.key.clone())
     }
 
     /// Uses `clue` only for an agent that works alone and gave no key.
-    pub fn choose_stream(
+    pub(crate) fn choose_stream(
         &self,
         key: Option<String>,
         clue: StreamClue<'_>,

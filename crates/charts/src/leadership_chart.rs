@@ -111,7 +111,7 @@ pub struct DrawnLeadership {
 
 impl LeadershipBroker {
     /// The count that its history has for a time.
-    pub fn find_led(&self, at: Micros) -> Option<u64> {
+    pub(crate) fn find_led(&self, at: Micros) -> Option<u64> {
         let span = self.spans.get(self.spans.partition_point(|span| span.end <= at))?;
         (span.start <= at).then_some(span.led)
     }

@@ -141,7 +141,7 @@ impl Line {
         Self { name, colour, points, width: 1.5, ..Self::default() }
     }
 
-    pub fn new_reference(name: &str, points: Vec<Point>) -> Self {
+    pub(crate) fn new_reference(name: &str, points: Vec<Point>) -> Self {
         let colour = "var(--text-muted)".to_owned();
         Self { colour, kind: LineKind::Reference, ..Self::new(name, 0, points) }
     }
@@ -230,7 +230,7 @@ impl Band {
         Self { name: name.to_owned(), extent, fill }
     }
 
-    pub fn new_gap(name: &str, window: Window) -> Self {
+    pub(crate) fn new_gap(name: &str, window: Window) -> Self {
         Self::new(name, Extent::Time(window), Fill::Hatched)
     }
 }

@@ -10,7 +10,6 @@
 //! | `place` | Telling measurements from names, dates and status codes |
 //! | `wording` | What a sentence says about a number |
 //! | `measurement` | The measurements of a text, with their precision and time |
-#![doc(hidden)]
 
 pub mod measurement;
 pub mod names;

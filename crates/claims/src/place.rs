@@ -279,7 +279,7 @@ impl<'a> Place<'a> {
 
     /// Whether the number may be a version or an ID, as in `Kafka 3.9`, `JDK 17`, `upgraded to 2.7`
     /// or `order 48213377`.
-    pub fn may_be_name(&self) -> bool {
+    pub(crate) fn may_be_name(&self) -> bool {
         let word = self.word_before();
         let has_point = self.text.contains('.');
         let is_product = word.starts_with(char::is_uppercase)
@@ -298,7 +298,7 @@ impl<'a> Place<'a> {
 
     /// How far a value may be from the number and still round to it: half a step of its last
     /// significant digit. Trailing zeros may be rounding, so `2,300 ms` allows for 50 ms.
-    pub fn find_tolerance(&self) -> f64 {
+    pub(crate) fn find_tolerance(&self) -> f64 {
         let Quantity { magnitude, step, digits, trailing_zeros, unit, .. } = *self.quantity;
         let rounded_to = |zeros: i32| step * 10_f64.powi(zeros.max(0)) / 2.0;
         match unit.dimension {

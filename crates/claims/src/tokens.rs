@@ -46,7 +46,7 @@ pub struct Quantity {
 }
 
 impl Quantity {
-    pub fn multiply(self, multiple: f64) -> Self {
+    pub(crate) fn multiply(self, multiple: f64) -> Self {
         Self { magnitude: self.magnitude * multiple, step: self.step * multiple, multiple, ..self }
     }
 }

@@ -113,7 +113,7 @@ impl Unit {
     pub const RATIO: Self = Self::new(Dimension::Percentage, 1.0, "");
     pub const SECOND: Self = Self::new(Dimension::Time, 1.0, " s");
     pub const BYTE: Self = Self::new(Dimension::Size, 1.0, " B");
-    pub const PER_SECOND: Self = Self::new(Dimension::Rate, 1.0, "/s");
+    pub(crate) const PER_SECOND: Self = Self::new(Dimension::Rate, 1.0, "/s");
     pub const PERCENT: Self = Self::new(Dimension::Percentage, 0.01, "%");
     /// A difference between percentages.
     pub const POINT: Self = Self::new(Dimension::Percentage, 0.01, " percentage points");

@@ -7,8 +7,8 @@
 
 pub const MEAN: &str = "mean";
 pub const MEDIAN: &str = "median";
-pub const HIGHEST: &str = "max";
-pub const LOWEST: &str = "min";
+pub(crate) const HIGHEST: &str = "max";
+pub(crate) const LOWEST: &str = "min";
 
 /// Longer ones are hashes or encoded data.
 const MAX_WORD_BYTES: usize = 40;

@@ -27,15 +27,13 @@ use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;
 use async_trait::async_trait;
-use ledger::id::{HypothesisId, LedgerId, Slug, StreamKey};
+use ledger::id::{HypothesisId, Slug, StreamKey};
 use ledger::model::actor::Names;
-use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::post_mortem::published::LaterRetractions;
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, brief_as_of, build, build_with_number_points,
-    findings_file_with_names, markdown, running_note_with_names,
+    Charts, Document, ExportOptions, findings_file_with_names, markdown, running_note_with_names,
 };
 use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
 use ledger::view::steps::StepsView;

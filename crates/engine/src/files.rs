@@ -75,14 +75,17 @@ impl<'a> StoredFile<'a> {
     }
 
     /// Returns a function that finds, in the file's text, the entries that only its reader knows.
-    pub fn prepare_listing(&self, state: &State) -> impl FnOnce(&[u8]) -> Option<Entries> + use<> {
+    pub(crate) fn prepare_listing(
+        &self,
+        state: &State,
+    ) -> impl FnOnce(&[u8]) -> Option<Entries> + use<> {
         let Corrections { kind, captured_at, .. } = Corrections::find(state, self.record.id);
         let options = self.build_options(state);
         let captured_at = captured_at.unwrap_or(options.recorded_at);
         move |text: &[u8]| list_entries(kind.parse().ok(), text, &options, captured_at)
     }
 
-    pub fn build_options(&self, state: &State) -> Options {
+    pub(crate) fn build_options(&self, state: &State) -> Options {
         let zone = Corrections::find(state, self.record.id).zone;
         let recorded_at = self.record.recorded.at;
         Options {
@@ -117,7 +120,7 @@ impl Engine {
     }
 
     /// Analyzes every readable file and pasted text that is not retracted, oldest first.
-    pub async fn analyze_files(
+    pub(crate) async fn analyze_files(
         &self,
         ledger: &LedgerId,
         state: &State,

@@ -58,7 +58,6 @@ pub use alerts::related::{AlertRoute, RoutedIncident};
 pub use analyses::registry::Registry;
 pub use commands::execute::Executed;
 pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
-pub use exports::charts::draw_all;
 pub use files::images::detect_image_type;
 pub use incidents::alert_facts::SENDER_LABEL;
 pub use incidents::event_feed::{Change, ChangeFeed};

@@ -51,7 +51,9 @@ pub(crate) use spans::reading::{
     HTTP_STATUS_KEYS, PEER_SERVICE_KEY, PORT_KEYS, SERVICE_KEY, URL_KEYS, is_connection_span,
     is_failed_response, is_name_key,
 };
-pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
+pub use spans::{ERROR_KEYS, is_trace_id};
+#[cfg(feature = "readers")]
+pub(crate) use spans::{PEER_KEYS, SYSTEM_KEYS};
 pub use subject::{describe_blind_alert, list_reported_services, name_subject};
 #[cfg(feature = "readers")]
 pub(crate) use subject::{find_subject, list_places};

@@ -10,7 +10,8 @@ pub mod time;
 pub use decode::clean_text;
 pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
-pub use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
+pub use framing::{Prefix, strip_framing};
+pub(crate) use framing::{is_docker_log, strip_runtime_prefix};
 pub use options::Options;
 
 use crate::input::time::TimeReader;
@@ -106,12 +107,12 @@ impl<'a> Line<'a> {
     }
 
     /// Like [`content`](Self::content), with the marks that would make it a Markdown heading.
-    pub fn content_with_marks(&self) -> &'a str {
+    pub(crate) fn content_with_marks(&self) -> &'a str {
         self.prefix.keep_headings().strip(self.text)
     }
 
     /// Where [`content`](Self::content) is in the text.
-    pub fn locate_content(&self) -> Range<usize> {
+    pub(crate) fn locate_content(&self) -> Range<usize> {
         let range = self.content.get_or_init(|| {
             let content = self.prefix.strip(self.text);
             let start = content.as_ptr().addr() - self.text.as_ptr().addr();
@@ -121,17 +122,17 @@ impl<'a> Line<'a> {
     }
 
     /// Whether the line is a code fence or a shell prompt.
-    pub fn is_framing(&self) -> bool {
+    pub(crate) fn is_framing(&self) -> bool {
         is_framing(self.text)
     }
 
     /// Whether the line is a part of a terminal viewer's frame, and has no output of the program.
-    pub fn is_frame_edge(&self) -> bool {
+    pub(crate) fn is_frame_edge(&self) -> bool {
         framing::is_frame_edge(self.text)
     }
 
     /// Whether the other lines start with the name of a pod, and this one does not.
-    pub fn lacks_prefix(&self) -> bool {
+    pub(crate) fn lacks_prefix(&self) -> bool {
         self.prefix.is_missing_in(self.text)
     }
 
@@ -144,7 +145,7 @@ impl<'a> Line<'a> {
     }
 
     /// The time as the line states it, and the text after it.
-    pub fn split_at_time(&self) -> Option<(Timestamp, &'a str)> {
+    pub(crate) fn split_at_time(&self) -> Option<(Timestamp, &'a str)> {
         let time = *self.time.get_or_init(|| {
             let (timestamp, rest) = self.times.parser.parse(self.text)?;
             Some(WrittenTime { timestamp, end: self.text.len() - rest.len() })
@@ -254,12 +255,12 @@ impl<'a> Input<'a> {
     }
 
     /// Also passes every line to `observer`, whichever reader takes it.
-    pub fn with_observer(self, observer: &'a mut dyn FnMut(&Line<'_>)) -> Self {
+    pub(crate) fn with_observer(self, observer: &'a mut dyn FnMut(&Line<'_>)) -> Self {
         Self { observer: Some(observer), ..self }
     }
 
     /// Whether no line has been read or passed over.
-    pub fn is_at_start(&self) -> bool {
+    pub(crate) fn is_at_start(&self) -> bool {
         self.lines == 0
     }
 
@@ -286,14 +287,14 @@ impl<'a> Input<'a> {
     }
 
     /// Lets more `text` settle the order of day and month, if the start shows no readable time.
-    pub fn reconsider_dates(&mut self, text: &str) {
+    pub(crate) fn reconsider_dates(&mut self, text: &str) {
         if !self.peek().lines().any(|line| self.times.has_time(line)) {
             self.times = TimeReader::new(text, self.options);
         }
     }
 
     /// Passes the lines of `text` to `visit` as if they were the file's, without reading on.
-    pub fn visit_text(&self, text: &str, mut visit: impl FnMut(&Line<'_>)) {
+    pub(crate) fn visit_text(&self, text: &str, mut visit: impl FnMut(&Line<'_>)) {
         for (number, text) in (1..).zip(split_lines(text)) {
             let unwrapped = unwrap_docker(text);
             let text = unwrapped.as_deref().unwrap_or(text);
@@ -314,7 +315,7 @@ impl<'a> Input<'a> {
     }
 
     /// Makes [`Self::read_lines`] stop before the chunk in which a line starts with `marker`.
-    pub fn pause_at(&mut self, marker: &'static str) {
+    pub(crate) fn pause_at(&mut self, marker: &'static str) {
         self.pause_marker = Some(marker);
     }
 

@@ -47,7 +47,7 @@ pub(crate) enum Fault {
 
 impl Fault {
     /// Whether it can account for the trouble of any client.
-    pub fn is_of_broker(self) -> bool {
+    pub(crate) fn is_of_broker(self) -> bool {
         match self {
             Self::Health(concern) => health::is_primary(concern),
             _ => matches!(self, Self::LostBroker | Self::BlockedBroker | Self::SlowFollower),
@@ -81,7 +81,7 @@ pub(super) struct Look<'a> {
 
 impl Look<'_> {
     /// The newest query of an analysis that has this part's name.
-    pub fn find_query(self, analysis: &str, part: &str) -> Option<EvidenceId> {
+    pub(crate) fn find_query(self, analysis: &str, part: &str) -> Option<EvidenceId> {
         self.find_newest(|state, id| {
             let run = state.find_analysis_run(id);
             run.is_some_and(|run| run.analysis == analysis && run.part == part)
@@ -100,12 +100,12 @@ impl Look<'_> {
     }
 
     /// What began earlier was there before the incident.
-    pub fn earliest_onset(self) -> Micros {
+    pub(crate) fn earliest_onset(self) -> Micros {
         self.window.start.plus_secs(-ONSET_ERROR_SECS)
     }
 
     /// What began later is an effect.
-    pub fn latest_onset(self) -> Micros {
+    pub(crate) fn latest_onset(self) -> Micros {
         self.window.start.plus_secs(ONSET_ERROR_SECS)
     }
 }
@@ -171,9 +171,10 @@ async fn find_slow_requests(look: Look<'_>) -> Option<Line> {
 
 /// A sentence without a full stop, which opens a page within the incident.
 pub(super) fn cite(text: String, evidence: EvidenceId, page: &str) -> Sentence {
-    let mut sentence = Sentence::default();
-    sentence.text = text;
-    sentence.citation = Some(evidence.to_string());
-    sentence.target = Some(Target::Page(page.to_owned()));
-    sentence
+    Sentence {
+        text,
+        citation: Some(evidence.to_string()),
+        target: Some(Target::Page(page.to_owned())),
+        ..Sentence::default()
+    }
 }

@@ -7,7 +7,8 @@ mod proof;
 mod queries;
 mod runs;
 
-pub use answer::{Answer, Mechanism, find_answer};
+pub(crate) use answer::find_answer;
+pub use answer::{Answer, Mechanism};
 pub use queries::{build_default_form, describe_runs, run_queries};
 
 use crate::clusters::find_other_clusters;

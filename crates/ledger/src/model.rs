@@ -9,7 +9,7 @@ pub mod drill;
 pub mod entry;
 pub mod event;
 pub mod linked_runs;
-pub mod proof_view;
+pub(crate) mod proof_view;
 pub mod publication;
 pub mod record;
 pub mod refusal;

@@ -51,15 +51,16 @@ mod withdrawn_cause;
 mod wording;
 
 pub use crate::model::publication::Appendix;
-pub use brief::{brief_as_of, brief_with_names};
+pub(crate) use brief::brief_as_of;
+pub use brief::brief_with_names;
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
 pub use excerpt::render_excerpt;
 pub use findings::{findings_file, findings_file_with_names};
-pub use html::{Article, html, html_with_attachments};
+pub use html::{Article, html};
 pub(crate) use lint::list_gaps;
 pub use lint::{IMPACT_GAP, Lint, Place, UNRESOLVED_GAP, lint};
-pub use markdown::{chart_file, markdown, markdown_with_attachments};
+pub use markdown::{chart_file, markdown};
 pub use note::running_note_with_names;
 pub use output::{ImageUrls, ReportExport, ReportMedia};
 pub use own_sections::SectionTemplate;
@@ -106,11 +107,6 @@ impl Document {
         images_in(&self.sections).into_iter().filter(|id| is_image(state, *id)).collect()
     }
 
-    /// Replaces the draft mark.
-    pub fn mark_published(&mut self, version: &Published) {
-        mark_published(&mut self.facts, version);
-    }
-
     /// The IDs to flag as retracted in `section`.
     fn retracted_in(&self, section: &Section) -> &[AnyId] {
         if section.anchor == RETRACTIONS { &[] } else { &self.fallen }
@@ -147,7 +143,7 @@ impl Section {
 }
 
 /// The heading of the internal export's last section.
-pub const OPEN_POINTS: &str = "Appendix: open points";
+pub(crate) const OPEN_POINTS: &str = "Appendix: open points";
 
 /// A unit of section content. Headings and column names are plain text; the rest is Markdown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -237,15 +233,6 @@ impl ExportOptions<'_> {
     }
 }
 
-/// Returns the file name and SVG of each timeline drawing.
-pub fn drawings_of(document: &Document) -> Vec<(String, &str)> {
-    let blocks = document.sections.iter().flat_map(|section| &section.blocks);
-    let drawings = blocks.filter_map(|block| {
-        if let Block::Drawing { svg, .. } = block { Some(svg.as_str()) } else { None }
-    });
-    drawings.enumerate().map(|(number, svg)| (drawing_file(number), svg)).collect()
-}
-
 /// Maps the zero-based `number` to a path, starting at `charts/timeline-1.svg`.
 fn drawing_file(number: usize) -> String {
     format!("charts/timeline-{}.svg", number + 1)
@@ -266,7 +253,7 @@ pub fn post_mortem(state: &State) -> Option<Document> {
 }
 
 /// Returns every ID that the document mentions, in reading order.
-pub fn ids_of(document: &Document) -> Vec<AnyId> {
+pub(crate) fn ids_of(document: &Document) -> Vec<AnyId> {
     let mut seen = BTreeSet::new();
     cited_in(&document.sections).filter(|id| seen.insert(*id)).collect()
 }

@@ -19,7 +19,7 @@ pub(crate) use html::Frame;
 pub(crate) use presentation::is_same_query;
 pub use presentation::{Presentation, SharedAxis, label_time};
 pub(crate) use shortening::MAX_STEP_HEIGHT;
-pub use text::CELL_SEPARATOR;
+pub(crate) use text::CELL_SEPARATOR;
 pub use view::ProofView;
 
 use crate::id::{ActionId, EvidenceId, FindingId};

@@ -66,10 +66,9 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
+pub(crate) use finding_links::linked_findings;
 pub(crate) use finding_links::{FindingLink, list_links};
-pub use finding_links::{
-    backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
-};
+pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, ruling_findings};
 pub use fixes::{are_fixes_drafted, list_fixes};
 pub(crate) use fixes::{has_lost_hypothesis, list_done_actions};
 pub use impact::{
@@ -78,9 +77,9 @@ pub use impact::{
 pub use kafka_pages::{shows_kafka_views, uses_kafka};
 pub use key_times::{KeyTimes, find_key_times};
 pub(crate) use key_times::{find_past_end, find_relapse};
+pub(crate) use leading::contributing_factors;
 pub use leading::{
-    CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
-    root_causes,
+    CausalRole, causal_role, is_candidate, leading_hypothesis, root_cause, root_causes,
 };
 pub(crate) use leading::{describe_objections, list_open_contradictions};
 pub use milestone::{
@@ -204,7 +203,7 @@ pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {
 /// A complete result with values is its own control. A zero or no-data result needs a control that
 /// found a known event. A partial result never qualifies, nor does a tool's reply. Other evidence
 /// qualifies because a person inspected it.
-pub fn could_detect(state: &State, id: EvidenceId) -> bool {
+pub(crate) fn could_detect(state: &State, id: EvidenceId) -> bool {
     let Some(found) = state.evidence.get(&id) else { return false };
     let Some(run) = found.run() else { return true };
     let Some(Answered { summary, .. }) = run.answer() else { return false };
@@ -240,7 +239,7 @@ pub fn needs_second_review(state: &State, finding: &Finding) -> bool {
 }
 
 /// Whether any refuter was tested conclusively, or a finding rules the hypothesis out.
-pub fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
+pub(crate) fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
     let mut tests = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     tests.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
         || !ruling_findings(state, hypothesis.id).is_empty()

@@ -1,4 +1,4 @@
-//! Fits structured values into the text of the released [`Event::AttributeSet`], and reads what
+//! Fits structured values into the text of [`Event::AttributeSet`], and reads what
 //! earlier versions recorded without fields. No other module knows these encodings.
 //!
 //! Version 2 of `attribute.set` stores such a value as JSON. In memory it is the text of that JSON,

@@ -2,7 +2,7 @@
 
 use super::evaluate::{Measurement, Observation, PERIOD_SECS};
 use super::subject::Subject;
-use super::{Check, Evaluation, FileMeasure};
+use super::{Check, FileMeasure};
 use evidence::time::{Micros, Window};
 use file_readers::files::readers::groups::Group;
 use file_readers::files::readers::log::Log;

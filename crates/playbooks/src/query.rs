@@ -79,7 +79,7 @@ impl Check {
     }
 
     /// Combines the queries whose metrics are all `available`; `None` if there is no such query.
-    pub fn resolve(&self, available: &[String], matchers: &str) -> Option<String> {
+    pub(crate) fn resolve(&self, available: &[String], matchers: &str) -> Option<String> {
         let mut variants = Vec::new();
         for query in self.queries.iter().map(|query| expand_variables(query)) {
             let spellings = find_spellings(&promql::metric_names(&query), available);

@@ -9,19 +9,19 @@ use serde::Serialize;
 pub(super) struct Subject(Vec<(String, String)>);
 
 impl Subject {
-    pub fn from_labels(labels: &[(String, String)]) -> Self {
+    pub(crate) fn from_labels(labels: &[(String, String)]) -> Self {
         Self(labels.iter().filter(|(name, _)| name != "__name__").cloned().collect())
     }
 
-    pub fn from_broker(id: Option<u32>) -> Self {
+    pub(crate) fn from_broker(id: Option<u32>) -> Self {
         Self(id.map(|id| ("broker_id".to_owned(), id.to_string())).into_iter().collect::<Vec<_>>())
     }
 
-    pub fn from_group(name: &str) -> Self {
+    pub(crate) fn from_group(name: &str) -> Self {
         Self(vec![("consumergroup".to_owned(), name.to_owned())])
     }
 
-    pub fn into_cluster(mut self) -> Self {
+    pub(crate) fn into_cluster(mut self) -> Self {
         self.0.retain(|(name, _)| LabelRole::PlaybookCluster.includes(name));
         self
     }
@@ -43,7 +43,7 @@ impl Subject {
     }
 
     /// The broker ID, or else the number that ends the name of the pod or host.
-    pub fn find_broker_id(&self) -> Option<u32> {
+    pub(crate) fn find_broker_id(&self) -> Option<u32> {
         let id = ["broker_id", "broker"].iter().find_map(|label| self.get(label)?.parse().ok());
         id.or_else(|| {
             let name = LabelRole::PlaybookBroker.find(|label| self.get(label))?;

@@ -29,7 +29,7 @@ use std::ops::{Add, AddAssign};
 pub struct Html(String);
 
 impl Html {
-    /// Accepts markup that arrives as a string, through a released type or from storage.
+    /// Accepts markup that arrives as a string, from another crate or from storage.
     pub fn trust(markup: String) -> Self {
         Self(markup)
     }

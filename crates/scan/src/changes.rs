@@ -43,7 +43,7 @@ pub use declared::{DeclaredScopes, check_label_filter, check_log_filter};
 pub use earlier::EarlierSearch;
 pub use fetch::client::{Interruption, Reply, Request, Transport};
 pub use fetch::report::{Report, read_response};
-pub use fetch::request::{ScanRequest, suggest_matchers};
+pub use fetch::request::ScanRequest;
 pub use find::deployment::find_deployment;
 pub use find::events::sort_events;
 pub use interpret::catalog::{

@@ -34,7 +34,7 @@ mod signals;
 mod tables;
 #[cfg(test)]
 #[path = "../../../tests/support/spans.rs"]
-pub mod testing;
+pub(crate) mod testing;
 mod view;
 mod waterfall;
 

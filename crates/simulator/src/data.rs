@@ -5,7 +5,7 @@
 //! rest. The crate's README lists which is which.
 
 pub mod cluster;
-pub mod convoy;
+pub(crate) mod convoy;
 pub mod drills;
 pub mod logs;
 pub mod metrics;
@@ -34,7 +34,7 @@ impl Stores {
     }
 
     /// The lock convoy of September 2026.
-    pub fn of_convoy() -> Self {
+    pub(crate) fn of_convoy() -> Self {
         let metrics = metrics::of_convoy();
         let logs = logs::of_convoy();
         Self { metrics, logs }

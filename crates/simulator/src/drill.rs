@@ -19,7 +19,7 @@ pub const NAMESPACE: &str = "kafka";
 /// The node of brokers I and J.
 pub const DRAINED_NODE: &str = "kafka-node-5";
 /// The publisher's version before its release.
-pub const FORMER_VERSION: &str = "2.14.0";
+pub(crate) const FORMER_VERSION: &str = "2.14.0";
 /// The publisher's version from its release on.
 pub const RELEASED_VERSION: &str = "2.14.1";
 
@@ -58,12 +58,12 @@ pub struct Block {
 
 impl Drill {
     /// When the data begins. The cluster is healthy until the job restarts.
-    pub fn history_starts_at(&self) -> i64 {
+    pub(crate) fn history_starts_at(&self) -> i64 {
         self.paged_at - 14 * 24 * 60 * MINUTE
     }
 
     /// When the groups of the replication job start, with one member each.
-    pub fn job_restarted_at(&self) -> i64 {
+    pub(crate) fn job_restarted_at(&self) -> i64 {
         self.paged_at - 40 * MINUTE
     }
 
@@ -73,17 +73,17 @@ impl Drill {
     }
 
     /// When the publisher's innocent release goes out.
-    pub fn released_at(&self) -> i64 {
+    pub(crate) fn released_at(&self) -> i64 {
         self.paged_at - 7 * MINUTE
     }
 
     /// When broker A blocks.
-    pub fn blocked_at(&self) -> i64 {
+    pub(crate) fn blocked_at(&self) -> i64 {
         self.paged_at - 5 * MINUTE
     }
 
     /// When the cluster begins to react to a remedy, if it has been applied. Nobody acts before the page.
-    pub fn find_applied(&self, remedy: Remedy) -> Option<i64> {
+    pub(crate) fn find_applied(&self, remedy: Remedy) -> Option<i64> {
         let applied = self.actions.iter().filter(|action| action.remedy == remedy);
         applied.map(|action| action.at.max(self.paged_at)).min()
     }
@@ -103,7 +103,7 @@ impl Drill {
     }
 
     /// Whether each group of the replication job has its one member.
-    pub fn is_replicating(&self, at: i64) -> bool {
+    pub(crate) fn is_replicating(&self, at: i64) -> bool {
         at >= self.job_restarted_at() && !self.has_applied(Remedy::StopReplication, at)
     }
 
@@ -115,7 +115,7 @@ impl Drill {
 
     /// The convoy forms on broker A, and moves to broker D once leadership is even. A span that
     /// has not ended reaches to the end of time, and one that never begins is empty.
-    pub fn list_blocks(&self) -> [Block; 2] {
+    pub(crate) fn list_blocks(&self) -> [Block; 2] {
         let [broker_a, _, _, broker_d, ..] = &BROKERS;
         let recovery = self.find_recovery().unwrap_or(i64::MAX);
         let moved_at = self.find_applied(Remedy::Rebalance).unwrap_or(i64::MAX).min(recovery);
@@ -126,18 +126,18 @@ impl Drill {
     }
 
     /// The broker on which the convoy has formed.
-    pub fn find_blocked(&self, at: i64) -> Option<&'static Broker> {
+    pub(crate) fn find_blocked(&self, at: i64) -> Option<&'static Broker> {
         let block = self.list_blocks().into_iter().find(|block| block.span.contains(&at));
         block.map(|block| block.broker)
     }
 
     /// The number of the publisher's instances.
-    pub fn count_publishers(&self, at: i64) -> i64 {
+    pub(crate) fn count_publishers(&self, at: i64) -> i64 {
         if self.has_applied(Remedy::AddPublishers, at) { 30 } else { 11 }
     }
 
     /// Whether the cluster has begun to react to a remedy by `at`.
-    pub fn has_applied(&self, remedy: Remedy, at: i64) -> bool {
+    pub(crate) fn has_applied(&self, remedy: Remedy, at: i64) -> bool {
         self.find_applied(remedy).is_some_and(|applied_at| applied_at <= at)
     }
 }

@@ -13,7 +13,6 @@
 //! | `prometheus` | PromQL, and Prometheus's API |
 //! | `elasticsearch` | Query DSL, and Elasticsearch's API |
 //! | `server` | The listener, and the scenes that it serves |
-#![doc(hidden)]
 
 pub mod data;
 pub mod drill;

@@ -7,7 +7,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 pub use bounded::{Bounded, Windows};
-pub use logs::{DAY_MS, Document, IndexFamily, LogStore, Scalar, TIME_FIELD, name_index};
+pub(crate) use logs::{DAY_MS, name_index};
+pub use logs::{Document, IndexFamily, LogStore, Scalar, TIME_FIELD};
 
 /// The name and value of each label of a series, sorted by name. It includes `__name__`, and no
 /// value is empty.

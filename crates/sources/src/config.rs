@@ -125,7 +125,7 @@ impl Policy {
     }
 
     /// Formats each limit as a label and a value.
-    pub fn describe_limits(&self) -> Vec<(String, String)> {
+    pub(crate) fn describe_limits(&self) -> Vec<(String, String)> {
         let mut limits = vec![
             ("concurrent queries".to_owned(), self.permits.to_string()),
             ("time limit".to_owned(), format!("{} s", self.timeout.as_secs())),

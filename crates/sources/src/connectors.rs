@@ -322,7 +322,7 @@ impl<'a> QueryForm<'a> {
         value.map_or("", |(_, value)| value.trim())
     }
 
-    pub fn parse_size(&self) -> Result<Option<u32>, FormError> {
+    pub(crate) fn parse_size(&self) -> Result<Option<u32>, FormError> {
         let size = self.field(FieldName::Size);
         let invalid = |_| {
             FormError::new(

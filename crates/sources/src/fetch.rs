@@ -167,7 +167,7 @@ impl Source {
     }
 
     /// Adds the configured `params` to a path.
-    pub fn append_params(&self, path: &str) -> String {
+    pub(crate) fn append_params(&self, path: &str) -> String {
         match self.list_params().as_slice() {
             [] => path.to_owned(),
             params => format!("{path}?{}", encode_params(params)),

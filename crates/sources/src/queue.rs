@@ -100,7 +100,7 @@ impl QueryQueue {
     }
 
     /// Changes the concurrency limit. Requests that were already sent finish.
-    pub fn set_permits(&self, permits: usize) {
+    pub(crate) fn set_permits(&self, permits: usize) {
         if std::mem::replace(&mut self.lock().own.permits, permits) != permits {
             self.merge_requested.notify_one();
         }
@@ -122,7 +122,7 @@ impl QueryQueue {
 
     /// Takes up to `wanted` free permits, but never the last, so that the next query need not wait.
     /// Automatic work leaves one more, or a first look would hold up all readings and charts.
-    pub async fn take_spare(self: &Arc<Self>, wanted: usize) -> Vec<Ticket> {
+    pub(crate) async fn take_spare(self: &Arc<Self>, wanted: usize) -> Vec<Ticket> {
         let spare = self.lock().count_spare(Initiator::current()).min(wanted);
         let mut tickets: Vec<Ticket> =
             (0..spare).map_while(|_| self.issue_ticket(None).ok()).collect();
@@ -142,7 +142,7 @@ impl QueryQueue {
         schedule.into_places().into_iter().map(to_queued).collect()
     }
 
-    pub fn is_user_waiting(&self) -> bool {
+    pub(crate) fn is_user_waiting(&self) -> bool {
         self.lock().predict().count_waiting(Initiator::User) > 0
     }
 

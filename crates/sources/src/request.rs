@@ -18,7 +18,7 @@ pub struct RequestPreview {
 impl Source {
     /// Formats the HTTP requests of a query. The link leads to `default_page` unless the source
     /// has a `ui_url`.
-    pub fn preview_requests(
+    pub(crate) fn preview_requests(
         &self,
         query: &Query,
         requests: &[Request],

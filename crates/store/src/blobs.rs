@@ -31,7 +31,7 @@ use std::path::{Path, PathBuf};
 use uuid::Uuid;
 
 /// The default limit on a blob's uncompressed size.
-pub const DEFAULT_LIMIT_BYTES: u64 = 32 * 1024 * 1024;
+pub(crate) const DEFAULT_LIMIT_BYTES: u64 = 32 * 1024 * 1024;
 
 #[async_trait]
 pub trait BlobStore: Send + Sync {

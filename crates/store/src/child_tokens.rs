@@ -70,7 +70,10 @@ impl People {
         Ok(self.charge_query(&parent).await? && self.charge_query(token).await?)
     }
 
-    pub async fn find_parent_token(&self, token: &str) -> Result<Option<String>, StoreError> {
+    pub(crate) async fn find_parent_token(
+        &self,
+        token: &str,
+    ) -> Result<Option<String>, StoreError> {
         let found: Option<(Option<String>,)> = sql(
             "look up a token's parent",
             "select parent_token_id from tokens where token_id = $1",

@@ -64,7 +64,10 @@ pub(crate) enum Transaction {
 
 impl Transaction {
     /// Runs `statements` in order, then commits.
-    pub async fn commit_with(mut self, statements: Vec<Statement>) -> Result<(), StoreError> {
+    pub(crate) async fn commit_with(
+        mut self,
+        statements: Vec<Statement>,
+    ) -> Result<(), StoreError> {
         for statement in statements {
             statement.execute(&mut self).await?;
         }
@@ -145,7 +148,7 @@ impl Statement {
     }
 
     /// Like [`execute`](Self::execute), but the change may not be durable until the next write.
-    pub async fn execute_unsynced(self, database: &Database) -> Result<u64, StoreError> {
+    pub(crate) async fn execute_unsynced(self, database: &Database) -> Result<u64, StoreError> {
         let Database::Sqlite(connections) = database else { return self.execute(database).await };
         let failed = StoreError::database(self.attempted);
         connections.execute_unsynced(self.into_sqlite()).await.map_err(failed)

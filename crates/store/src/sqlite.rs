@@ -85,7 +85,7 @@ impl SqliteStore {
     }
 
     /// Writes a consistent snapshot to a new file. Other processes may keep writing.
-    pub async fn copy_to(&self, file: &std::path::Path) -> Result<(), StoreError> {
+    pub(crate) async fn copy_to(&self, file: &std::path::Path) -> Result<(), StoreError> {
         let copy = sql("copy the database", "vacuum into $1").bind(&*file.to_string_lossy());
         copy.execute(&self.database).await.map(drop)
     }

@@ -68,7 +68,7 @@ pub(crate) struct Condition {
 }
 
 impl Condition {
-    pub fn with_pattern(attribute: Attribute, pattern: Pattern) -> Self {
+    pub(crate) fn with_pattern(attribute: Attribute, pattern: Pattern) -> Self {
         Self { attributes: [(attribute, pattern)].into(), ..Self::default() }
     }
 

@@ -204,7 +204,7 @@ impl<'a> Node<'a> {
     }
 
     /// Whether the node lies inside a JSON string.
-    pub fn is_embedded(self) -> bool {
+    pub(crate) fn is_embedded(self) -> bool {
         self.data.language != self.tree.language
     }
 
@@ -212,11 +212,11 @@ impl<'a> Node<'a> {
         self.tree.node(self.data.parent?)
     }
 
-    pub fn ancestors(self) -> impl Iterator<Item = Self> {
+    pub(crate) fn ancestors(self) -> impl Iterator<Item = Self> {
         std::iter::successors(self.parent(), |node| node.parent())
     }
 
-    pub fn descendants(self) -> impl Iterator<Item = Self> {
+    pub(crate) fn descendants(self) -> impl Iterator<Item = Self> {
         let later = (self.index + 1..).map_while(move |index| self.tree.node(index));
         later.take_while(move |node| node.data.parent >= Some(self.index))
     }

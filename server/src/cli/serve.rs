@@ -93,10 +93,8 @@ pub(super) async fn serve(
     let location = storage.locate()?;
     let context = format!("could not serve {location} on {}", options.listen);
     let flags = Flags { location: Some(location), ..flags };
-    crate::serve::run_with_flags(options, flags).await.map(|()| EXIT_SUCCESS).map_err(|error| {
-        match &error {
-            ServeError::Store(store) => storage.explain(&context, store),
-            _ => CliError::new(context, &error, "Correct the problem and start again."),
-        }
+    crate::serve::run(options, flags).await.map(|()| EXIT_SUCCESS).map_err(|error| match &error {
+        ServeError::Store(store) => storage.explain(&context, store),
+        _ => CliError::new(context, &error, "Correct the problem and start again."),
     })
 }

@@ -68,12 +68,12 @@ impl StorageOptions {
         self.data.as_deref().unwrap_or(Path::new(DEFAULT_FOLDER))
     }
 
-    pub fn uses_postgres(&self) -> bool {
+    pub(crate) fn uses_postgres(&self) -> bool {
         self.database.is_some()
     }
 
     /// For commands that must not act on a database when the user may have meant the folder.
-    pub fn require_one_target(&self, context: &str) -> Result<(), CliError> {
+    pub(crate) fn require_one_target(&self, context: &str) -> Result<(), CliError> {
         match (&self.data, &self.database) {
             (Some(folder), Some(DatabaseUrl { is_from_environment: true, .. })) => {
                 let folder = folder.display();
@@ -87,7 +87,7 @@ impl StorageOptions {
     }
 
     /// Prefers the database to the folder, and says so if the folder has data of its own.
-    pub fn locate(&self) -> Result<Location, CliError> {
+    pub(crate) fn locate(&self) -> Result<Location, CliError> {
         let location = self.locate_quietly()?;
         if self.uses_postgres()
             && DataFolder::existing(self.folder()).is_ok()
@@ -98,7 +98,7 @@ impl StorageOptions {
         Ok(location)
     }
 
-    pub fn locate_quietly(&self) -> Result<Location, CliError> {
+    pub(crate) fn locate_quietly(&self) -> Result<Location, CliError> {
         let Some(DatabaseUrl { url, .. }) = &self.database else {
             return Ok(Location::folder(self.folder()));
         };
@@ -119,12 +119,12 @@ impl StorageOptions {
         opened.map_err(|error| self.explain(context, &error))
     }
 
-    pub async fn open_or_create(&self, context: &str) -> Result<Storage, CliError> {
+    pub(crate) async fn open_or_create(&self, context: &str) -> Result<Storage, CliError> {
         Storage::open(&self.locate()?).await.map_err(|error| self.explain(context, &error))
     }
 
     /// Adds the hint that fits the kind of storage.
-    pub fn explain(&self, context: &str, error: &StoreError) -> CliError {
+    pub(crate) fn explain(&self, context: &str, error: &StoreError) -> CliError {
         let is_database = matches!(error, StoreError::Database { .. } | StoreError::Migrate { .. });
         if self.uses_postgres() && (is_database || is_unavailable(error)) {
             let hint = "Check --database, --evidence-store and that their servers are running.";

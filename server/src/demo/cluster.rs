@@ -26,12 +26,12 @@ impl Cluster {
     }
 
     /// Replaces the drill, or the actions that have been taken in it.
-    pub fn play(&self, drill: &Drill) {
+    pub(crate) fn play(&self, drill: &Drill) {
         self.simulator.play(drill);
     }
 
     /// Configures the cluster's sources as a file would, and adds their options to `options`.
-    pub fn configure_sources(
+    pub(crate) fn configure_sources(
         &self,
         options: &mut SourceOptionsMap,
     ) -> Result<Vec<SourceConfig>, ConfigError> {

@@ -54,7 +54,7 @@ impl Drills {
     }
 
     /// Returns the drill that is still open, or else opens one.
-    pub async fn enter(self: Arc<Self>) -> Result<Slug, ApiError> {
+    pub(crate) async fn enter(self: Arc<Self>) -> Result<Slug, ApiError> {
         // A second click cancels the first request, which must not leave half a drill behind.
         tokio::spawn(async move { self.find_or_open().await }).await.map_err(failed)?
     }

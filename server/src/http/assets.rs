@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A digest of the names and contents of all assets, as 16 hex digits.
-pub fn build_id() -> String {
+pub(crate) fn build_id() -> String {
     let mut names: Vec<_> = Site::iter().collect();
     names.sort();
     let mut digest = Sha256::new();
@@ -38,7 +38,7 @@ pub fn parts(package: &str) -> Parts {
 
 /// Serves an asset even for another build's URL, because the page detects upgrades itself. Split
 /// wasm modules are the exception: they would corrupt the memory of another build's main module.
-pub async fn asset(
+pub(crate) async fn asset(
     State(engine): State<Engine>,
     Path((build, file)): Path<(String, String)>,
     headers: HeaderMap,

@@ -70,7 +70,7 @@ pub struct Size {
 }
 
 /// Serves an item's chart as SVG, for downloads and for pages without scripts.
-pub async fn drawing(
+pub(crate) async fn drawing(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, AnyId)>,
@@ -99,7 +99,7 @@ pub async fn table(
 }
 
 /// Serves a chart of the Leadership page as an ECharts option.
-pub async fn leadership_chart(
+pub(crate) async fn leadership_chart(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
@@ -110,7 +110,7 @@ pub async fn leadership_chart(
 }
 
 /// Serves a chart of the Leadership page as SVG.
-pub async fn leadership_drawing(
+pub(crate) async fn leadership_drawing(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
@@ -123,7 +123,7 @@ pub async fn leadership_drawing(
 }
 
 /// Serves a complete table of the Leadership page as CSV.
-pub async fn leadership_table(
+pub(crate) async fn leadership_table(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
@@ -153,7 +153,7 @@ pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(
 }
 
 /// Responds with the attachment `{name}.csv`.
-pub fn csv_response(name: &str, file: impl IntoResponse) -> Response {
+pub(crate) fn csv_response(name: &str, file: impl IntoResponse) -> Response {
     let disposition = format!("attachment; filename=\"{name}.csv\"");
     (
         [
@@ -166,7 +166,7 @@ pub fn csv_response(name: &str, file: impl IntoResponse) -> Response {
 }
 
 /// Responds with an inline image, or with an attachment if `file` gives a name.
-pub fn svg_response(drawing: &str, file: Option<String>) -> Response {
+pub(crate) fn svg_response(drawing: &str, file: Option<String>) -> Response {
     let (text, disposition) = match file {
         Some(name) => (to_standalone_svg(drawing), format!("attachment; filename=\"{name}.svg\"")),
         None => (to_themed_svg(drawing), "inline".to_owned()),
@@ -184,11 +184,11 @@ pub fn svg_response(drawing: &str, file: Option<String>) -> Response {
 }
 
 /// A plain-text error, for routes other than server functions.
-pub fn error_response(error: &ApiError) -> Response {
+pub(crate) fn error_response(error: &ApiError) -> Response {
     (status_of(error), format!("{error}\n{}\n", error.hint())).into_response()
 }
 
-pub fn status_of(error: &ApiError) -> StatusCode {
+pub(crate) fn status_of(error: &ApiError) -> StatusCode {
     match error {
         // Webhook senders retry only after a 5xx.
         _ if *error == ApiError::disk_full() => StatusCode::INSUFFICIENT_STORAGE,

@@ -39,10 +39,6 @@ impl Format {
         }
     }
 
-    pub fn has_charts(self) -> bool {
-        matches!(self, Self::Html | Self::Tar)
-    }
-
     /// `None` for the bundle, which is not a document.
     pub(crate) fn for_document(self) -> Option<ExportFormat> {
         match self {
@@ -106,7 +102,7 @@ impl ExportParams {
     }
 }
 
-pub async fn as_markdown(
+pub(crate) async fn as_markdown(
     state: State<AppState>,
     session: Extension<Session>,
     slug: Path<Slug>,
@@ -116,7 +112,7 @@ pub async fn as_markdown(
 }
 
 /// The post-mortem as Markdown with its charts.
-pub async fn as_archive(
+pub(crate) async fn as_archive(
     state: State<AppState>,
     session: Extension<Session>,
     slug: Path<Slug>,
@@ -125,7 +121,7 @@ pub async fn as_archive(
     download(Format::Tar, state, session, slug, params.0).await
 }
 
-pub async fn as_html(
+pub(crate) async fn as_html(
     state: State<AppState>,
     session: Extension<Session>,
     slug: Path<Slug>,
@@ -134,7 +130,7 @@ pub async fn as_html(
     download(Format::Html, state, session, slug, params.0).await
 }
 
-pub async fn as_bundle(
+pub(crate) async fn as_bundle(
     state: State<AppState>,
     session: Extension<Session>,
     slug: Path<Slug>,

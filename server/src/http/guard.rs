@@ -18,7 +18,7 @@ pub(super) const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Attaches the session, redirects anonymous visitors to sign in, and rejects cross-site writes.
-pub async fn guard(
+pub(crate) async fn guard(
     State(state): State<AppState>,
     mut request: Request<Body>,
     next: Next,

@@ -62,7 +62,7 @@ pub struct ResumeParams {
 }
 
 /// Streams the events after a sequence number as server-sent events.
-pub async fn follow(
+pub(crate) async fn follow(
     State(state): State<AppState>,
     Path(slug): Path<Slug>,
     Query(after): Query<ResumeParams>,

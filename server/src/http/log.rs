@@ -25,7 +25,7 @@ pub struct ChunkParams {
 }
 
 /// Serves up to [`CHUNK_EVENTS`] events.
-pub async fn chunk(
+pub(crate) async fn chunk(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,

@@ -80,13 +80,13 @@ pub async fn count(State(state): State<AppState>, request: Request<Body>, next: 
 }
 
 /// The liveness probe.
-pub async fn healthy() -> &'static str {
+pub(crate) async fn healthy() -> &'static str {
     "alive\n"
 }
 
 /// The readiness probe, which fails while the store cannot be written. An outage of the bucket is
 /// only reported: it affects all servers alike, and the record can still be read and written.
-pub async fn ready(State(state): State<AppState>) -> Response {
+pub(crate) async fn ready(State(state): State<AppState>) -> Response {
     let bucket = tokio::time::timeout(BUCKET_WAIT, state.engine.bodies.check_bucket());
     let (checked, bucket) = tokio::join!(state.engine.check_ready(), bucket);
     match checked {

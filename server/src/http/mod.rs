@@ -4,7 +4,7 @@ mod assets;
 mod dialog;
 mod drill;
 mod evidence;
-pub mod export;
+pub(crate) mod export;
 mod guard;
 mod help;
 mod isolation;
@@ -18,7 +18,7 @@ mod status;
 mod timeline;
 mod upload;
 
-pub use assets::build_id;
+pub(crate) use assets::build_id;
 
 use crate::demo::drill::Drills;
 use app::App;

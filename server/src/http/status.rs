@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 const ERROR_BYTES: usize = 256 * 1024;
 
 /// Sets the status that matches the error, leaving the body unchanged.
-pub async fn set_error_status(request: Request, next: Next) -> Response {
+pub(crate) async fn set_error_status(request: Request, next: Next) -> Response {
     let is_function = request.uri().path().starts_with("/rpc/");
     let response = next.run(request).await;
     if !is_function || response.status() != StatusCode::INTERNAL_SERVER_ERROR {

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 type QueryPairs = Query<BTreeMap<String, String>>;
 
 /// Serves one row per entry in the window. Times are UTC.
-pub async fn as_csv(
+pub(crate) async fn as_csv(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
@@ -81,7 +81,7 @@ fn format_row(row: &TimelineRow) -> Vec<String> {
 }
 
 /// The drawing, as the page shows it.
-pub async fn as_svg(
+pub(crate) async fn as_svg(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,

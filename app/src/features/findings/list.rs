@@ -1,7 +1,6 @@
 //! A finding with its flags and its menu.
 
 use super::meaning::{OFFER, render_meanings};
-use crate::layout::claims::render_author;
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
 use crate::ui::cautions::{render_retraction_flag, render_supplier};
@@ -11,10 +10,7 @@ use crate::ui::item::context::{can_write, item_url};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
-use crate::ui::reactive::{For, Show};
-use crate::ui::status::{Tone, empty_state, status};
-use crate::ui::stream_context::StreamContext;
-use crate::ui::time::short_time;
+use crate::ui::status::{Tone, status};
 use ledger::id::FindingId;
 use ledger::view::chip::Chips;
 use ledger::view::finding::FindingView;

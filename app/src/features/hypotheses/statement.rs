@@ -21,7 +21,7 @@ pub(crate) fn render_standing(standing: Standing) -> AnyView {
     status(tone, symbol, standing.label())
 }
 
-/// The released components have no review, so the card's status stands in for it.
+/// Without a standing from the review, the status of the card gives it.
 pub(super) fn find_standing(card: &HypothesisCard, review: Option<&HypothesisReview>) -> Standing {
     review.and_then(|review| review.standing).unwrap_or(match card.status {
         HypothesisStatus::RootCause => Standing::RootCause,

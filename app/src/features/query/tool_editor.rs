@@ -53,10 +53,9 @@ impl LoadedToolForm {
         let request = self.requests.get_value();
         let response = read_tool_form(slug, context.stream.get_value(), text);
         spawn_local(async move {
-            let form = response.await.unwrap_or_else(|error| {
-                let mut form = ToolForm::default();
-                form.obstacle = Some(error.to_string());
-                form
+            let form = response.await.unwrap_or_else(|error| ToolForm {
+                obstacle: Some(error.to_string()),
+                ..ToolForm::default()
             });
             if self.requests.try_get_value() == Some(request) {
                 self.current.set(Some((request, form)));

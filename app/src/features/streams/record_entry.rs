@@ -124,7 +124,6 @@ fn render_body(
                 .into_any()
         }
         EntryContent::Question(row) => render_question_content(Some(page), *row, chips),
-        _ => ().into_any(),
     }
 }
 

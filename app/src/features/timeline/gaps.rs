@@ -5,7 +5,6 @@ use crate::ui::chip::{named_item, worded_chip};
 use crate::ui::dialog::{Dialog, DialogRequest, dialog_button, dialog_url};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
-use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use ledger::model::event::format_time_range;

@@ -220,16 +220,20 @@ mod tests {
             |start| Window { start: Micros::from_secs(start), end: Micros::from_secs(start + 500) };
         let windows = Windows { baseline: window(0), incident: window(500) };
         let (slug, axis) = (Slug("outage".to_owned()), Axis { windows, onset: None });
-        let mut sentence = Sentence::default();
-        sentence.text = format!("Calls to {name} fail");
-        sentence.detail = name.to_owned();
-        sentence.target = Some(Target::Page(name.to_owned()));
+        let sentence = Sentence {
+            text: format!("Calls to {name} fail"),
+            detail: name.to_owned(),
+            target: Some(Target::Page(name.to_owned())),
+            ..Sentence::default()
+        };
         let points = vec![(Micros::from_secs(600), 1.0)];
         let shift = MetricShift { title: name.to_owned(), points, ..MetricShift::default() };
-        let mut answer = Answer::default();
-        answer.service = name.to_owned();
-        answer.title = format!("{name}: {name} {name} → {name}");
-        answer.figures = format!("{name} → {name}");
+        let mut answer = Answer {
+            service: name.to_owned(),
+            title: format!("{name}: {name} {name} → {name}"),
+            figures: format!("{name} → {name}"),
+            ..Answer::default()
+        };
         answer.sentences.push(sentence);
         answer.chart = Some(Signal::new(name, SignalKind::Errors, shift));
         let mut order = OrderOfEvents::default();

@@ -34,7 +34,6 @@ impl LeadLink {
                 Some(Self { url, query: Some(fields.text) })
             }
             Target::Page(path) => Some(Self { url: format!("/i/{slug}/{path}"), query: None }),
-            _ => None,
         }
     }
 

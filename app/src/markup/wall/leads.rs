@@ -95,11 +95,8 @@ mod tests {
 
     #[test]
     fn a_full_wall_drops_the_oldest_change_first() {
-        let changes = [10, 20, 30, 40].map(|time| {
-            let mut change = Answer::default();
-            change.at = Some(Micros(time));
-            change
-        });
+        let changes =
+            [10, 20, 30, 40].map(|time| Answer { at: Some(Micros(time)), ..Answer::default() });
         let priorities = changes.each_ref().map(|change| rank_change(change, &changes) as u8);
         assert!(priorities.is_sorted_by(|older, newer| older < newer), "{priorities:?}");
     }

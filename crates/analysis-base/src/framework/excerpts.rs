@@ -20,7 +20,8 @@ pub use crate::framework::excerpts::terms::ClaimTerms;
 pub use git::excerpt_git;
 pub(crate) use logs::is_context_field;
 pub use logs::{excerpt_hits, excerpt_log_file, repeats_field};
-pub use tables::{crop_table, excerpt_table};
+pub(crate) use tables::crop_table;
+pub use tables::excerpt_table;
 pub use text::{excerpt_list, excerpt_rows, excerpt_text_file};
 
 use evidence::display::{format_count, format_grouped};

@@ -48,7 +48,7 @@ impl<'a> Expectation<'a> {
     }
 
     /// The values to look for in a field that cannot list its own.
-    pub fn list_likely(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn list_likely(self) -> impl Iterator<Item = &'a str> {
         let stages: Vec<&'a str> = STAGES.concat();
         self.value.into_iter().chain(stages)
     }

@@ -78,9 +78,11 @@ pub enum RegistrationError {
 
 /// A result that holds the typed data of an analysis's own view.
 pub fn with_details(details: &impl Serialize) -> Result<AnalysisResult, ApiError> {
-    let mut result = AnalysisResult::default();
-    result.details = serde_json::to_string(details)
-        .map_err(|error| ApiError::Failed { reference: error.to_string() })?;
+    let result = AnalysisResult {
+        details: serde_json::to_string(details)
+            .map_err(|error| ApiError::Failed { reference: error.to_string() })?,
+        ..AnalysisResult::default()
+    };
     Ok(result)
 }
 

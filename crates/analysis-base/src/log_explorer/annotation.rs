@@ -109,7 +109,7 @@ impl Annotation {
 
     /// A stored result with `level_field` or `message_field` is mined again on each reading, so it must
     /// keep the grouping that its rows were cited by.
-    pub fn choose_grouping(&self) -> Grouping {
+    pub(crate) fn choose_grouping(&self) -> Grouping {
         if self.level_field.is_empty() && self.message_field.is_empty() {
             Grouping::ByHeadline
         } else {
@@ -119,16 +119,16 @@ impl Annotation {
 
     /// Marks a page of the search for settings. The title is fixed, since the list of search words
     /// would make a poor one.
-    pub fn for_settings(self, page: usize) -> Self {
+    pub(crate) fn for_settings(self, page: usize) -> Self {
         let title = "Logs about flags and settings".to_owned();
         Self { title, settings_page: Some(page), ..self }
     }
 
-    pub fn for_cluster(self, topic: Topic) -> Self {
+    pub(crate) fn for_cluster(self, topic: Topic) -> Self {
         Self { title: topic.title().to_owned(), cluster_topic: Some(topic), ..self }
     }
 
-    pub fn set_scope(&mut self, scope: &LogScope) {
+    pub(crate) fn set_scope(&mut self, scope: &LogScope) {
         let ignores_search = matches!(
             self.task,
             Task::Surrounding { .. } | Task::Trace { .. } | Task::Complete { .. } | Task::Indices
@@ -263,6 +263,5 @@ fn describe(task: &Task, matching: &str) -> (&'static str, String) {
             };
             ("fields", format!("Fields that {lines} in logs{matching}"))
         }
-        _ => ("search", format!("Logs{matching}")),
     }
 }

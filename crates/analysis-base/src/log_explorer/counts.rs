@@ -165,7 +165,7 @@ pub(super) struct FoundPatterns {
 
 impl FoundPatterns {
     /// `None` unless the result is [unfinished](find_unfinished).
-    pub async fn read_if_lacking(
+    pub(crate) async fn read_if_lacking(
         store: &dyn EvidenceStore,
         result: EvidenceId,
         part: Part,
@@ -196,7 +196,7 @@ impl FoundPatterns {
 
     /// The patterns that have filters. Those that changed or that the baseline lacks come first,
     /// because a count matters most for them, and not all may fit.
-    pub fn list_countable(&self) -> Vec<PatternRow> {
+    pub(crate) fn list_countable(&self) -> Vec<PatternRow> {
         let mut rows = self.view.patterns.clone();
         rows.retain(|row| !row.filters.is_empty());
         rows.sort_by_key(|row| {

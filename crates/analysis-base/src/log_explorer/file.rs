@@ -262,6 +262,5 @@ fn create_collector(
             return Err(NO_BASELINE.to_owned());
         }
         Task::Fields { selection } => Box::new(sampling::Samples::new(selection, window, baseline)),
-        _ => return Err("a file does not support this task".to_owned()),
     })
 }

@@ -56,7 +56,6 @@ fn translate_text(search: &LogSearch) -> Result<Value, String> {
         Language::Kql => translate_kql(&search.text, &search.time_field)
             .map_err(|cause| format!("the KQL cannot be read: {cause}")),
         Language::Lucene => Ok(json!({ "query_string": { "query": search.text } })),
-        _ => Err("the query language is not supported".to_owned()),
     }
 }
 

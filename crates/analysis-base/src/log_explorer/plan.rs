@@ -137,7 +137,6 @@ impl Planner<'_> {
             Task::PatternValues { template, wildcard, filters } => {
                 self.build_wildcard_body(query, template, *wildcard, filters)?
             }
-            _ => return Err("a search source does not support this task".to_owned()),
         };
         Ok(self.annotate(task, Part::Main, self.window, body).into())
     }

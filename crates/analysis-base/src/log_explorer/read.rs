@@ -134,7 +134,6 @@ impl<'a> Reader<'a> {
                 self.read_wildcard(&template, wildcard).await.map(Content::Values)
             }
             Task::Fields { selection } => self.read_fields(selection).await.map(Content::Fields),
-            _ => Err(Status::Failed("a search source does not support this task".to_owned())),
         }
     }
 

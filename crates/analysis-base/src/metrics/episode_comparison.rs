@@ -109,10 +109,12 @@ pub fn compare(
         Some(judge.measure_unseen_secs(signal, *episodes.get(row.counter_example?)?))
     };
     let unseen_secs = rows.iter().filter_map(measure_unseen).max().unwrap_or(0);
-    let mut tally = Tally::default();
-    tally.criteria = request.criteria;
-    tally.episodes = episodes.to_vec();
-    tally.covered = signals.covered;
+    let mut tally = Tally {
+        criteria: request.criteria,
+        episodes: episodes.to_vec(),
+        covered: signals.covered,
+        ..Tally::default()
+    };
     tally.unit.clone_from(&signals.unit);
     tally.rows = rows.into_iter().map(|(row, _)| row).collect();
     let mut stored = StoredTally::new(tally, signals, request.evidence);

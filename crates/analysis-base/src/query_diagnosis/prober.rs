@@ -24,7 +24,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Returns `None` if the probe cannot be sent, fails, or has an incomplete response.
-    pub fn try_run(self, query: Query) -> Planned<Option<&'a Response>> {
+    pub(crate) fn try_run(self, query: Query) -> Planned<Option<&'a Response>> {
         Ok(self.look_up(query)?.ok())
     }
 

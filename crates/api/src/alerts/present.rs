@@ -138,7 +138,7 @@ impl Firing {
         }
     }
 
-    pub fn of_report(alert: &ReportedAlert) -> Self {
+    pub(crate) fn of_report(alert: &ReportedAlert) -> Self {
         Self { is_reported: true, ..Self::new(alert.is_firing, alert.since) }
     }
 
@@ -177,7 +177,7 @@ impl Firing {
         })
     }
 
-    /// The released words of the API, such as `Resolved at 18:56:19 (last known state)`.
+    /// The words of the API, such as `Resolved at 18:56:19 (last known state)`.
     pub fn describe(self, now: Micros) -> String {
         let origin = if self.is_reported { " (last known state)" } else { "" };
         self.write("Resolved at", now) + origin

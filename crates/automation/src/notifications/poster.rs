@@ -73,7 +73,7 @@ pub(super) enum Timing {
 }
 
 impl Outbox {
-    pub fn is_due(&self) -> bool {
+    pub(crate) fn is_due(&self) -> bool {
         let Memory { withheld, review, .. } = &self.memory;
         !self.changes.is_empty()
             || withheld.as_ref().is_some_and(Withheld::is_due)
@@ -98,7 +98,7 @@ impl Withheld {
 }
 
 impl Poster {
-    pub async fn post_all(&self, ledger: &LedgerId, outbox: Outbox) -> Memory {
+    pub(crate) async fn post_all(&self, ledger: &LedgerId, outbox: Outbox) -> Memory {
         let Outbox { changes, mut memory } = outbox;
         let last = self.find_firing_change(&changes).await;
         for received in changes {

@@ -132,11 +132,15 @@ impl Incident {
         }
     }
 
-    pub fn with_matches(self, matches: Vec<IncidentMatch>, lessons: Option<Lessons>) -> Self {
+    pub(crate) fn with_matches(
+        self,
+        matches: Vec<IncidentMatch>,
+        lessons: Option<Lessons>,
+    ) -> Self {
         Self { matches: Some(matches), lessons, ..self }
     }
 
-    pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
+    pub(crate) fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
         let row = incident_row(slug, state).ok_or(ApiError::Missing)?;
         let summary_warning = ledger::rules::stale::check_live_summary(state).status;
         Ok(Self { summary_warning, ..Self::new(engine, row, state.is_private()) })

@@ -157,12 +157,13 @@ async fn suggest_section(
     mut context: Context,
     input: SuggestSection,
 ) -> Result<SuggestionReceipt, Problem> {
-    let mut change = SuggestedChange::default();
-    change.section = input.section.as_deref().map(SectionKey::from);
-    change.before = input.before.as_deref().map(SectionKey::from);
-    change.heading = input.heading.unwrap_or_default();
-    change.text = input.text.unwrap_or_default();
-    change.remark = input.remark.unwrap_or_default();
+    let change = SuggestedChange {
+        section: input.section.as_deref().map(SectionKey::from),
+        before: input.before.as_deref().map(SectionKey::from),
+        heading: input.heading.unwrap_or_default(),
+        text: input.text.unwrap_or_default(),
+        remark: input.remark.unwrap_or_default(),
+    };
     let result = context.execute(change.to_command()).await?;
 
     context.refresh().await?;

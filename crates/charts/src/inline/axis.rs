@@ -99,7 +99,7 @@ impl TimeAxis {
         for_each_width(|width| self.draw_ticks_for(width, y))
     }
 
-    pub fn draw_ticks_for(self, width: u16, y: f64) -> Html {
+    pub(crate) fn draw_ticks_for(self, width: u16, y: f64) -> Html {
         let width = f64::from(width);
         // A label that would not be centred on its time is left out.
         let fits = |tick: &Tick| {
@@ -116,7 +116,7 @@ impl TimeAxis {
     }
 
     /// Draws a strip for each episode within the axis. `bottom` is its lower edge, in pixels.
-    pub fn draw_episodes(self, episodes: &[Episode], bottom: f64) -> Html {
+    pub(crate) fn draw_episodes(self, episodes: &[Episode], bottom: f64) -> Html {
         /// In percent. Some viewers draw no ends for a line without a length.
         const MIN_WIDTH: f64 = 0.01;
         let y = bottom - STRIP_HEIGHT / 2.0;
@@ -141,7 +141,7 @@ impl TimeAxis {
     }
 
     /// A row of labels for each layout width; empty without markers.
-    pub fn draw_marker_labels(self, markers: &[TimeMarker]) -> Html {
+    pub(crate) fn draw_marker_labels(self, markers: &[TimeMarker]) -> Html {
         if markers.is_empty() {
             return Html::default();
         }

@@ -40,7 +40,7 @@ impl<'a> PlotArea<'a> {
 
     /// The runs of a line between its gaps. The line is reduced to its extremes in about as many
     /// intervals as `buckets` says, and each run keeps its ends.
-    pub fn locate_runs(&self, line: &Line, buckets: usize) -> Vec<Vec<Position>> {
+    pub(crate) fn locate_runs(&self, line: &Line, buckets: usize) -> Vec<Vec<Position>> {
         let bucket = line.points.len().div_ceil(buckets).max(1);
         let reduce_run = |run: Vec<Sample>| {
             let mut kept: Vec<_> = run.first().copied().into_iter().collect();
@@ -53,7 +53,7 @@ impl<'a> PlotArea<'a> {
     }
 
     /// Draws a labelled horizontal line for each tick.
-    pub fn draw_grid(&self) -> Html {
+    pub(crate) fn draw_grid(&self) -> Html {
         let draw = |(tick, label): (&f64, String)| {
             format_html!(
                 "<line x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\" stroke=\"var(--border)\"/>\
@@ -66,12 +66,12 @@ impl<'a> PlotArea<'a> {
     }
 
     /// The room that the labels need to the left of the plot, in pixels.
-    pub fn measure_margin(&self) -> f64 {
+    pub(crate) fn measure_margin(&self) -> f64 {
         self.label_ticks().iter().map(|label| measure(label)).fold(0.0, f64::max) + TICK_PADDING
     }
 
     /// Formats the ticks. If `format_tick` omits the unit, the highest tick gets the unit's symbol.
-    pub fn label_ticks(&self) -> Vec<String> {
+    pub(crate) fn label_ticks(&self) -> Vec<String> {
         let mut labels: Vec<String> =
             self.ticks.iter().map(|tick| format_tick(*tick, self.unit)).collect();
         // Beside `10k`, a tick reads `5k` and not `5,000`.

@@ -76,7 +76,7 @@ impl<'a> History<'a> {
     }
 
     /// Whether a count or a stall changes after `time`.
-    pub fn changes_after(&self, time: Micros) -> bool {
+    pub(crate) fn changes_after(&self, time: Micros) -> bool {
         let mut stalls = self.chart.brokers.iter().flat_map(|broker| self.list_stalls(broker));
         self.periods.last().is_some_and(|last| last.window.start > time)
             || stalls.any(|stall| {
@@ -84,20 +84,20 @@ impl<'a> History<'a> {
             })
     }
 
-    pub fn list_absences(&self, broker: &LeadershipBroker) -> Vec<Episode> {
+    pub(crate) fn list_absences(&self, broker: &LeadershipBroker) -> Vec<Episode> {
         self.list_episodes(|period| {
             (period.reporting.brokers > 0).then(|| broker.find_led(period.window.start).is_none())
         })
     }
 
-    pub fn list_overloads(&self, broker: &LeadershipBroker) -> Vec<Episode> {
+    pub(crate) fn list_overloads(&self, broker: &LeadershipBroker) -> Vec<Episode> {
         self.list_episodes(|period| {
             let led = broker.find_led(period.window.start)?;
             Some(Level::of(Some(led), Some(period.share?)) == Level::Over)
         })
     }
 
-    pub fn list_stalls(&self, broker: &LeadershipBroker) -> Vec<Episode> {
+    pub(crate) fn list_stalls(&self, broker: &LeadershipBroker) -> Vec<Episode> {
         let Some((first, last)) = self.periods.first().zip(self.periods.last()) else {
             return Vec::new();
         };
@@ -110,7 +110,7 @@ impl<'a> History<'a> {
         broker.blocked.iter().map(to_episode).collect()
     }
 
-    pub fn list_even(&self) -> Vec<Episode> {
+    pub(crate) fn list_even(&self) -> Vec<Episode> {
         self.list_episodes(|period| {
             let Some(share) = period.share else {
                 return (period.window.secs() > MAX_BRIDGED_SECS).then_some(false);
@@ -133,7 +133,7 @@ impl<'a> History<'a> {
 
     /// The rise of the others during a broker's absence. `None` unless they took its partitions
     /// over, which tells a dead broker from failed scrapes.
-    pub fn find_takeover(&self, absence: Window) -> Option<Rise> {
+    pub(crate) fn find_takeover(&self, absence: Window) -> Option<Rise> {
         let during =
             self.select(absence).iter().rfind(|period| period.share.is_some())?.window.start;
         self.measure_rise(absence.start, |broker| broker.find_led(during))

@@ -108,7 +108,7 @@ impl Area {
     }
 
     /// Divides it from top to bottom.
-    pub fn split_rows(self, count: usize) -> impl Iterator<Item = Self> {
+    pub(crate) fn split_rows(self, count: usize) -> impl Iterator<Item = Self> {
         let height = self.height() / count as f64;
         (0..count).map(move |row| {
             let top = self.top + row as f64 * height;
@@ -117,7 +117,7 @@ impl Area {
     }
 
     /// Takes this share of its height off the top and off the bottom.
-    pub fn inset(self, share: f64) -> Self {
+    pub(crate) fn inset(self, share: f64) -> Self {
         let margin = (share * self.height()).round();
         Self { top: self.top + margin, bottom: self.bottom - margin, ..self }
     }

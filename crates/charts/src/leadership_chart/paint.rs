@@ -20,7 +20,7 @@ pub(super) enum Paint {
 
 impl Paint {
     /// An exception is drawn last, so that it stays visible however short it is.
-    pub const DRAWING_ORDER: [Self; 7] = [
+    pub(crate) const DRAWING_ORDER: [Self; 7] = [
         Self::NoData,
         Self::Unrated,
         Self::Even,
@@ -30,7 +30,7 @@ impl Paint {
         Self::Blocked,
     ];
 
-    pub fn of_level(level: Level) -> Self {
+    pub(crate) fn of_level(level: Level) -> Self {
         match level {
             Level::NoData => Self::NoData,
             Level::Unrated => Self::Unrated,
@@ -72,7 +72,7 @@ impl Paint {
     }
 
     /// SVG shapes that are 14 by 10 pixels in size.
-    pub fn draw_swatch(self) -> Html {
+    pub(crate) fn draw_swatch(self) -> Html {
         let (fill, hatch) = match self.fill() {
             HATCH => (
                 "none",

@@ -73,7 +73,7 @@ impl<'a> Scene<'a> {
     }
 
     /// The chosen time, if a line marks it. A small layout always shows the end of its lanes.
-    pub fn find_cursor(&self) -> Option<Micros> {
+    pub(crate) fn find_cursor(&self) -> Option<Micros> {
         let (axis, at) = (self.axis.filter(|_| !self.is_aligned())?, self.chart.at);
         (!self.layout.is_small() && (axis.start..=axis.end).contains(&at)).then_some(at)
     }
@@ -110,7 +110,7 @@ impl<'a> Scene<'a> {
     }
 
     /// What occurs in the lanes.
-    pub fn list_paints(&self) -> BTreeSet<Paint> {
+    pub(crate) fn list_paints(&self) -> BTreeSet<Paint> {
         let segments = self.rows.iter().flat_map(|row| &row.segments);
         let blocked = self.rows.iter().flat_map(|row| &row.blocked).map(|_| Paint::Blocked);
         segments.map(|segment| Paint::of_level(segment.level)).chain(blocked).collect()

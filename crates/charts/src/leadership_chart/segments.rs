@@ -36,7 +36,7 @@ impl Segment {
     }
 
     /// The count that held for most of the time, or else the range of all.
-    pub fn find_usual_counts(&self) -> Option<Counts> {
+    pub(crate) fn find_usual_counts(&self) -> Option<Counts> {
         let is_usual = measure_time(self.longest.window) > measure_time(self.window) / 2;
         if is_usual { Counts::of(self.longest.led.into_iter()) } else { self.counts }
     }

@@ -52,11 +52,11 @@ impl Pen {
         self.write_anchored(text, "start", left, middle)
     }
 
-    pub fn write_centred(self, text: &str, centre: f64, middle: f64) -> Html {
+    pub(crate) fn write_centred(self, text: &str, centre: f64, middle: f64) -> Html {
         self.write_anchored(text, "middle", centre, middle)
     }
 
-    pub fn write_up_to(self, text: &str, right: f64, middle: f64) -> Html {
+    pub(crate) fn write_up_to(self, text: &str, right: f64, middle: f64) -> Html {
         self.write_anchored(text, "end", right, middle)
     }
 

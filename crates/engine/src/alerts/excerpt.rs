@@ -82,8 +82,8 @@ pub(super) fn excerpt_rows(rows: &ServicesView, onset: Option<Micros>) -> Servic
         excerpt.charts.extend(choose_chart(row).filter(|_| rank < charts).map(excerpt_signal));
         excerpt
     });
-    let mut view = ServicesView::default();
-    view.order = excerpt_order(&rows.order, &mut budget);
+    let mut view =
+        ServicesView { order: excerpt_order(&rows.order, &mut budget), ..ServicesView::default() };
     view.services.extend(listed.by_ref().take(FIRST_ROWS).map_while(|row| budget.admit_row(row)));
     view.events = list_changes(rows, onset);
     view.events.retain(|change| budget.admit(change));
@@ -97,18 +97,21 @@ fn excerpt_order(order: &OrderOfEvents, budget: &mut Budget) -> OrderOfEvents {
     let mut admit = |answers: &[Answer]| -> Vec<Answer> {
         answers.iter().filter_map(|answer| budget.admit_answer(excerpt_answer(answer))).collect()
     };
-    let mut excerpt = OrderOfEvents::default();
-    excerpt.failing = admit(&order.failing);
-    excerpt.moved = admit(&order.moved);
-    excerpt.changed = admit(&order.changed);
-    excerpt.other_changes = order.other_changes;
-    excerpt
+    OrderOfEvents {
+        failing: admit(&order.failing),
+        moved: admit(&order.moved),
+        changed: admit(&order.changed),
+        other_changes: order.other_changes,
+        ..OrderOfEvents::default()
+    }
 }
 
 fn excerpt_answer(answer: &Answer) -> Answer {
-    let mut excerpt = Answer::default();
-    excerpt.service = cut(&answer.service);
-    excerpt.objects = answer.objects.iter().take(MAX_OBJECTS).map(|name| cut(name)).collect();
+    let mut excerpt = Answer {
+        service: cut(&answer.service),
+        objects: answer.objects.iter().take(MAX_OBJECTS).map(|name| cut(name)).collect(),
+        ..Answer::default()
+    };
     excerpt.setting.clone_from(&answer.setting);
     excerpt.at = answer.at;
     excerpt.figures = cut(&answer.figures);
@@ -237,8 +240,7 @@ mod tests {
             (ServiceState::Changed, EventKind::Deploy, 300),
             (ServiceState::Changed, EventKind::Setting, 50),
         ] {
-            let mut service = Service::default();
-            service.state = state;
+            let mut service = Service { state, ..Service::default() };
             service.events.push(Event { kind, at: Micros::from_secs(secs), ..Event::default() });
             rows.services.push(service);
         }
@@ -251,8 +253,7 @@ mod tests {
     fn many_rows_with_long_names_fit_in_an_event_and_the_first_are_kept() {
         let mut rows = ServicesView::default();
         for number in 0..200 {
-            let mut service = Service::default();
-            service.state = ServiceState::StandsOut;
+            let mut service = Service { state: ServiceState::StandsOut, ..Service::default() };
             service.key = format!("service {number}");
             service.name = "\"é".repeat(5_000);
             service.headline.clone_from(&service.name);

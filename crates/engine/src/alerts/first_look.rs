@@ -299,7 +299,7 @@ impl FirstLook {
         self.engine.record_events(&self.ledger, &ids::SYSTEM.into(), if_permitted).await
     }
 
-    pub fn omissions(&self) -> MutexGuard<'_, Omissions> {
+    pub(crate) fn omissions(&self) -> MutexGuard<'_, Omissions> {
         self.omissions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

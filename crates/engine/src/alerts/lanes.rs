@@ -161,7 +161,7 @@ impl FirstLook {
 }
 
 impl LanePermit {
-    pub async fn submit_when_admitted<Submitting>(
+    pub(crate) async fn submit_when_admitted<Submitting>(
         &self,
         submit: impl Fn() -> Submitting,
     ) -> Result<EvidenceId, Skip>
@@ -204,7 +204,7 @@ impl LanePermit {
 
     /// A partial result and an error in the query show neither that the source works nor that it
     /// fails.
-    pub async fn count_answer(&self, answer: &Answered) {
+    pub(crate) async fn count_answer(&self, answer: &Answered) {
         let is_server_error = answer.status.is_some_and(|status| status >= 500 || status == 429);
         match &answer.summary.reason {
             None if answer.summary.missing.is_empty() => self.count_success().await,
@@ -215,11 +215,11 @@ impl LanePermit {
         }
     }
 
-    pub async fn count_success(&self) {
+    pub(crate) async fn count_success(&self) {
         self.update_failures(|failures| *failures = Failures::default()).await;
     }
 
-    pub async fn count_failure(&self) {
+    pub(crate) async fn count_failure(&self) {
         let last = self.engine.clock.now();
         self.update_failures(|failures| {
             *failures = Failures { count: failures.count.saturating_add(1), last };

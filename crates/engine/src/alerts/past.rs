@@ -41,8 +41,7 @@ impl Engine {
                 histories.push((name.clone(), history));
             }
         }
-        let mut list = PastAlerts::default();
-        list.now = self.clock.now();
+        let mut list = PastAlerts { now: self.clock.now(), ..PastAlerts::default() };
         let (sources, filter) = (self.sources.clone(), Filter::parse(filter));
         let arrange = move || {
             for (source, history) in &histories {

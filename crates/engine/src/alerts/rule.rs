@@ -41,7 +41,7 @@ struct Candidate {
 
 impl Rule {
     /// The condition without its threshold, for the workload of `labels`.
-    pub fn describe_metric(&self, labels: &[(String, String)]) -> Result<RuleMetric, Skip> {
+    pub(crate) fn describe_metric(&self, labels: &[(String, String)]) -> Result<RuleMetric, Skip> {
         let mut values = LabelValues::new();
         add_labels(&mut values, labels);
         RuleMetric::of_condition(&self.condition, &values)

@@ -38,12 +38,16 @@ impl Scopes for Engine {
         if !self.has_live_scan_target(state) {
             return Ok(None);
         }
-        let mut report = ScopeReport::default();
-        report.scope = state.scope();
-        report.coverage = measure_coverage(state);
-        report.is_redacted = state.is_scope_redacted();
-        report.may_change = earlier.is_none()
-            && self.authorize_scope(&signed_in(session)?.actor, &ledger, &current).await.is_ok();
+        let report = ScopeReport {
+            scope: state.scope(),
+            coverage: measure_coverage(state),
+            is_redacted: state.is_scope_redacted(),
+            may_change: earlier.is_none()
+                && self
+                    .authorize_scope(&signed_in(session)?.actor, &ledger, &current)
+                    .await
+                    .is_ok(),
+        };
         Ok(Some(report))
     }
 
@@ -72,8 +76,7 @@ impl Scopes for Engine {
     ) -> Result<ScopeChoices, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        let mut choices = ScopeChoices::default();
-        choices.scope = state.scope();
+        let mut choices = ScopeChoices { scope: state.scope(), ..ScopeChoices::default() };
         match self.authorize_scope(actor, &ledger, &state).await? {
             _ if !state.redactions.is_empty() => {
                 choices.problem = Some("their names could contain redacted text".to_owned());

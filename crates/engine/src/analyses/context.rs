@@ -58,12 +58,12 @@ impl Engine {
 
 impl IncidentContext<'_> {
     /// For a state that differs from the incident's at its sequence number.
-    pub fn uncached(self) -> Self {
+    pub(crate) fn uncached(self) -> Self {
         Self { generation: None, ..self }
     }
 
     /// Lets times be given in the session's zone.
-    pub fn in_zone_of(self, session: &Session) -> Self {
+    pub(crate) fn in_zone_of(self, session: &Session) -> Self {
         Self { times: self.engine.query_times(session, self.stored.state), ..self }
     }
 }

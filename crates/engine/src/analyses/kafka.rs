@@ -115,10 +115,12 @@ impl Kafka for Engine {
         let mut chart = leadership::chart_leaders(leaders);
         // The headline tells of the whole history, however little of it the wall has room for.
         let headline = chart.headline();
-        let mut drawn = DrawnLeaders::default();
-        drawn.lead = headline.lead;
-        drawn.rest = headline.rest;
-        drawn.is_alarming = headline.is_alarming;
+        let mut drawn = DrawnLeaders {
+            lead: headline.lead,
+            rest: headline.rest,
+            is_alarming: headline.is_alarming,
+            ..DrawnLeaders::default()
+        };
         let layout = match layout {
             LeadersLayout::Headline => return Ok(drawn),
             LeadersLayout::Wall { axis } => {
@@ -174,7 +176,7 @@ impl Kafka for Engine {
 
 impl Engine {
     /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.
-    pub async fn take_leadership(
+    pub(crate) async fn take_leadership(
         &self,
         actor: &Actor,
         incident: (&LedgerId, &State),
@@ -187,7 +189,7 @@ impl Engine {
     }
 
     /// Queues the queries of the request path. Only the stream's owner may.
-    pub async fn take_queue_map(
+    pub(crate) async fn take_queue_map(
         &self,
         actor: &Actor,
         incident: (&LedgerId, &State),

@@ -24,7 +24,7 @@ use async_trait::async_trait;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use ledger::post_mortem::NumberPoints;
 use numbers::checked_numbers::{Check, Cited, Support, has_measurements};
 use passages::Passage;
 use points::ReportCheck;
@@ -160,14 +160,6 @@ async fn list_as_unsearched(state: &State, claim: &Claim) -> Result<Vec<TracedNu
     let cited = Cited { unreadable: Support::of(state, claim).evidence, ..Cited::default() };
     let (check, _) = run_check(&claim.text, cited).await?;
     Ok(check.into_traced())
-}
-
-fn require_complete(points: NumberPoints) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-    if points.unsearched.is_empty() {
-        return Ok(points.unmatched);
-    }
-    let why = "some of the evidence could not be searched in time";
-    Err(refuse("could not check the numbers", why, "Try again."))
 }
 
 /// Checks claims in an incident that the caller may read.

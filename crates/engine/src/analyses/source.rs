@@ -73,7 +73,7 @@ impl Engine {
 
 impl StreamSource<'_> {
     /// Lets times be given in the session's zone.
-    pub fn in_zone_of(self, session: &Session) -> Self {
+    pub(crate) fn in_zone_of(self, session: &Session) -> Self {
         Self { times: self.engine.query_times(session, self.state), ..self }
     }
 
@@ -83,14 +83,14 @@ impl StreamSource<'_> {
     }
 
     /// Like [`Self::for_analysis`], with a filter that somebody entered. A Kafka page remembers it.
-    pub fn for_filtered_analysis(self, name: &str, filter: &str) -> Self {
+    pub(crate) fn for_filtered_analysis(self, name: &str, filter: &str) -> Self {
         // The analysis refuses an invalid filter itself.
         let matchers = KafkaPage::of_analysis(name).and_then(|_| parse_matchers(filter).ok());
         Self { matchers: matchers.map(str::to_owned), ..self.for_analysis(name) }
     }
 
     /// Like [`Source::submit`], for the query of a playbook's check.
-    pub async fn submit_check(
+    pub(crate) async fn submit_check(
         &self,
         key: &str,
         query: Query,

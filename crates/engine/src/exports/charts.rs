@@ -12,7 +12,6 @@ mod live;
 mod markers;
 
 pub(crate) use cards::CardCache;
-pub use documents::draw_all;
 pub(crate) use downloads::{Caption, to_window};
 pub(crate) use effects::prove_effect;
 pub(crate) use figures::load_figure;
@@ -74,7 +73,11 @@ impl Engine {
         Ok(if zoom.is_some() { chart } else { chart.fit_to_data() })
     }
 
-    pub async fn render_svg(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
+    pub(crate) async fn render_svg(
+        &self,
+        option: String,
+        size: Size,
+    ) -> Result<Arc<str>, ApiError> {
         self.0.renderer.draw(option, size).await.map_err(failed)
     }
 }

@@ -28,7 +28,7 @@ struct LogFile {
 
 impl Engine {
     /// Streams the whole table of a piece of evidence; `Missing` if it has none.
-    pub async fn stream_csv(
+    pub(crate) async fn stream_csv(
         &self,
         ledger: &LedgerId,
         state: &State,

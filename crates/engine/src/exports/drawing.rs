@@ -23,9 +23,9 @@ pub struct Size {
 
 impl Size {
     /// A full-width chart.
-    pub const WIDE: Self = Self { width: 900, height: 280 };
+    pub(crate) const WIDE: Self = Self { width: 900, height: 280 };
     /// One chart in a grid.
-    pub const SMALL: Self = Self { width: 300, height: 120 };
+    pub(crate) const SMALL: Self = Self { width: 300, height: 120 };
 }
 
 /// A typical chart takes 30 ms.
@@ -126,7 +126,7 @@ impl ChartRenderer {
     }
 
     /// Must be called after a redaction, because cached charts may contain the redacted text.
-    pub fn clear_cache(&self) {
+    pub(crate) fn clear_cache(&self) {
         *self.cache() = SvgCache::default();
     }
 
@@ -237,7 +237,7 @@ pub fn add_caption(drawing: &str, description: &str, source: &str) -> String {
 }
 
 /// Like [`add_caption`], with a title above the chart unless `title` is empty.
-pub fn add_title_and_caption(
+pub(crate) fn add_title_and_caption(
     drawing: &str,
     title: &str,
     description: &str,

@@ -30,9 +30,8 @@ mod tests {
         let [start, middle, end] = [0, 3_600, 7_200].map(Micros::from_secs);
         let mut chart = LeadershipChart::default();
         for (name, led) in [("a", Some(200)), ("b", Some(100)), ("c", Some(100)), ("d", None)] {
-            let mut broker = LeadershipBroker::default();
-            broker.name = name.to_owned();
-            broker.led = led;
+            let mut broker =
+                LeadershipBroker { name: name.to_owned(), led, ..LeadershipBroker::default() };
             broker.spans.extend(led.map(|led| LedSpan { start, end: middle, led }));
             broker.spans.push(LedSpan { start: middle, end, led: 100 });
             chart.brokers.push(broker);

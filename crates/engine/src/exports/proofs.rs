@@ -4,7 +4,6 @@ mod analyses;
 mod charts;
 mod cited_lines;
 mod claims;
-mod documents;
 mod excerpts;
 mod figures;
 mod origin;
@@ -14,7 +13,6 @@ mod revision;
 pub(crate) use analyses::prove_with_analysis;
 pub(super) use cited_lines::{quote_cited_lines, write_cited_lines};
 pub(crate) use claims::prove_with;
-pub(super) use documents::load_excerpts;
 
 use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, track_reads};
@@ -44,7 +42,7 @@ pub(crate) struct ProofOptions {
 
 impl ProofOptions {
     /// `state` is the state that the report was built from.
-    pub fn for_report(report: &Report, state: &State) -> Self {
+    pub(crate) fn for_report(report: &Report, state: &State) -> Self {
         Self {
             needs_svg: false,
             hides_queries: report.hides_queries(),
@@ -55,8 +53,8 @@ impl ProofOptions {
     }
 
     fn present(self, request: &ProofRequest) -> Option<Presentation> {
-        let mut presentation = Presentation::default();
-        presentation.is_for_team = self.is_for_team;
+        let mut presentation =
+            Presentation { is_for_team: self.is_for_team, ..Presentation::default() };
         if let ProofRequest::Figure(request) = request {
             presentation.figure = Some(request.figure.clone());
             presentation.axis = request.axis;

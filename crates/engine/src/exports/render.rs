@@ -1,8 +1,7 @@
 //! Combines a report with its proofs and images into one file.
 
-use super::proofs::{ProofOptions, load_excerpts};
-use crate::exports::charts::draw_all;
-use crate::exports::drawing::{ChartRenderer, add_caption, to_standalone_svg};
+use super::proofs::ProofOptions;
+use crate::exports::drawing::{add_caption, to_standalone_svg};
 use crate::parsing::{
     LargeShare, StoredEvidence, check_reads, hold_memory, read_failed, require_reads,
 };
@@ -13,15 +12,11 @@ use futures::FutureExt;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
 use ledger::post_mortem::report::Report;
-use ledger::post_mortem::{
-    Attachments, Charts, Document, ExportOptions, ImageUrls, Lint, ReportExport, ReportMedia,
-    chart_file, drawings_of, html_with_attachments, markdown_with_attachments,
-};
+use ledger::post_mortem::{ImageUrls, ReportExport, ReportMedia};
 use ledger::proof::{ProofContent, Proofs};
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::collections::BTreeSet;
 use std::io;
-use store::blobs::BlobStore;
 
 const STYLE: &str = concat!(
     include_str!("../../../../style/tokens.css"),

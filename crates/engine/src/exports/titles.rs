@@ -122,7 +122,6 @@ fn name_lone_metric(query: &str) -> Option<String> {
 }
 
 fn request_whole(id: EvidenceId) -> ProofRequest {
-    let mut claim = Claim::default();
-    claim.evidence = vec![CitedEvidence::new(id, Vec::new())];
+    let claim = Claim { evidence: vec![CitedEvidence::new(id, Vec::new())], ..Claim::default() };
     ProofRequest::Claim(claim)
 }

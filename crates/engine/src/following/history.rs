@@ -79,7 +79,7 @@ impl LiveAnswers {
     }
 
     /// Spares the next reading the steps before the end of the data.
-    pub fn keep_settled(&self, history: &MetricHistory) {
+    pub(crate) fn keep_settled(&self, history: &MetricHistory) {
         let Some(data_end) = history.find_data_end() else { return };
         let Answers { values, checks } = &self.answers;
         for (renewal, series) in self.renewals.iter().zip([values, checks]) {
@@ -100,7 +100,7 @@ impl Request {
         Query { ask: QuerySpec::promql_range(text, self.step_secs), window: self.window }
     }
 
-    pub fn skip_steps_before(&mut self, earliest: Micros) {
+    pub(crate) fn skip_steps_before(&mut self, earliest: Micros) {
         let step = Micros::from_secs(self.step_secs.max(1).into()).0;
         let allowed = (self.window.end.0 - earliest.0).max(0) / step * step;
         self.window.start = self.window.start.max(Micros(self.window.end.0 - allowed));

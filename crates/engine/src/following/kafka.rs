@@ -43,7 +43,7 @@ impl Topic {
         }
     }
 
-    pub fn choose_filter(self, state: &State) -> String {
+    pub(crate) fn choose_filter(self, state: &State) -> String {
         match self {
             Self::Leaders => choose_filter(state, KafkaPage::Leadership),
             Self::Groups => choose_filter(state, KafkaPage::ConsumerGroups),

@@ -258,7 +258,7 @@ impl Setup {
         Assessment::new(self.before, Window { end, ..self.after }, self.after.secs())
     }
 
-    pub fn assess(
+    pub(crate) fn assess(
         &self,
         request: &Request,
         history: &MetricHistory,

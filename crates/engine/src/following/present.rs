@@ -188,21 +188,23 @@ fn describe(
     now: Micros,
 ) -> Present {
     let condition = history.find_condition(request.reference);
-    let mut present = Present::default();
-    present.read_at = now;
-    present.unit = request.find_unit(&answers.values);
-    present.points = history.list_points();
-    present.worst_series = history.list_worst_series();
-    present.series_count = history.count_series();
-    present.data_end = history.find_data_end();
-    // A failing value comes from the newest sample. Only a healthy value can be one scrape behind.
-    present.known_end = condition.recovered.and(history.find_known_end());
-    present.range_secs = request.plan.lookback_secs;
-    present.normal = condition.normal;
-    present.value = condition.recovered.or(history.find_newest_value());
-    present.is_healthy = condition.recovered.is_some();
-    present.is_failing = condition.is_failing;
-    present.outages = condition.outages;
+    let mut present = Present {
+        read_at: now,
+        unit: request.find_unit(&answers.values),
+        points: history.list_points(),
+        worst_series: history.list_worst_series(),
+        series_count: history.count_series(),
+        data_end: history.find_data_end(),
+        // A failing value comes from the newest sample. Only a healthy value can be one scrape behind.
+        known_end: condition.recovered.and(history.find_known_end()),
+        range_secs: request.plan.lookback_secs,
+        normal: condition.normal,
+        value: condition.recovered.or(history.find_newest_value()),
+        is_healthy: condition.recovered.is_some(),
+        is_failing: condition.is_failing,
+        outages: condition.outages,
+        ..Present::default()
+    };
     if let Some(last) = lanes.list_outages().last() {
         let recovery = lanes.find_recovery();
         present.outages = vec![Outage::new(last.began, recovery)];

@@ -86,16 +86,16 @@ impl AlertFacts {
         }
     }
 
-    pub fn has_group(&self, group: &str) -> bool {
+    pub(crate) fn has_group(&self, group: &str) -> bool {
         self.groups.iter().any(|own| own == group)
     }
 
-    pub fn has_firing(&self, alert: &Identity) -> bool {
+    pub(crate) fn has_firing(&self, alert: &Identity) -> bool {
         self.firings.contains(&alert.fingerprint, alert.reported_start())
     }
 
     /// Whether the incident has both this firing and its end on record.
-    pub fn has_resolution(&self, alert: &Identity) -> bool {
+    pub(crate) fn has_resolution(&self, alert: &Identity) -> bool {
         self.has_firing(alert) && !self.unresolved.contains(&alert.fingerprint)
     }
 }

@@ -48,7 +48,7 @@ impl Engine {
     }
 
     /// Drops deleted incidents, and updates those that have subscribers or pending queries.
-    pub async fn refresh_live_incidents(&self) {
+    pub(crate) async fn refresh_live_incidents(&self) {
         // A failure is logged, and the next poll tries again.
         let _ = self.apply_deletions().await;
         let active = self.store.find_ledgers(&self.0.cache.list_active()).await.map_err(failed);

@@ -42,7 +42,7 @@ impl IncidentCache {
         self.lock().remove(ledger).map(|entry| entry.incident)
     }
 
-    pub fn list_active(&self) -> Vec<LedgerId> {
+    pub(crate) fn list_active(&self) -> Vec<LedgerId> {
         let incidents = self.lock();
         let active = incidents.iter().filter(|(_, entry)| entry.incident.is_active());
         active.map(|(ledger, _)| ledger.clone()).collect()
@@ -227,7 +227,11 @@ impl Engine {
     }
 
     /// Replays the events recorded at or before `at`, always including the first.
-    pub async fn state_as_of(&self, ledger: &LedgerId, at: Micros) -> Result<State, ApiError> {
+    pub(crate) async fn state_as_of(
+        &self,
+        ledger: &LedgerId,
+        at: Micros,
+    ) -> Result<State, ApiError> {
         self.replay_while(ledger, |record, seq| record.at <= at || seq == 0).await
     }
 
@@ -259,7 +263,7 @@ impl Engine {
     }
 
     /// The ratings that one user may see.
-    pub async fn ratings_for(
+    pub(crate) async fn ratings_for(
         &self,
         ledger: &LedgerId,
         viewer: &ActorId,

@@ -118,15 +118,15 @@ impl Summary {
     }
 
     fn to_remarks(&self, now: Micros) -> IncidentRemarks {
-        let mut remarks = IncidentRemarks::default();
-        remarks.status_at = self.status_at;
+        let mut remarks =
+            IncidentRemarks { status_at: self.status_at, ..IncidentRemarks::default() };
         remarks.status_warning.clone_from(&self.status_warning);
         remarks.duration.clone_from(&self.duration);
         remarks.overdue_follow_ups = self.count_overdue(now);
         remarks
     }
 
-    pub fn to_record(&self, names: &Names) -> IncidentSummary {
+    pub(crate) fn to_record(&self, names: &Names) -> IncidentSummary {
         IncidentSummary {
             private: self.audience != Audience::Everyone,
             row: self.row.clone(),
@@ -140,7 +140,7 @@ impl Summary {
     }
 
     /// Whether the incident's numbering has reached `id`.
-    pub fn may_contain(&self, id: AnyId) -> bool {
+    pub(crate) fn may_contain(&self, id: AnyId) -> bool {
         self.last_ids.iter().any(|last| discriminant(last) == discriminant(&id) && id <= *last)
     }
 }
@@ -152,17 +152,17 @@ pub(crate) struct Summaries {
 }
 
 impl Summaries {
-    pub fn invalidate(&self, ledger: &LedgerId) {
+    pub(crate) fn invalidate(&self, ledger: &LedgerId) {
         self.lock().remove(ledger);
     }
 
     /// The incidents whose first look had no end when they were last summarized.
-    pub fn list_running_first_looks(&self) -> Vec<LedgerId> {
+    pub(crate) fn list_running_first_looks(&self) -> Vec<LedgerId> {
         self.list_matching(|summary| summary.is_first_look_running)
     }
 
     /// The incidents that matched when they were last summarized.
-    pub fn list_matching(&self, is_match: impl Fn(&Summary) -> bool) -> Vec<LedgerId> {
+    pub(crate) fn list_matching(&self, is_match: impl Fn(&Summary) -> bool) -> Vec<LedgerId> {
         self.select(is_match).iter().map(|summary| summary.ledger.clone()).collect()
     }
 
@@ -209,7 +209,6 @@ impl Listing for Engine {
         let demo = self.list_demo_users().await;
         Ok(Incidents {
             me,
-            rows: Vec::new(),
             sources: self.visible_sources(session).await?,
             command_seed: crate::requests::ids::command().0,
             now: self.clock.now(),

@@ -55,7 +55,7 @@ impl Identity {
     }
 
     /// Why Grafana resolved the alert, if that was not for its condition.
-    pub fn find_end_reason(&self) -> Option<String> {
+    pub(crate) fn find_end_reason(&self) -> Option<String> {
         #[derive(Deserialize)]
         struct Annotations {
             grafana_state_reason: String,
@@ -70,7 +70,7 @@ impl Identity {
         self.status == "firing"
     }
 
-    pub fn is_resolved(&self) -> bool {
+    pub(crate) fn is_resolved(&self) -> bool {
         self.status == "resolved"
     }
 
@@ -79,7 +79,7 @@ impl Identity {
     }
 
     /// The start by which this firing is recognized.
-    pub fn reported_start(&self) -> Micros {
+    pub(crate) fn reported_start(&self) -> Micros {
         self.find_start().unwrap_or(UNKNOWN_START)
     }
 
@@ -114,13 +114,13 @@ impl<'a> Payload<'a> {
     }
 
     /// Whether a webhook sent it. Other lists of alerts belong to no group.
-    pub fn has_group(&self) -> bool {
+    pub(crate) fn has_group(&self) -> bool {
         self.members.contains_key("groupKey")
     }
 
     /// Whether the group has alerts that are not listed. Alertmanager computes the group's status after
     /// truncating, so `resolved` does not speak for those.
-    pub fn omits_alerts(&self) -> bool {
+    pub(crate) fn omits_alerts(&self) -> bool {
         let member = |name: &str| self.members.get(name).map_or("", |value| value.get());
         let is_truncated = member("truncatedAlerts").parse::<u64>().is_ok_and(|count| count > 0);
         is_truncated
@@ -134,7 +134,7 @@ impl<'a> Payload<'a> {
     }
 
     /// Each alert with its position, which starts at 1.
-    pub fn list_alerts(&self) -> impl Iterator<Item = (u32, Identity)> {
+    pub(crate) fn list_alerts(&self) -> impl Iterator<Item = (u32, Identity)> {
         let read = |alert: &&RawValue| serde_json::from_str(alert.get()).unwrap_or_default();
         (1..).zip(self.alerts.iter().map(read))
     }
@@ -150,7 +150,7 @@ impl<'a> Payload<'a> {
     }
 
     /// Whether [`Self::keep`] can make this of `whole`.
-    pub fn is_part_of(&self, whole: &Payload<'_>) -> bool {
+    pub(crate) fn is_part_of(&self, whole: &Payload<'_>) -> bool {
         let alerts: BTreeSet<&str> = whole.alerts.iter().map(|alert| alert.get()).collect();
         self.alerts.iter().all(|alert| alerts.contains(alert.get()))
             && self.members.iter().all(|(name, own)| {
@@ -161,7 +161,10 @@ impl<'a> Payload<'a> {
 
     /// The notification without the labels and annotations of some alerts, which the members of the group
     /// repeat. `withheld` has those alerts by their positions.
-    pub fn withhold(&self, withheld: &BTreeMap<u32, RecordedAlert>) -> serde_json::Result<String> {
+    pub(crate) fn withhold(
+        &self,
+        withheld: &BTreeMap<u32, RecordedAlert>,
+    ) -> serde_json::Result<String> {
         let write = |((position, alert), whole): ((u32, Identity), &&RawValue)| match withheld
             .get(&position)
         {

@@ -71,7 +71,7 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Par
     }
 
     /// `weigh` returns the size of a value in bytes.
-    pub fn with_weigher(capacity_bytes: u64, weigh: fn(&V) -> u32) -> Self {
+    pub(crate) fn with_weigher(capacity_bytes: u64, weigh: fn(&V) -> u32) -> Self {
         let values = Cache::builder()
             .max_capacity(capacity_bytes)
             .eviction_policy(EvictionPolicy::lru())
@@ -82,7 +82,7 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Par
 
     /// Concurrent callers share one run of `parse`. Errors are not cached, nor is a value for which
     /// a blob could not be read. A failure of the store is an error even if `parse` ignores it.
-    pub async fn get_or_parse(
+    pub(crate) async fn get_or_parse(
         &self,
         ledger: &LedgerId,
         state: &State,

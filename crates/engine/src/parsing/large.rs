@@ -63,7 +63,10 @@ impl LargeShare {
 
     /// Like [`Self::reserve`], but a blob within the earlier, higher `limits` waits for a larger
     /// share. A share that the task has already cannot grow, because that could deadlock.
-    pub async fn reserve_within(ledger: &LedgerId, limits: SizeLimits) -> Result<Self, ApiError> {
+    pub(crate) async fn reserve_within(
+        ledger: &LedgerId,
+        limits: SizeLimits,
+    ) -> Result<Self, ApiError> {
         let Some(current) = find_current() else { return Self::wait(ledger, limits).await };
         let mut current = current.lock().await;
         let share = match current.upgrade() {

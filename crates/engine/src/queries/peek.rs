@@ -38,7 +38,7 @@ pub(crate) struct PeekedSeries {
 }
 
 impl Peeked {
-    pub async fn discard(&self, ledger: &LedgerId) {
+    pub(crate) async fn discard(&self, ledger: &LedgerId) {
         if let QueryOutcome::Answered(answer) = &self.outcome
             && let Some(raw) = &answer.raw
         {

@@ -49,12 +49,12 @@ impl SafeNames {
         }
     }
 
-    pub fn allows_series(&self, query: &str, series: &[Series]) -> bool {
+    pub(crate) fn allows_series(&self, query: &str, series: &[Series]) -> bool {
         list_label_values(series).all(|value| self.allows(query, value))
     }
 
     /// Numbers the names that are not safe, so that their series stay apart.
-    pub fn replace_others(&self, query: &str, data: &mut Data) {
+    pub(crate) fn replace_others(&self, query: &str, data: &mut Data) {
         let mut numbers = BTreeMap::new();
         for name in list_names(data).into_iter().filter(|name| !self.allows(query, name)) {
             let next = numbers.len() + 1;

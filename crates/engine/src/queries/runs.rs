@@ -71,7 +71,7 @@ impl Runs {
     }
 
     /// Aborts a ledger's runs that are no longer pending.
-    pub fn abort_ended(&self, ledger: &LedgerId, pending: &PendingRuns) {
+    pub(crate) fn abort_ended(&self, ledger: &LedgerId, pending: &PendingRuns) {
         for ((run_ledger, evidence), run) in self.open().iter() {
             if run_ledger == ledger && !pending.contains_key(evidence) {
                 run.cancel.cancel();

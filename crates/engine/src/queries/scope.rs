@@ -73,7 +73,10 @@ impl ScopeLookup {
         self.run(reader, |search, transport| search.measure(transport)).await
     }
 
-    pub async fn list_neighbours(self, reader: &ActorId) -> Result<Vec<Neighbour>, ApiError> {
+    pub(crate) async fn list_neighbours(
+        self,
+        reader: &ActorId,
+    ) -> Result<Vec<Neighbour>, ApiError> {
         self.run(reader, |search, transport| search.list_neighbours(transport)).await
     }
 

@@ -43,7 +43,7 @@ impl<'a, T: SharedValue + Clone> SharedReading<'a, T> {
         Ok(ReadingLock { has_waited: true, _lease: lease })
     }
 
-    pub async fn is_being_read(&self) -> Result<bool, ApiError> {
+    pub(crate) async fn is_being_read(&self) -> Result<bool, ApiError> {
         self.coordination.is_held(&self.name_lease()).await.map_err(failed)
     }
 

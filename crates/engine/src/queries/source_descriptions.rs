@@ -8,7 +8,7 @@ use sources::{HealthState, Source};
 
 impl Engine {
     /// Lists the sources of an incident's streams, with that incident's queued queries.
-    pub fn list_incident_sources(
+    pub(crate) fn list_incident_sources(
         &self,
         ledger: &LedgerId,
         slug: &Slug,

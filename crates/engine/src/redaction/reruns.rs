@@ -52,7 +52,7 @@ impl Reruns {
     }
 
     /// Whether Inquest made `record` by running the query of one of the `originals` again.
-    pub fn repeats_any(
+    pub(crate) fn repeats_any(
         &self,
         state: &State,
         record: &Evidence,

@@ -42,7 +42,7 @@ impl<'a> Rewriter<'a> {
     }
 
     /// Returns `None` if the record does not change.
-    pub fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
+    pub(crate) fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
         let Content::Event(event) = decode::<Event>(record).event else {
             return self.secret.redact(record);
         };

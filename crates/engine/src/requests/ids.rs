@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 /// Derives a new ledger's ID from its opening command, so that a retry does not open a second
 /// incident.
-pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
+pub(crate) fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
     let digest =
         Sha256::new().chain_update(&actor.0).chain_update([0]).chain_update(&command.0).finalize();
     let mut bytes = [0; 16];
@@ -31,7 +31,7 @@ pub fn webhook_command() -> CommandId {
 }
 
 /// Whether the ID is a [`webhook_command`], or was derived from one.
-pub fn is_webhook_command(command: &CommandId) -> bool {
+pub(crate) fn is_webhook_command(command: &CommandId) -> bool {
     command.0.starts_with(WEBHOOK_PREFIX)
 }
 

@@ -62,7 +62,7 @@ impl Candidates {
 
 impl Engine {
     /// Contacts no source. A query that does not parse has no warnings.
-    pub async fn check_draft(
+    pub(crate) async fn check_draft(
         &self,
         session: &Session,
         slug: &Slug,

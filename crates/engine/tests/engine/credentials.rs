@@ -145,8 +145,7 @@ impl Fixture {
 
     /// The credential allows two queries a day.
     async fn issue(&self, owner: &Session) -> IssuedCredential {
-        let mut new = NewCredential::default();
-        new.daily_queries = 2;
+        let new = NewCredential { daily_queries: 2, ..NewCredential::default() };
         self.engine.create_credential(owner, new).await.unwrap()
     }
 
@@ -355,7 +354,7 @@ async fn it_outlasts_a_new_password_but_not_its_lifetime_or_a_disabled_owner() {
         engine.change_account(&fixture.ada, &ben, change).await.unwrap();
         assert!(fixture.authenticate(&secret).await.is_none());
     }
-    let mut too_long = NewCredential::default();
-    too_long.hours = NewCredential::MAX_HOURS + 1;
+    let too_long =
+        NewCredential { hours: NewCredential::MAX_HOURS + 1, ..NewCredential::default() };
     assert!(engine.create_credential(&fixture.ada, too_long).await.is_err());
 }

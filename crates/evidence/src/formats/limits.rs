@@ -1,7 +1,7 @@
 //! The limits on the size of what is read, which depend on when the evidence was stored.
 //!
 //! Stored evidence must open whole in every later release, so a lower limit applies only to new
-//! evidence. The readers' released functions have no parameter for that. Whoever reads a stored body
+//! evidence. The readers' functions have no parameter for that. Whoever reads a stored body
 //! therefore wraps the work in [`SizeLimits::apply`], and the readers ask for `SizeLimits::active`.
 
 use std::cell::Cell;

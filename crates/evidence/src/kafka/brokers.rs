@@ -78,7 +78,7 @@ impl KnownBrokers {
     }
 
     /// Whether a broker was in the cluster at a time.
-    pub fn was_there(&self, id: &str, at: Micros) -> bool {
+    pub(crate) fn was_there(&self, id: &str, at: Micros) -> bool {
         let was_there = |known: &KnownBroker| {
             let newest = known.samples.iter().rfind(|(time, _)| *time <= at);
             newest.is_some_and(|(time, is_present)| {

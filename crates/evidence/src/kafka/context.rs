@@ -39,7 +39,7 @@ impl Context {
         self.0.get(broker)?.get(&(role, at))
     }
 
-    pub fn sample_time(&self, broker: &str, at: Micros) -> Option<Micros> {
+    pub(crate) fn sample_time(&self, broker: &str, at: Micros) -> Option<Micros> {
         Micros::from_secs_f64(self.get(Role::SampledAt, broker, at)?.value())
     }
 }

@@ -66,7 +66,7 @@ impl fmt::Display for Shortfall {
 
 impl Coverage {
     /// Age of the oldest sample that was used.
-    pub fn oldest_sample_secs(&self) -> Option<u64> {
+    pub(crate) fn oldest_sample_secs(&self) -> Option<u64> {
         self.samples.values().filter_map(|samples| samples.age_secs).max()
     }
 }

@@ -51,7 +51,7 @@ impl Distribution {
     }
 
     /// A sentence for each kind of fault, the gravest first.
-    pub fn describe_faults(&self) -> Vec<String> {
+    pub(crate) fn describe_faults(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         if self.faults.lacks_controller {
             sentences.push("No controller reports that it is active.".to_owned());

@@ -156,7 +156,7 @@ pub fn keeps_counts(text: &str) -> bool {
 }
 
 /// Returns the output label of the outermost `count_values`.
-pub fn counted_label(text: &str) -> Option<String> {
+pub(crate) fn counted_label(text: &str) -> Option<String> {
     fn label(expr: &Expr) -> Option<String> {
         match expr {
             Expr::Paren(paren) => label(&paren.expr),

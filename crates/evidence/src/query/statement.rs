@@ -145,7 +145,8 @@ impl QuerySpec {
 
     /// The argument of a tool call that has a usual name for a PromQL expression. It may be in any
     /// language, unless the reply holds series.
-    pub fn find_tool_expression(&self) -> Option<String> {
+    #[cfg(feature = "readers")]
+    pub(crate) fn find_tool_expression(&self) -> Option<String> {
         let call = mcp::ToolCall::from_spec(self)?;
         let names = ["query", "expr", "expression", "promql"];
         names.iter().find_map(|name| call.arguments.get(*name)?.as_str()).map(str::to_owned)

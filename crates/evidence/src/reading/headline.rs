@@ -1,7 +1,9 @@
 //! Summarizes a result as one number or phrase.
 
+#[cfg(feature = "readers")]
+use super::Total;
 use super::range::Range;
-use super::{Headline, Series, Total};
+use super::{Headline, Series};
 use crate::telemetry::unit_of_name;
 use std::collections::BTreeSet;
 
@@ -49,7 +51,8 @@ impl Headline {
     }
 
     /// Summarizes a document count. A lower bound gets the unit `hits or more`.
-    pub fn of_total(total: Total) -> Self {
+    #[cfg(feature = "readers")]
+    pub(crate) fn of_total(total: Total) -> Self {
         match total {
             Total::Exact(count) => {
                 Self::new(count.to_string(), if count == 1 { "hit" } else { "hits" })

@@ -141,7 +141,7 @@ pub(crate) enum Scale {
 
 impl Role {
     /// Added to the rank of a field inside a wrapper.
-    pub const NESTED: u8 = 10;
+    pub(crate) const NESTED: u8 = 10;
 
     /// The role of a dotted name, and the penalty for being inside a wrapper.
     fn of_path(path: &str) -> Option<(Self, u8)> {

@@ -58,7 +58,7 @@ impl Status {
 
 impl<'a> SpanAttributes<'a> {
     /// Those of the span and of its events, then those of its process.
-    pub fn list_all(self) -> impl Iterator<Item = (&'a str, &'a str)> {
+    pub(crate) fn list_all(self) -> impl Iterator<Item = (&'a str, &'a str)> {
         self.list_stored().map(move |attribute| self.traces.read_pair(attribute))
     }
 

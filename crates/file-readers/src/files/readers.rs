@@ -1,6 +1,6 @@
 //! The file formats. Each is a module that declares a [`Reader`], and an entry in [`READERS`].
 
-pub mod election;
+pub(crate) mod election;
 pub mod entries;
 mod failure;
 pub mod gc_log;

@@ -89,12 +89,12 @@ impl Prefix {
     }
 
     /// For a format whose own lines start with `#`.
-    pub fn keep_headings(self) -> Self {
+    pub(crate) fn keep_headings(self) -> Self {
         Self { strips_headings: false, ..self }
     }
 
     /// Like [`detect`](Self::detect), but allows for a few lines that stern itself has printed.
-    pub fn detect_in_log(text: &str) -> Self {
+    pub(crate) fn detect_in_log(text: &str) -> Self {
         Self::detect_with_share(text, MIN_PREFIX_PERCENT)
     }
 
@@ -140,7 +140,7 @@ impl Prefix {
         self.stern_words
     }
 
-    pub fn is_missing_in(self, line: &str) -> bool {
+    pub(crate) fn is_missing_in(self, line: &str) -> bool {
         self.stern_words > 0
             && may_have_prefix(line)
             && usize::from(count_names(line)) < self.stern_words
@@ -252,7 +252,7 @@ fn strip_timestamp(line: &str) -> Option<&str> {
 }
 
 /// Strips the time and the stream that a container runtime puts before a line.
-pub fn strip_runtime_prefix(line: &str) -> Option<&str> {
+pub(crate) fn strip_runtime_prefix(line: &str) -> Option<&str> {
     strip_stream(skip_time(line)?)
 }
 
@@ -275,7 +275,7 @@ fn strip_stream(text: &str) -> Option<&str> {
 }
 
 /// Whether most of the first lines are those of Docker's `json-file` log.
-pub fn is_docker_log(text: &str) -> bool {
+pub(crate) fn is_docker_log(text: &str) -> bool {
     let lines = || text.lines().take(DOCKER_SAMPLE_LINES);
     2 * lines().filter_map(unwrap_docker).count() > lines().count()
 }

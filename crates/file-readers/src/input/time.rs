@@ -39,7 +39,7 @@ impl TimeReader {
         if timestamp.zoned { timestamp.at } else { self.to_utc(timestamp.at) }
     }
 
-    pub fn note_ambiguous_zone(&self, name: Option<&str>) {
+    pub(crate) fn note_ambiguous_zone(&self, name: Option<&str>) {
         if let Some(name) = name {
             self.ambiguous_zone.get_or_init(|| name.to_owned());
         }
@@ -55,11 +55,11 @@ impl TimeReader {
         shift(shift(local))
     }
 
-    pub fn has_assumed_utc(&self) -> bool {
+    pub(crate) fn has_assumed_utc(&self) -> bool {
         self.assumed_utc.get()
     }
 
-    pub fn describe_ambiguity(&self) -> Option<String> {
+    pub(crate) fn describe_ambiguity(&self) -> Option<String> {
         let name = self.ambiguous_zone.get().filter(|_| self.zone.is_none())?;
         Some(format!(
             "{name} is an ambiguous time zone. Times are not converted to UTC until you set the zone."
@@ -68,7 +68,7 @@ impl TimeReader {
 }
 
 /// Widens the range from `first` to `last` to include `at`.
-pub fn extend_span(first: &mut Option<Micros>, last: &mut Option<Micros>, at: Micros) {
+pub(crate) fn extend_span(first: &mut Option<Micros>, last: &mut Option<Micros>, at: Micros) {
     *first = Some(first.map_or(at, |first| first.min(at)));
     *last = (*last).max(Some(at));
 }

@@ -55,15 +55,15 @@ impl Header {
     }
 
     /// For a line that is known to have no level, whatever its words are.
-    pub fn parse_without_level(line: &str) -> Self {
+    pub(crate) fn parse_without_level(line: &str) -> Self {
         Scan::default().run(line)
     }
 
-    pub fn has_time_and_level(self) -> bool {
+    pub(crate) fn has_time_and_level(self) -> bool {
         self.has_time && self.level.is_some()
     }
 
-    pub fn find_program(self, line: &str) -> Option<&str> {
+    pub(crate) fn find_program(self, line: &str) -> Option<&str> {
         self.program.and_then(|span| line.get(span.start..span.end))
     }
 }

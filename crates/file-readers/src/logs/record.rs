@@ -33,11 +33,13 @@ mod text;
 pub(crate) use crash::may_report_crash;
 pub use entries::{EntryReader, visit_entries};
 pub use entry::Entry;
-pub use layout::{Layout, find_record_indentation};
+pub use layout::Layout;
+pub(crate) use layout::find_record_indentation;
 pub(crate) use logfmt::Pairs;
 pub use parallel::visit_in_parallel;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
-pub use stack_traces::{identify_fragments, is_stream_field, is_trace_fragment, join_traces};
+pub(crate) use stack_traces::is_stream_field;
+pub use stack_traces::{identify_fragments, is_trace_fragment, join_traces};
 
 use crate::input::text::{before, truncate};
 use crate::logs::header::Header;

@@ -121,8 +121,7 @@ fn accounts_for(departure: &Departure, line: &Line, look: Look<'_>) -> bool {
 
 fn describe(lead: &HealthLead, look: Look<'_>) -> Line {
     let HealthLead { departure, evidence, row, target } = lead;
-    let mut figure = Sentence::default();
-    figure.text = departure.quote();
+    let mut figure = Sentence { text: departure.quote(), ..Sentence::default() };
     if let Some(at) = departure.spread {
         figure.text += &format!(", some only since {}", look.window.format_time(at));
     }

@@ -133,8 +133,7 @@ fn write_key(line: &Line) -> String {
 }
 
 fn to_answer(line: &Line) -> Answer {
-    let mut answer = Answer::default();
-    answer.key = write_key(line);
+    let mut answer = Answer { key: write_key(line), ..Answer::default() };
     answer.service.clone_from(&line.subject);
     answer.objects.clone_from(&line.objects);
     answer.title.clone_from(&line.title);
@@ -266,9 +265,8 @@ mod tests {
 
     /// Adds a broker's health line, which began `delay_secs` after the scan's only answer.
     fn add_health_line(concern: Concern, delay_secs: i64) -> OrderOfEvents {
-        let mut mirror = Answer::default();
-        mirror.service = "mirror".to_owned();
-        mirror.at = Some(MIRROR_MOVED);
+        let mirror =
+            Answer { service: "mirror".to_owned(), at: Some(MIRROR_MOVED), ..Answer::default() };
         let mut view = ServicesView::default();
         view.order.moved.push(mirror);
         let line = Line {

@@ -57,11 +57,13 @@ impl LiveQueries {
         let comparison = Comparison { at, onset: Some(onset), step_secs: step_of(query)?.into() };
         let flows = list_flows(&offsets, &groups, comparison);
 
-        let mut reading = PageReading::default();
-        reading.at = at;
-        reading.headline = describe_lag(&groups);
-        reading.has_warning =
-            flows.iter().any(|flow| flow.stop.is_some()) || furthest_behind.total_lag().is_none();
+        let mut reading = PageReading {
+            at,
+            headline: describe_lag(&groups),
+            has_warning: flows.iter().any(|flow| flow.stop.is_some())
+                || furthest_behind.total_lag().is_none(),
+            ..PageReading::default()
+        };
         reading.caveats.extend(describe_worst_partition(furthest_behind));
         reading.caveats.extend(describe_flows(&flows, None));
         if let Some((group, peak_at, lag)) = find_peak_in(&lags, Window::new(onset, at)) {

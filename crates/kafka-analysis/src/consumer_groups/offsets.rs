@@ -80,7 +80,7 @@ impl Partition<'_> {
         format!("{}-{}", self.topic, self.number)
     }
 
-    pub fn list_lags(&self, period: Window) -> impl Iterator<Item = f64> {
+    pub(crate) fn list_lags(&self, period: Window) -> impl Iterator<Item = f64> {
         let within = move |sample: &&Sample| (period.start..=period.end).contains(&sample.at);
         self.samples.iter().filter(within).filter_map(|sample| sample.lag)
     }
@@ -93,7 +93,7 @@ impl Partition<'_> {
     }
 
     /// `None` without the lag, or with fewer than two samples. A step back is no commit.
-    pub fn measure_rates(&self, period: Window) -> Option<Rates> {
+    pub(crate) fn measure_rates(&self, period: Window) -> Option<Rates> {
         let samples = self.select(period);
         let [first, .., last] = samples else { return None };
         let secs = (last.at.secs() - first.at.secs()) as f64;
@@ -104,14 +104,14 @@ impl Partition<'_> {
     }
 
     /// The number of messages by which the committed offset moved back.
-    pub fn count_rewound(&self, period: Window) -> f64 {
+    pub(crate) fn count_rewound(&self, period: Window) -> f64 {
         let samples = self.select(period);
         let steps = samples.iter().zip(samples.iter().skip(1));
         steps.map(|(earlier, later)| (earlier.committed - later.committed).max(0.0)).sum()
     }
 
     /// The seconds from each change of the committed offset to the next.
-    pub fn list_commit_intervals(&self) -> Vec<f64> {
+    pub(crate) fn list_commit_intervals(&self) -> Vec<f64> {
         let runs = self.samples.chunk_by(|one, other| one.committed == other.committed);
         // The window cuts the first run short.
         let changes: Vec<Micros> = runs.skip(1).filter_map(|run| Some(run.first()?.at)).collect();
@@ -121,7 +121,7 @@ impl Partition<'_> {
 
     /// The latest samples that follow each other without a gap, and have the same offset while
     /// messages wait. `None` if no messages wait.
-    pub fn find_standstill(&self, step_secs: i64) -> Option<Window> {
+    pub(crate) fn find_standstill(&self, step_secs: i64) -> Option<Window> {
         let last = self.samples.last().filter(|last| last.has_backlog())?;
         let mut start = last.at;
         for sample in self.samples.iter().rev() {

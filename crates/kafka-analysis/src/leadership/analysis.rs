@@ -82,7 +82,7 @@ impl ClusterAnalysis {
 
     /// The query string for a chart or table. It includes the sequence number, which excludes later
     /// events.
-    pub fn build_query_string(&self, part: &[(&str, &str)]) -> String {
+    pub(crate) fn build_query_string(&self, part: &[(&str, &str)]) -> String {
         encode_query(&self.params, self.seq, part)
     }
 }

@@ -33,7 +33,7 @@ pub(super) struct Disagreement {
 impl Disagreement {
     /// Whether both sides are meant to count the same partitions, so that the headline must mention
     /// it.
-    pub fn is_direct(&self) -> bool {
+    pub(crate) fn is_direct(&self) -> bool {
         self.is_paired || self.same_total == Some(true)
     }
 

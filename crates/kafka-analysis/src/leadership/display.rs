@@ -9,7 +9,7 @@ use super::views::{View, load_page};
 use super::worst_time::find_resolved_end;
 use analysis_base::framework::registry::Context;
 use api::analyses::Draft;
-use api::charts::{LeadershipDashboard, LeadershipDisplay, LeadershipScreen};
+use api::charts::{LeadershipDashboard, LeadershipDisplay};
 use api::error::ApiError;
 use api::records::{LeadershipPage, LeadershipParams};
 use charts::LeadershipLayout;

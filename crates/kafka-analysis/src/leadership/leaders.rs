@@ -210,18 +210,22 @@ fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Lea
     let mut leaders = Leaders::default();
     for broker in all {
         let row = rows.iter().find(|row| row.broker.id == broker.id);
-        let mut shown = BrokerLeaders::default();
-        shown.name = broker.label(all);
-        shown.led = broker.led;
-        shown.state = match row.and_then(|row| row.condition) {
-            _ if distribution.has_offline_directory(broker) => BrokerState::DirectoryOffline,
-            Some(Condition::Blocked) => BrokerState::Blocked,
-            Some(Condition::Elevated) => BrokerState::Elevated,
-            Some(Condition::Starting) => BrokerState::Starting,
-            _ if missing.contains(&broker) || broker.out == Some(Unavailability::DidNotReport) => {
-                BrokerState::NotReporting
-            }
-            _ => BrokerState::Normal,
+        let shown = BrokerLeaders {
+            name: broker.label(all),
+            led: broker.led,
+            state: match row.and_then(|row| row.condition) {
+                _ if distribution.has_offline_directory(broker) => BrokerState::DirectoryOffline,
+                Some(Condition::Blocked) => BrokerState::Blocked,
+                Some(Condition::Elevated) => BrokerState::Elevated,
+                Some(Condition::Starting) => BrokerState::Starting,
+                _ if missing.contains(&broker)
+                    || broker.out == Some(Unavailability::DidNotReport) =>
+                {
+                    BrokerState::NotReporting
+                }
+                _ => BrokerState::Normal,
+            },
+            ..BrokerLeaders::default()
         };
         leaders.brokers.push(shown);
     }

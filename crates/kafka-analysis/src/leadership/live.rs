@@ -42,8 +42,7 @@ fn chart_reading(state: &State, leaders: &Leaders) -> LeadershipChart {
 
 fn describe_reading(leaders: &Leaders, onset: Option<Micros>, html: String) -> PageReading {
     let mut periods = list_periods(leaders);
-    let mut reading = PageReading::default();
-    reading.at = leaders.at;
+    let mut reading = PageReading { at: leaders.at, ..PageReading::default() };
     reading.headline.clone_from(&leaders.summary);
     reading.caveats.clone_from(&leaders.caveats);
     reading.has_warning = leaders.balance != Balance::Even

@@ -14,12 +14,14 @@ use evidence::time::{Micros, Window};
 pub fn chart_leaders(leaders: &Leaders) -> LeadershipChart {
     let starts = leaders.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
     let window = starts.min().map(|start| Window { start, end: leaders.at });
-    let mut chart = LeadershipChart::default();
-    chart.brokers = leaders.brokers.iter().map(chart_read_broker).collect();
-    // A first reading without a history has spans of one second.
-    chart.window = window.filter(|window| window.secs() > 1);
-    chart.at = leaders.at;
-    chart.is_live = leaders.is_live;
+    let mut chart = LeadershipChart {
+        brokers: leaders.brokers.iter().map(chart_read_broker).collect(),
+        // A first reading without a history has spans of one second.
+        window: window.filter(|window| window.secs() > 1),
+        at: leaders.at,
+        is_live: leaders.is_live,
+        ..LeadershipChart::default()
+    };
     chart.circumstances.clone_from(&leaders.circumstances);
     chart
 }
@@ -51,10 +53,12 @@ impl ClusterAnalysis {
     /// The chart of the selected time, with lanes if a history counts the same partitions.
     pub(super) fn to_chart(&self) -> LeadershipChart {
         let selected = &self.snapshot.distribution.counts().brokers;
-        let mut chart = LeadershipChart::default();
-        chart.brokers = selected.iter().map(|broker| self.chart_stored_broker(broker)).collect();
-        chart.at = self.snapshot.at;
-        chart.circumstances = self.snapshot.distribution.circumstances();
+        let mut chart = LeadershipChart {
+            brokers: selected.iter().map(|broker| self.chart_stored_broker(broker)).collect(),
+            at: self.snapshot.at,
+            circumstances: self.snapshot.distribution.circumstances(),
+            ..LeadershipChart::default()
+        };
         chart.markers.clone_from(&self.markers);
         if let Some(history) = self.history.as_ref().filter(|_| self.has_lanes) {
             self.add_lanes(&mut chart, history);

@@ -46,7 +46,7 @@ impl PartitionSet {
     }
 
     /// Brokers that do not report lower the sum of the brokers' own counts, so it is a lower bound.
-    pub fn counts_same(&self, other: &Self, state: &State) -> bool {
+    pub(crate) fn counts_same(&self, other: &Self, state: &State) -> bool {
         let is_similar = !is_other_set(self.partitions, other.partitions);
         match (self.source, other.source) {
             (Some(BROKERS), Some(BROKERS)) => true,
@@ -58,7 +58,7 @@ impl PartitionSet {
     }
 
     /// The time of a snapshot. `None` for a reading over time.
-    pub fn find_only_time(&self) -> Option<Micros> {
+    pub(crate) fn find_only_time(&self) -> Option<Micros> {
         (!self.has_history).then_some(self.window.end)
     }
 

@@ -108,7 +108,7 @@ impl RankedBrokers {
     }
 
     /// The first row with the most serious stall.
-    pub fn worst_stall(&self) -> Option<&RankedRow> {
+    pub(crate) fn worst_stall(&self) -> Option<&RankedRow> {
         self.rows
             .iter()
             .rev()
@@ -117,7 +117,7 @@ impl RankedBrokers {
     }
 
     /// Whether the order of the brokers is worth a finding.
-    pub fn has_telling_order(&self) -> bool {
+    pub(crate) fn has_telling_order(&self) -> bool {
         self.ranking.as_ref().is_some_and(|ranking| {
             ranking.spearman.is_some() && ranking.rows.len() >= MIN_TELLING_BROKERS
         })

@@ -74,7 +74,7 @@ impl LeadershipReading {
     }
 
     /// Keeps only these topics, if the evidence names topics.
-    pub fn filter_topics(mut self, topics: &Topics) -> Self {
+    pub(crate) fn filter_topics(mut self, topics: &Topics) -> Self {
         match &mut self.content {
             Content::Listing(listing, _) => listing.keep_topics(|topic| topics.contains(topic)),
             Content::Metric(led) => led.keep_topics(|topic| topics.contains(topic)),
@@ -82,7 +82,7 @@ impl LeadershipReading {
         self
     }
 
-    pub fn has_topics(&self) -> bool {
+    pub(crate) fn has_topics(&self) -> bool {
         self.times().first().is_some_and(|at| self.partitions(*at).is_some())
     }
 
@@ -109,7 +109,7 @@ impl LeadershipReading {
     }
 
     /// The time closest to `at` at which a metric's total is known.
-    pub fn nearest_complete(&self, at: Micros, known: &KnownBrokers) -> Option<Micros> {
+    pub(crate) fn nearest_complete(&self, at: Micros, known: &KnownBrokers) -> Option<Micros> {
         if let Content::Metric(led) = &self.content {
             led.nearest_complete(at, known)
         } else {
@@ -118,7 +118,11 @@ impl LeadershipReading {
     }
 
     /// The sample time for a request. Without one, the last complete time.
-    pub fn resolve_time(&self, requested: Option<Micros>, known: &KnownBrokers) -> Option<Micros> {
+    pub(crate) fn resolve_time(
+        &self,
+        requested: Option<Micros>,
+        known: &KnownBrokers,
+    ) -> Option<Micros> {
         let end = self.window()?.end;
         self.nearest(requested.or_else(|| self.nearest_complete(end, known)).unwrap_or(end))
     }

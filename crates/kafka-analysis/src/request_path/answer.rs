@@ -41,7 +41,7 @@ pub struct Answer {
 }
 
 /// Takes a run's query of the incident. `None` while the run is pending, or if no broker stands out.
-pub async fn find_answer(store: &dyn EvidenceStore, of: EvidenceId) -> Option<Answer> {
+pub(crate) async fn find_answer(store: &dyn EvidenceStore, of: EvidenceId) -> Option<Answer> {
     let state = store.state();
     let params = QueueMapParams { of: of.to_string(), ..QueueMapParams::default() };
     let (page, _) = analyze(store, params).await.ok()?;

@@ -16,7 +16,7 @@ pub struct StreamRequest {
 }
 
 /// The value that is stored for a request.
-pub fn name_request(stream: &StreamKey, member: &ActorId) -> String {
+pub(crate) fn name_request(stream: &StreamKey, member: &ActorId) -> String {
     format!("{stream}:{}", member.0)
 }
 

@@ -1,6 +1,6 @@
 //! The events of an incident ledger.
 //!
-//! Invariant: released kind names and fields never change meaning. A new shape needs a new version,
+//! Invariant: stored kind names and fields never change meaning. A new shape needs a new version,
 //! which is upcast on read. Events store observations and decisions, never derived data.
 
 use crate::id::{

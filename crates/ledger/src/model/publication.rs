@@ -61,7 +61,7 @@ pub fn restore_edition(state: &mut State) {
 
 /// The attribute that holds the root cause or the resolution. Text written for the part itself
 /// stands in for it, except in the draft for customers.
-pub fn attribute_for(part: Part) -> Option<Attribute> {
+pub(crate) fn attribute_for(part: Part) -> Option<Attribute> {
     ReportField::of_part(part).map(ReportField::attribute)
 }
 

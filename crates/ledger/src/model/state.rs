@@ -39,7 +39,8 @@ pub use hypothesis::{Hypothesis, Refuter, RefuterTest};
 pub use lifecycle::{LifecycleChange, LifecycleEntry};
 pub use prediction::{Contradiction, Explanation, Prediction, PredictionScore};
 pub use run::{Answered, Evidence, EvidenceKind, Progress, Run};
-pub use watch::{MAX_WATCH_READINGS, Watch, WatchReading};
+pub(crate) use watch::MAX_WATCH_READINGS;
+pub use watch::{Watch, WatchReading};
 
 /// An incident as of one sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

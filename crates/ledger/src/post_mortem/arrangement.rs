@@ -37,7 +37,7 @@ pub(super) struct ArrangedSection {
 }
 
 impl ArrangedSection {
-    pub fn is_printed_for(&self, profile: Profile) -> bool {
+    pub(crate) fn is_printed_for(&self, profile: Profile) -> bool {
         !self.entry.is_removed && (profile == Profile::Internal || self.entry.is_for_management)
     }
 }

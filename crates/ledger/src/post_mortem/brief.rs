@@ -45,7 +45,7 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
 }
 
 /// The brief for somebody who reads it at `now`. Returns `None` before the incident is opened.
-pub fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<Document> {
+pub(crate) fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<Document> {
     let now = now.max(state.at);
     let incident = state.incident.as_ref()?;
     let mut facts = summary::list_facts(state, incident);

@@ -33,7 +33,7 @@ pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> Str
 }
 
 /// Like [`html`], with images, which must have `data:` URLs, and excerpts.
-pub fn html_with_attachments(
+pub(crate) fn html_with_attachments(
     document: &Document,
     style: &str,
     options: ExportOptions<'_>,

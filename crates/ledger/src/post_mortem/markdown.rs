@@ -16,7 +16,7 @@ pub fn markdown(document: &Document, options: ExportOptions<'_>) -> String {
 }
 
 /// Like [`markdown`], with images and excerpts.
-pub fn markdown_with_attachments(
+pub(crate) fn markdown_with_attachments(
     document: &Document,
     options: ExportOptions<'_>,
     attachments: &Attachments,
@@ -239,9 +239,6 @@ mod tests {
             text(true)
         );
         assert!(!text(false).contains("timeline"), "{}", text(false));
-        let files: Vec<String> =
-            crate::post_mortem::drawings_of(&document).into_iter().map(|(file, _)| file).collect();
-        assert_eq!(files, ["charts/timeline-1.svg", "charts/timeline-2.svg"]);
     }
 
     #[test]

@@ -162,7 +162,7 @@ impl<'a> ProofSupply<'a> {
     }
 
     /// The content of the section [`CONTINUED_HEADING`]. Call it after the last [`Self::take`].
-    pub fn take_continued(&mut self) -> Vec<ShownProof<'a>> {
+    pub(crate) fn take_continued(&mut self) -> Vec<ShownProof<'a>> {
         std::mem::take(&mut self.continued).into_iter().flatten().collect()
     }
 

@@ -38,30 +38,6 @@ impl SectionTemplate {
         };
         split(&self.0).into_iter().filter_map(to_question).collect()
     }
-
-    /// Returns what was `written`, with the sections that it lacks. Each of those
-    /// goes before the section that follows it in the template.
-    pub fn prefill(&self, written: &str) -> String {
-        let mut passages = split(written);
-        let mut position = passages.len();
-        for asked in split(&self.0).into_iter().rev() {
-            match passages.iter().position(|own| own.heading == asked.heading) {
-                Some(answered) => position = answered,
-                None if asked.heading.is_none() => passages.insert(0, asked),
-                None => passages.insert(position, asked),
-            }
-        }
-        let texts = passages.iter().flat_map(|passage| [passage.source.trim_end(), "\n\n"]);
-        texts.collect()
-    }
-
-    /// Removes the sections that are still as the template has them.
-    pub fn keep_answered(&self, edited: &str) -> String {
-        let asked = split(&self.0);
-        let mut passages = split(edited);
-        passages.retain(|own| !asked.iter().any(|asked| asked.has_same_words(own)));
-        passages.iter().map(|passage| passage.source).collect()
-    }
 }
 
 /// A section as it was typed, or the text before the first section.
@@ -80,11 +56,6 @@ impl<'a> Passage<'a> {
         } else {
             Self { source, heading: None, body: source }
         }
-    }
-
-    /// Ignores white space, because browsers change the line endings.
-    fn has_same_words(&self, other: &Passage<'_>) -> bool {
-        self.source.split_whitespace().eq(other.source.split_whitespace())
     }
 }
 
@@ -144,22 +115,6 @@ impl WrittenAccount {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn missing_sections_return_in_the_order_of_the_template() {
-        let template = SectionTemplate::new("## One\nWho?\n## Two\n## Three\n");
-        assert_eq!(
-            template.prefill("It broke.\n## Two\nYes."),
-            "It broke.\n\n## One\nWho?\n\n## Two\nYes.\n\n## Three\n\n"
-        );
-    }
-
-    #[test]
-    fn only_an_untouched_section_is_removed() {
-        let template = SectionTemplate::new("Be kind.\n## One\nWho?\n## Two\nWhy?\n");
-        let edited = "Be kind.\r\n## One\r\n\r\nWho?\r\n## Two\r\nWhy? Luck.";
-        assert_eq!(template.keep_answered(edited), "## Two\r\nWhy? Luck.");
-    }
 
     #[test]
     fn nested_and_citing_headings_start_no_section() {

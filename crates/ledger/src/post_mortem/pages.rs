@@ -9,7 +9,7 @@ use crate::post_mortem::report::Report;
 use crate::post_mortem::withdrawn_cause::list_version_warnings;
 use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
-    brief_as_of, build_report, build_with_number_points, ids_of, lint,
+    brief_as_of, build_report, ids_of, lint,
 };
 use crate::proof::{ProofContent, Proofs};
 use crate::rules::evidence_title::UNTITLED;

@@ -37,7 +37,7 @@ pub fn resolve_figure(state: &State, figure: &Figure) -> FigureRequest {
 }
 
 /// A figure that shows the same as `request`. `None` if that is hidden, or its evidence has no content.
-pub fn describe_as_figure(state: &State, request: &ProofRequest) -> Option<Figure> {
+pub(crate) fn describe_as_figure(state: &State, request: &ProofRequest) -> Option<Figure> {
     match request {
         ProofRequest::Figure(request) => Some(request.figure.clone()),
         ProofRequest::KeyChart(id) => {

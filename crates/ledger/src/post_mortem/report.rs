@@ -56,7 +56,7 @@ pub struct Report {
 
 impl Report {
     /// Replaces the draft mark.
-    pub fn mark_published(&mut self, version: &Published) {
+    pub(crate) fn mark_published(&mut self, version: &Published) {
         mark_published(&mut self.facts, version);
     }
 

@@ -16,7 +16,7 @@ pub(super) struct WithdrawnCause {
 
 impl WithdrawnCause {
     /// `None` for a version that is rebuilt as an earlier release published it.
-    pub fn find_latest(state: &State) -> Option<Self> {
+    pub(crate) fn find_latest(state: &State) -> Option<Self> {
         let latest = Self::list(state).max_by_key(|cause| cause.withdrawn_seq);
         latest.filter(|_| !state.predates_editor())
     }
@@ -35,13 +35,13 @@ impl WithdrawnCause {
     }
 
     /// Either "retracted" or "ruled out".
-    pub fn name_outcome(self) -> &'static str {
+    pub(crate) fn name_outcome(self) -> &'static str {
         self.kind.label()
     }
 
     /// Whether a text that was last saved by the event `seq` may still give this cause. That is so
     /// unless its author knew both of the withdrawal and of another cause.
-    pub fn may_be_in_text(self, state: &State, seq: u64) -> bool {
+    pub(crate) fn may_be_in_text(self, state: &State, seq: u64) -> bool {
         self.find_replacement_seq(state).is_none_or(|replaced| seq < replaced)
     }
 

@@ -5,7 +5,7 @@ use evidence::display::format_latency;
 use evidence::time::Micros;
 
 /// Stands between the cells of a quoted table, which is also readable as text.
-pub const CELL_SEPARATOR: &str = " │ ";
+pub(crate) const CELL_SEPARATOR: &str = " │ ";
 pub(super) const UNREADABLE: &str = "The stored response could not be read.";
 const MICROS_PER_MILLI: f64 = 1000.0;
 

@@ -8,7 +8,7 @@
 //! | A comparison of medians | A person chose two results, or an earlier release measured the action | [`Verdict`] |
 //! | A report | A person stated the outcome without measuring it | [`StatedOutcome`] |
 //!
-//! All three types are stored or released, so they cannot be merged. [`ActionStatus`] is what they have
+//! All three types are stored or part of the API, so they cannot be merged. [`ActionStatus`] is what they have
 //! in common. `plain` has the five verdicts that people see, and `wording` puts one into a sentence. The
 //! steps of one fix are judged `together`, and `pending` lists the actions that are not done.
 

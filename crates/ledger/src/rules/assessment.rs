@@ -1,4 +1,4 @@
-//! The verdict on an action, in more detail than the released [`ActionStatus`] can hold.
+//! The verdict on an action, in more detail than an [`ActionStatus`] can hold.
 //!
 //! The server reaches it from the history of the action's metric, and records it in the same write as
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
@@ -70,7 +70,7 @@ impl Judgement {
         }
     }
 
-    /// The closest `ActionStatus`, which is a released enum with fewer distinctions.
+    /// The closest `ActionStatus`, which makes fewer distinctions.
     pub fn to_status(self) -> ActionStatus {
         match self {
             Self::Recovered | Self::Improved | Self::StillFailing => ActionStatus::Improved,
@@ -275,7 +275,7 @@ impl Assessment {
     }
 
     /// One of its levels, with the unit.
-    pub fn format_level(&self, value: f64) -> String {
+    pub(crate) fn format_level(&self, value: f64) -> String {
         match self.scaled_secs {
             Some(secs) => format_value(value / secs as f64, "/s"),
             None => format_value(value, &self.unit),
@@ -284,7 +284,7 @@ impl Assessment {
 
     /// The level just before the action. `None` if the stored one is that of a failure which had stopped
     /// by then, since the change from it did not follow the action.
-    pub fn find_level_before(&self) -> Option<Level> {
+    pub(crate) fn find_level_before(&self) -> Option<Level> {
         let stopped = self.find_earlier_recovery();
         self.before.filter(|level| {
             stopped.is_none_or(|at| at <= level.window.start.plus_secs(ESTIMATE_ERROR_SECS))
@@ -365,7 +365,7 @@ impl Assessment {
     }
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.
-    pub fn list_remarks(&self) -> Vec<String> {
+    pub(crate) fn list_remarks(&self) -> Vec<String> {
         let relapse = self
             .failed_again_at
             .map(|at| format!("failed again at about {}", self.format_time(at)));

@@ -98,7 +98,7 @@ pub(crate) fn draft_impact_statement(state: &State) -> Option<String> {
 
 /// The impact until somebody has written one. It has every finding about the impact, because a written
 /// statement takes their place in the report.
-pub fn draft_final_impact(state: &State) -> String {
+pub(crate) fn draft_final_impact(state: &State) -> String {
     let first = draft_impact_statement(state).unwrap_or_default();
     let cited = citations(&first);
     let others = state

@@ -52,7 +52,10 @@ fn collect_links(state: &State, id: HypothesisId) -> Vec<FindingLink<'_>> {
 }
 
 /// Every finding that was linked to the hypothesis, oldest link first, with whether it rules it out.
-pub fn linked_findings(state: &State, id: HypothesisId) -> impl Iterator<Item = (&Finding, bool)> {
+pub(crate) fn linked_findings(
+    state: &State,
+    id: HypothesisId,
+) -> impl Iterator<Item = (&Finding, bool)> {
     list_links(state, id).map(|link| (link.finding, link.rules_out))
 }
 

@@ -88,7 +88,7 @@ pub(crate) fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Opt
     Some(format!("Contradicted by {}", ids.join(", ")))
 }
 
-pub fn contributing_factors(state: &State) -> Vec<&Hypothesis> {
+pub(crate) fn contributing_factors(state: &State) -> Vec<&Hypothesis> {
     let contributes = |hypothesis: &&Hypothesis| {
         causal_role(state, hypothesis.id) == Some(CausalRole::ContributingFactor)
     };

@@ -22,7 +22,7 @@ pub struct Links<'a> {
     pub window: Option<&'a str>,
 }
 
-pub const LEGEND: &str =
+pub(crate) const LEGEND: &str =
     "Circles: events. Bars: periods. Squares: changes. Triangles: alerts. Diamonds: actions.";
 
 /// The longest text of an item, in characters.
@@ -55,7 +55,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
 }
 
 /// Like [`svg`], with the short titles and entry types of an incident.
-pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
+pub(crate) fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = Html::default();
     let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
     let rows = |rows: usize| ROW_HEIGHT * rows as f64;

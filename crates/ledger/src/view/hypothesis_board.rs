@@ -8,7 +8,6 @@ use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
 use crate::view::hypothesis_review::review_hypotheses;
-use crate::view::item_title::name_items;
 use crate::view::parts::count;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -148,7 +148,7 @@ pub fn list_current(state: &State, names: &Names, me: &ActorId) -> Vec<Message> 
 }
 
 /// The room's latest decision about an item or the incident's status, worded for an outsider.
-pub fn find_newest_decision(state: &State, names: &Names) -> Option<Message> {
+pub(crate) fn find_newest_decision(state: &State, names: &Names) -> Option<Message> {
     let nobody = ActorId(String::new());
     let news = decisions::list(&Inbox::new(state, names, &nobody));
     news.into_iter()

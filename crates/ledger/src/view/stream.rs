@@ -126,7 +126,7 @@ pub fn stream_page(
 }
 
 /// Like [`stream_page`], with one page of findings and one page of runs.
-pub fn paginate_stream(
+pub(crate) fn paginate_stream(
     state: &State,
     names: &Names,
     viewer: &ActorId,

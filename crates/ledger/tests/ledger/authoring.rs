@@ -14,9 +14,11 @@ fn agent() -> Actor {
 
 /// Lets the agent suggest a section, and returns the command that accepts it.
 fn suggest(fixture: &mut Fixture, heading: &str) -> Command {
-    let mut change = SuggestedChange::default();
-    change.heading = heading.into();
-    change.text = "It was night.".into();
+    let change = SuggestedChange {
+        heading: heading.into(),
+        text: "It was night.".into(),
+        ..SuggestedChange::default()
+    };
     fixture.execute(&agent(), change.to_command());
     let suggestion = fixture.state.list_suggestions().pop().expect("a suggestion").value.key;
     ReportEdit::Accept { suggestion, text: None, base: None, basis: String::new() }.to_command()

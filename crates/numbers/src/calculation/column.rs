@@ -152,14 +152,14 @@ impl Column {
     }
 
     /// Whether values that look like numbers or dates are IDs, versions or lists of brokers.
-    pub fn holds_names(&self) -> bool {
+    pub(crate) fn holds_names(&self) -> bool {
         let last = list_words(&self.name).pop().unwrap_or_default();
         is_identifier(&self.name) && last != "offset"
             || matches!(last.as_str(), "id" | "ids" | "version" | "replicas" | "isr")
     }
 
     /// Whether the numbers name something, so that their statistics mean nothing.
-    pub fn is_numbering(&self) -> bool {
+    pub(crate) fn is_numbering(&self) -> bool {
         const ENDINGS: &str = "broker code epoch generation gid id index key leader level line \
             lineno month no node nr number partition pid port ppid priority revision seq severity \
             shard status thread tid uid v version year zip";
@@ -173,7 +173,7 @@ impl Column {
     }
 
     /// Seconds since 1970 could be a size too, so those also need a fitting name.
-    pub fn holds_unix_times(&self) -> bool {
+    pub(crate) fn holds_unix_times(&self) -> bool {
         const WORDS: &str =
             "at created date datetime end epoch start t time timestamp ts unix updated";
         let is_named =

@@ -82,7 +82,7 @@ impl Lineage {
     }
 
     /// Whether a column that reads data could also have this number from the SQL.
-    pub fn has_literal(&self, number: f64) -> bool {
+    pub(crate) fn has_literal(&self, number: f64) -> bool {
         self.literals.contains(&number.abs().to_bits())
     }
 

@@ -34,12 +34,12 @@ impl Unit {
     }
 
     /// False for a plain number, and for a multiple such as `K`.
-    pub fn has_dimension(&self) -> bool {
+    pub(crate) fn has_dimension(&self) -> bool {
         self.dimension != Dimension::Number
     }
 
     /// The unit at the end of a column's name, as in `p99_ms` or `Size (MiB)`.
-    pub fn of_name(name: &str) -> Option<Self> {
+    pub(crate) fn of_name(name: &str) -> Option<Self> {
         let bare = name.trim_end_matches([')', ']']);
         let (_, last) = bare.rsplit_once(['_', ' ', '(', '[', '.', ','])?;
         // Without brackets, `min` usually means a minimum.

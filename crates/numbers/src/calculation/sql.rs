@@ -118,18 +118,18 @@ impl<'a> Sql<'a> {
         self.names.get(name).map_or(&[], Vec::as_slice)
     }
 
-    pub fn selects_all_columns(&self) -> bool {
+    pub(crate) fn selects_all_columns(&self) -> bool {
         let is_all =
             |&index: &usize| matches!(self.word(index, -1), "select" | "distinct" | "," | ".");
         self.find("*").iter().any(is_all)
     }
 
-    pub fn orders_by_position(&self) -> bool {
+    pub(crate) fn orders_by_position(&self) -> bool {
         self.tokens.iter().any(|token| token.is_in_order_by && token.kind == Kind::Number)
     }
 
     /// Where the name is that of a column.
-    pub fn find_column(&self, name: &str) -> Vec<usize> {
+    pub(crate) fn find_column(&self, name: &str) -> Vec<usize> {
         let is_column = |&index: &usize| {
             self.word(index, -1) != "as" && !matches!(self.word(index, 1), "." | "(")
         };
@@ -197,7 +197,7 @@ impl<'a> Sql<'a> {
         (start, end)
     }
 
-    pub fn find_closer(&self, opener: usize) -> Option<usize> {
+    pub(crate) fn find_closer(&self, opener: usize) -> Option<usize> {
         self.tokens.get(opener)?.closer
     }
 
@@ -250,7 +250,7 @@ impl<'a> Sql<'a> {
     }
 
     /// SQLite names a result column by its expression, which [`Self::collate_times`] has changed.
-    pub fn restore_name(name: &str) -> String {
+    pub(crate) fn restore_name(name: &str) -> String {
         name.replace(COLLATE, "")
     }
 }

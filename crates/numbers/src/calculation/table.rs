@@ -29,7 +29,7 @@ pub(super) struct Marks {
 }
 
 impl Marks {
-    pub fn inherit(&mut self, input: EvidenceId, own: &Self) {
+    pub(crate) fn inherit(&mut self, input: EvidenceId, own: &Self) {
         let attribute = |text: &String| format!("{input}: {text}");
         self.missing.extend(own.missing.iter().map(attribute));
         self.truncated.extend(own.truncated.iter().map(attribute));

@@ -82,7 +82,7 @@ impl Rivals {
     }
 
     /// Like [`Self::add`], but calls `is_rival` only if the value could change the result.
-    pub fn add_if(&mut self, value: f64, is_rival: impl FnOnce() -> bool) {
+    pub(crate) fn add_if(&mut self, value: f64, is_rival: impl FnOnce() -> bool) {
         let value = value.abs();
         if self.range.contains(&value) && !self.own.contains(&value) && self.is_within_limit() {
             let width = (self.own.end - self.own.start).max(f64::MIN_POSITIVE);
@@ -99,7 +99,7 @@ impl Rivals {
     }
 
     /// Whether the match is unlikely to be chance.
-    pub fn are_few(&self) -> bool {
+    pub(crate) fn are_few(&self) -> bool {
         let close = self.found.range(-CLOSE_NEIGHBOURS..=CLOSE_NEIGHBOURS).count();
         self.is_within_limit() && close <= MAX_CLOSE_RIVALS
     }

@@ -76,7 +76,7 @@ impl<'a> Quotes<'a> {
     }
 
     /// Confirms a number that Inquest wrote itself.
-    pub fn find_in_drafts(
+    pub(crate) fn find_in_drafts(
         &self,
         wanted: &Measurement,
         is_misattributed: impl Fn() -> bool,
@@ -101,7 +101,7 @@ impl<'a> Quotes<'a> {
     }
 
     /// The verdict of a number that was copied from a finding in which it is confirmed or missing.
-    pub fn find_in_findings(
+    pub(crate) fn find_in_findings(
         &self,
         wanted: &Measurement,
         is_misattributed: impl Fn() -> bool,

@@ -112,7 +112,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the evidence has the number only for another thing or time than the sentence names.
-    pub fn is_misattributed(&self) -> bool {
+    pub(crate) fn is_misattributed(&self) -> bool {
         let mut has_own = false;
         let mut has_other = false;
         for context in &self.contexts {
@@ -126,7 +126,7 @@ impl<'a> Search<'a> {
 
     /// The pieces of evidence that would each confirm the number, best first. Across a whole
     /// incident a short number is always somewhere, so the sentence must also name it.
-    pub fn find_in_each(&self, limit: usize) -> Vec<Origin> {
+    pub(crate) fn find_in_each(&self, limit: usize) -> Vec<Origin> {
         let find = |context: &'_ SearchContext<'a>| {
             let context = std::slice::from_ref(context);
             let best = self.list_matches(context).into_iter().next()?;

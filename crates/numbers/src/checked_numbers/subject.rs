@@ -44,7 +44,7 @@ pub(super) struct Mention {
 
 impl Subject {
     /// A port is not part of the name, and neither is the domain of a machine.
-    pub fn of_label(key: &str, value: &str) -> Option<Self> {
+    pub(crate) fn of_label(key: &str, value: &str) -> Option<Self> {
         let kind = find_subject_noun(key)?;
         let name = value.split(':').next()?.trim_end_matches('.');
         let name = if MACHINE_NOUNS.contains(&kind) { strip_domain(name) } else { name };

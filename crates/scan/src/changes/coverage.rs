@@ -12,8 +12,8 @@ use ledger::model::state::{Progress, Run, State};
 
 pub fn measure_coverage(state: &State) -> ScopeCoverage {
     let scope = state.scope();
-    let mut coverage = ScopeCoverage::default();
-    coverage.is_scanning = state.is_first_look_running();
+    let mut coverage =
+        ScopeCoverage { is_scanning: state.is_first_look_running(), ..ScopeCoverage::default() };
     for scan in list_latest_scans(state) {
         let Some(run) = state.find_run(scan.evidence) else { continue };
         coverage.windows.get_or_insert(scan.windows);

@@ -183,7 +183,7 @@ impl<'a> ScopeFinder<'a> {
     }
 
     /// Adds the other parts of a system, such as its exporter, if one of its `parts` has the alert.
-    pub fn add_system(&mut self, parts: &[Member]) {
+    pub(crate) fn add_system(&mut self, parts: &[Member]) {
         let has_alert = |member: &Member| {
             member.link == Some(Link::HasAlert) && parts.iter().any(|part| member.contains(part))
         };

@@ -116,7 +116,7 @@ impl Assessment {
     }
 
     /// The factor by which its trouble grew, if the trouble begins in this operation.
-    pub fn find_strength(&self) -> Option<f64> {
+    pub(crate) fn find_strength(&self) -> Option<f64> {
         let slowdown = self.slowdown.filter(Shift::is_confirmed).map(|shift| shift.ratio);
         let failures = self.failures.filter(|failures| failures.is_origin);
         slowdown.into_iter().chain(failures.map(|failures| failures.ratio)).max_by(f64::total_cmp)

@@ -187,7 +187,7 @@ impl<T> Sides<T> {
         Sides { baseline: convert(&self.baseline), window: convert(&self.window) }
     }
 
-    pub fn as_refs(&self) -> Sides<&T> {
+    pub(crate) fn as_refs(&self) -> Sides<&T> {
         Sides { baseline: &self.baseline, window: &self.window }
     }
 
@@ -284,7 +284,7 @@ impl<'a> AddressFamily<'a> {
 }
 
 impl<'a> Collector<'a> {
-    pub fn add_trace(&mut self, side: Side, trace: &Trace<'a>) {
+    pub(crate) fn add_trace(&mut self, side: Side, trace: &Trace<'a>) {
         let number = *self.traces.get_mut(side);
         *self.traces.get_mut(side) += 1;
         // Once for each client span, however many spans answered it.

@@ -69,12 +69,12 @@ impl Dataset {
         Ok(Self { id, traces, search, extent, windows, boundary })
     }
 
-    pub fn find_only_trace(&self) -> Option<Trace<'_>> {
+    pub(crate) fn find_only_trace(&self) -> Option<Trace<'_>> {
         if self.traces.count_traces() == 1 { self.traces.iter().next() } else { None }
     }
 
     /// Whether the source was asked for one trace, and answered that it has none.
-    pub fn is_empty_lookup(&self) -> bool {
+    pub(crate) fn is_empty_lookup(&self) -> bool {
         self.search.trace.is_some()
             && self.traces.count_spans() == 0
             && self.traces.missing.is_empty()
@@ -85,7 +85,7 @@ impl Dataset {
         self.traces.missing.iter().chain(&self.traces.warnings).cloned().collect()
     }
 
-    pub fn halve(&self) -> Windows {
+    pub(crate) fn halve(&self) -> Windows {
         let Window { start, end } = self.extent;
         split(self.extent, Micros(start.0.midpoint(end.0)), end)
     }

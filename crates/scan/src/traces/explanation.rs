@@ -31,7 +31,7 @@ impl<'t, 'a> Explanation<'t, 'a> {
         Self { trace, timeline, parts: list_parts(trace, &path), path }
     }
 
-    pub fn write_headline(&self) -> String {
+    pub(crate) fn write_headline(&self) -> String {
         let Some(&Part { span, step, micros, .. }) = self.parts.first() else {
             let root = self.trace.root();
             return match root.duration_micros().map(format_micros) {
@@ -100,7 +100,7 @@ impl<'t, 'a> Explanation<'t, 'a> {
     }
 
     /// A short label, such as "Waiting for pricing".
-    pub fn label_part(&self, part: &Part<'t, 'a>) -> String {
+    pub(crate) fn label_part(&self, part: &Part<'t, 'a>) -> String {
         let Span { service, name, .. } = part.span;
         match (part.step, find_callee(self.trace, part.span)) {
             (Step::Waiting, callee) => format!("Waiting for {}", callee.as_deref().unwrap_or(name)),
@@ -134,7 +134,7 @@ impl<'t, 'a> Explanation<'t, 'a> {
         )
     }
 
-    pub fn may_be_longer(&self) -> bool {
+    pub(crate) fn may_be_longer(&self) -> bool {
         self.trace.spans.iter().any(is_unfinished)
     }
 

@@ -86,15 +86,15 @@ impl<'a> Hosts<'a> {
     }
 
     /// The name of a service's row in "What changed".
-    pub fn name_service(&self, service: &str) -> String {
+    pub(crate) fn name_service(&self, service: &str) -> String {
         normalize_service(self.short_names.get(service).copied().unwrap_or(service))
     }
 
     /// Those that recorded spans in the window.
-    pub fn list_instances(&self) -> Vec<Instance> {
+    pub(crate) fn list_instances(&self) -> Vec<Instance> {
         let describe = |(place, last): (&Place<'a>, &LastSpan<'a>)| {
-            let mut instance = Instance::default();
-            instance.service = self.name_service(place.service);
+            let mut instance =
+                Instance { service: self.name_service(place.service), ..Instance::default() };
             place.instance.clone_into(&mut instance.name);
             // An address that several services share is none of theirs.
             let names = [place.instance].into_iter().chain(last.ip);

@@ -61,7 +61,7 @@ impl<'a> Links<'a> {
     }
 
     /// The one of `callers` that the wait for `callee` points to, if any.
-    pub fn find_slow_caller(&self, callee: &str, callers: &[String]) -> Option<&'a str> {
+    pub(crate) fn find_slow_caller(&self, callee: &str, callers: &[String]) -> Option<&'a str> {
         let is_incoming = |link: &&Link<'_>| {
             link.callee == callee && callers.iter().any(|caller| caller == link.caller)
         };

@@ -31,14 +31,12 @@ pub(super) struct Boundary {
 /// The parts of a scope that say which services it means. Its history and its machines are left out, so
 /// that it fits into a query, and stays equal when a pod moves or a change is undone.
 pub(super) fn outline(scope: &Scope) -> Scope {
-    let mut contents = Contents::default();
-    contents.services = scope.list_services();
+    let mut contents = Contents { services: scope.list_services(), ..Contents::default() };
     if let Some(measured) = &scope.contents {
         contents.clients.clone_from(&measured.clients);
         contents.other_stages.clone_from(&measured.other_stages);
     }
-    let mut outline = Scope::default();
-    outline.extent = scope.extent;
+    let mut outline = Scope { extent: scope.extent, ..Scope::default() };
     outline.places.clone_from(&scope.places);
     outline.places.iter_mut().for_each(Place::forget_usage);
     outline.members.clone_from(&scope.members);

@@ -108,11 +108,13 @@ impl<'e, 't, 'a> Layout<'e, 't, 'a> {
         let Explanation { trace, timeline, parts, .. } = self.explanation;
         let waits = parts.iter().filter(|part| matches!(part.step, Step::Waiting | Step::Queue));
         let waiting_micros: i64 = waits.map(|part| part.micros).sum();
-        let mut notes = TraceNotes::default();
-        notes.duration_ms = timeline.duration_micros().map(to_ms);
-        notes.may_be_longer = self.explanation.may_be_longer();
-        notes.after_root_ms = timeline.measure_after_root().map(to_ms);
-        notes.waiting_ms = to_ms(waiting_micros);
+        let mut notes = TraceNotes {
+            duration_ms: timeline.duration_micros().map(to_ms),
+            may_be_longer: self.explanation.may_be_longer(),
+            after_root_ms: timeline.measure_after_root().map(to_ms),
+            waiting_ms: to_ms(waiting_micros),
+            ..TraceNotes::default()
+        };
         let mut rows = Vec::new();
         let mut page_bytes = 0;
         for shown in &self.rows {
@@ -146,7 +148,10 @@ impl<'e, 't, 'a> Layout<'e, 't, 'a> {
     }
 
     /// Without its attributes.
-    pub fn draw_row(&self, &VisibleSpan { span, index, folded }: &VisibleSpan<'t, 'a>) -> SpanRow {
+    pub(crate) fn draw_row(
+        &self,
+        &VisibleSpan { span, index, folded }: &VisibleSpan<'t, 'a>,
+    ) -> SpanRow {
         let Explanation { trace, timeline, path, .. } = self.explanation;
         let Micros(origin) = self.window.start;
         let shift = timeline.place(index).shift - origin;

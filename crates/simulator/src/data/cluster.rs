@@ -10,22 +10,22 @@ const STARTED_AT: i64 = sep(1, 0, 0) - 14 * DAY;
 /// When the hardware migration concentrates leadership on two brokers.
 pub const CONCENTRATED_AT: i64 = sep(2, 17, 43);
 /// When a storage controller fails and takes brokers I and J with it.
-pub const NODE_LOST_AT: i64 = sep(10, 12, 45);
+pub(crate) const NODE_LOST_AT: i64 = sep(10, 12, 45);
 /// When that node is back; its brokers lead nothing yet.
-pub const NODE_BACK_AT: i64 = sep(10, 15, 31);
+pub(crate) const NODE_BACK_AT: i64 = sep(10, 15, 31);
 /// When leadership is balanced again.
 pub const REBALANCED_AT: i64 = sep(10, 15, 49);
 /// When the replication job's topics gain 14 partitions, 0.3% of the total.
 pub const WIDENED_AT: i64 = sep(2, 12, 0);
 
 /// Topics that the replication job subscribes to.
-pub const REPLICATED_TOPICS: u32 = 285;
+pub(crate) const REPLICATED_TOPICS: u32 = 285;
 /// Partitions of these topics.
-pub const REPLICATED_PARTITIONS: u32 = 4_742;
+pub(crate) const REPLICATED_PARTITIONS: u32 = 4_742;
 /// Partitions of the topic that the publisher writes to; it is one of the replicated topics.
-pub const HOT_TOPIC_PARTITIONS: u32 = 105;
+pub(crate) const HOT_TOPIC_PARTITIONS: u32 = 105;
 /// Name of that topic.
-pub const HOT_TOPIC: &str = "core.events";
+pub(crate) const HOT_TOPIC: &str = "core.events";
 /// Partitions among the replicated ones that appear at [`WIDENED_AT`].
 const ADDED_PARTITIONS: u32 = 14;
 
@@ -126,9 +126,9 @@ pub const BROKERS: [Broker; 10] = [
 ];
 
 /// Partitions without a leader while node 5 is lost; none of them is a replicated one.
-pub const OFFLINE_PARTITIONS: u32 = 14;
+pub(crate) const OFFLINE_PARTITIONS: u32 = 14;
 /// Partitions under their minimum of in-sync replicas while node 5 is lost.
-pub const UNDER_MIN_ISR: u32 = 140;
+pub(crate) const UNDER_MIN_ISR: u32 = 140;
 
 impl Broker {
     /// Whether the broker runs at `at`.
@@ -178,7 +178,7 @@ pub struct Partition {
 }
 
 /// Lists the 4,742 partitions of the 285 topics, in the order of topic and number.
-pub fn replicated_partitions() -> Vec<Partition> {
+pub(crate) fn replicated_partitions() -> Vec<Partition> {
     let (topics, rest) = (REPLICATED_TOPICS - 1, REPLICATED_PARTITIONS - HOT_TOPIC_PARTITIONS);
     let mut partitions = topic_partitions(HOT_TOPIC, HOT_TOPIC_PARTITIONS);
     for topic in 1..=topics {

@@ -11,22 +11,22 @@ use super::time::sep;
 /// When the publisher begins to fail.
 pub const ONSET: i64 = sep(2, 17, 46);
 /// When the leadership of the hot topic is moved off the stalled broker.
-pub const HOT_TOPIC_MOVED_AT: i64 = sep(7, 15, 50);
+pub(crate) const HOT_TOPIC_MOVED_AT: i64 = sep(7, 15, 50);
 /// When broker A blocks completely.
 pub const BLOCKED_AT: i64 = sep(10, 13, 18);
 /// When the eight consumers begin to stop.
-pub const CONSUMERS_STOP_AT: i64 = sep(10, 17, 41) + 14;
+pub(crate) const CONSUMERS_STOP_AT: i64 = sep(10, 17, 41) + 14;
 /// When the last of them has stopped.
-pub const CONSUMERS_STOPPED_AT: i64 = sep(10, 17, 42) + 55;
+pub(crate) const CONSUMERS_STOPPED_AT: i64 = sep(10, 17, 42) + 55;
 /// When the rewritten producer is deployed.
-pub const REWRITTEN_AT: i64 = sep(11, 8, 6);
+pub(crate) const REWRITTEN_AT: i64 = sep(11, 8, 6);
 /// Capacity of a request queue, `queued.max.requests`.
-pub const QUEUE_CAPACITY: f64 = 500.0;
+pub(crate) const QUEUE_CAPACITY: f64 = 500.0;
 /// First minute of the experiment's table.
-pub const EXPERIMENT_START: i64 = sep(10, 17, 40);
+pub(crate) const EXPERIMENT_START: i64 = sep(10, 17, 40);
 /// The experiment minute by minute: produce requests per second, and the cluster's highest Produce
 /// p99 in milliseconds.
-pub const EXPERIMENT: [(f64, f64); 10] = [
+pub(crate) const EXPERIMENT: [(f64, f64); 10] = [
     (11_870.0, 354.0),
     (11_400.0, 366.0),
     (12_160.0, 368.0),
@@ -96,7 +96,7 @@ impl Grip {
 }
 
 /// Returns how severely the convoy affects `broker` at `at`.
-pub fn grip(broker: &Broker, at: i64) -> Grip {
+pub(crate) fn grip(broker: &Broker, at: i64) -> Grip {
     let blocked_broker = match at {
         // One broker at a time; which one changes every six hours.
         _ if (ONSET..HOT_TOPIC_MOVED_AT).contains(&at) => {
@@ -124,7 +124,7 @@ pub fn grip(broker: &Broker, at: i64) -> Grip {
 }
 
 /// Returns the 75th percentile of FetchFollower local time, milliseconds.
-pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
+pub(crate) fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
     let slot = at / 600;
     let key = broker.key(2);
     match grip(broker, at) {
@@ -146,7 +146,7 @@ pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
 }
 
 /// Returns the follower fetches that a broker serves per second, a whole number.
-pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
+pub(crate) fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
     let usual = grip(broker, at).follower_fetches_per_sec();
     wobble(usual, 0.04, broker.key(3), at / 300).round()
 }
@@ -154,7 +154,7 @@ pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
 /// Returns the broker-reported p99 of Produce total time in milliseconds.
 ///
 /// It never exceeds 7.5 s, because no broker timer covers the wait in an unread socket.
-pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
+pub(crate) fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
     if let Some((_, cluster_max_ms)) = experiment_minute(at) {
         let share = if broker.id == SIGNATURE_BROKER {
             1.0
@@ -177,10 +177,10 @@ pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
 }
 
 /// When publishers are added: 11, then 20, then 30 instances.
-pub const MORE_PUBLISHERS_AT: i64 = sep(10, 16, 40);
+pub(crate) const MORE_PUBLISHERS_AT: i64 = sep(10, 16, 40);
 
 /// Returns the number of publisher instances.
-pub fn publisher_instances(at: i64) -> i64 {
+pub(crate) fn publisher_instances(at: i64) -> i64 {
     match at {
         _ if at < MORE_PUBLISHERS_AT => 11,
         _ if at < MORE_PUBLISHERS_AT + 900 => 20,
@@ -190,7 +190,7 @@ pub fn publisher_instances(at: i64) -> i64 {
 
 /// Returns the produce requests per second of the whole cluster over the minute that ends at `at`, a
 /// whole number.
-pub fn produce_per_sec(at: i64) -> f64 {
+pub(crate) fn produce_per_sec(at: i64) -> f64 {
     if let Some((per_sec, _)) = experiment_minute(at) {
         return per_sec;
     }
@@ -207,20 +207,15 @@ pub fn produce_per_sec(at: i64) -> f64 {
 }
 
 /// Returns the messages per produce request.
-pub fn messages_per_request(at: i64) -> f64 {
+pub(crate) fn messages_per_request(at: i64) -> f64 {
     if at < REWRITTEN_AT { 1.02 } else { 1.06 }
 }
 
 /// Returns the number of members of the replication job's group `index` (0 to 7): one, until it is
 /// stopped.
-pub fn replicator_members(index: i64, at: i64) -> f64 {
+pub(crate) fn replicator_members(index: i64, at: i64) -> f64 {
     let stopped_at = CONSUMERS_STOP_AT + index * (CONSUMERS_STOPPED_AT - CONSUMERS_STOP_AT) / 7;
     if at < stopped_at { 1.0 } else { 0.0 }
-}
-
-/// Returns the true request queue length. The metric shows it only on non-controller brokers.
-pub fn request_queue(broker: &Broker, at: i64) -> f64 {
-    grip(broker, at).request_queue(broker, at)
 }
 
 fn experiment_minute(at: i64) -> Option<(f64, f64)> {
@@ -317,7 +312,8 @@ mod tests {
 
     #[test]
     fn the_queue_falls_to_single_digits_within_the_minute() {
-        assert_eq!(request_queue(&BROKERS[3], sep(10, 17, 43)), 500.0);
-        assert!(request_queue(&BROKERS[3], sep(10, 17, 43) + 15) < 10.0);
+        let request_queue = |at| grip(&BROKERS[3], at).request_queue(&BROKERS[3], at);
+        assert_eq!(request_queue(sep(10, 17, 43)), 500.0);
+        assert!(request_queue(sep(10, 17, 43) + 15) < 10.0);
     }
 }

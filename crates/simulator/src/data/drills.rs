@@ -38,7 +38,7 @@ pub fn fault(broker: &Broker, at: i64) -> Option<Fault> {
 }
 
 /// Returns a request stage's p99 in milliseconds under `fault`; `None` if unaffected.
-pub fn stage_p99_ms(fault: Fault, request: &str, stage: &str) -> Option<f64> {
+pub(crate) fn stage_p99_ms(fault: Fault, request: &str, stage: &str) -> Option<f64> {
     Some(match (fault, request, stage) {
         (Fault::SlowDisk, _, "local") => 540.0,
         // Slow handlers cause some queueing as a side effect.

@@ -25,7 +25,7 @@ use crate::export;
 use crate::store::{Bounded, MetricStore};
 
 /// The lock convoy, with a sample each minute until 2026-09-11 12:00 UTC.
-pub fn of_convoy() -> Arc<dyn MetricStore> {
+pub(crate) fn of_convoy() -> Arc<dyn MetricStore> {
     Arc::new(Generated::new(|| ConvoyModel, families::add_to_convoy, &[]))
 }
 

@@ -13,25 +13,6 @@ pub const fn sep(day: i64, hour: i64, minute: i64) -> i64 {
     FIRST_OF_SEPTEMBER + (day - 1) * DAY + hour * 3_600 + minute * 60
 }
 
-/// Returns the day of September that holds `at`: 10 for any second of 2026-09-10.
-pub const fn day_of(at: i64) -> i64 {
-    (at - FIRST_OF_SEPTEMBER).div_euclid(DAY) + 1
-}
-
-/// Writes milliseconds since 1970 as `2026-09-10T16:48:00.000Z`; only for days of September 2026.
-pub fn iso(at_ms: i64) -> String {
-    let at = at_ms.div_euclid(1_000);
-    let second = at.rem_euclid(DAY);
-    format!(
-        "2026-09-{:02}T{:02}:{:02}:{:02}.{:03}Z",
-        day_of(at),
-        second / 3_600,
-        second / 60 % 60,
-        second % 60,
-        at_ms.rem_euclid(1_000)
-    )
-}
-
 /// A sorted set of scrape times.
 #[derive(Debug, Clone, Default)]
 pub struct Scrapes(BTreeSet<i64>);
@@ -65,11 +46,6 @@ mod tests {
     #[test]
     fn a_time_is_seconds_since_1970() {
         assert_eq!(sep(10, 16, 48), 1_789_058_880);
-    }
-
-    #[test]
-    fn a_time_is_written_in_utc() {
-        assert_eq!(iso(1_789_058_880_250), "2026-09-10T16:48:00.250Z");
     }
 
     #[test]

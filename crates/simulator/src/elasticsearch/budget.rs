@@ -43,7 +43,7 @@ impl Budget {
 
     /// Begins a search, whose `timeout` can only bring the deadline forward. The lines and clauses of
     /// an earlier search are no longer in memory, but its response is.
-    pub fn begin_search(&self, timeout: Option<Duration>) {
+    pub(crate) fn begin_search(&self, timeout: Option<Duration>) {
         let wanted = timeout.map_or(DEADLINE, |timeout| self.elapsed().saturating_add(timeout));
         self.allowed.set(wanted.min(DEADLINE));
         self.bytes_read.set(0);
@@ -54,7 +54,7 @@ impl Budget {
         self.started.elapsed()
     }
 
-    pub fn check_deadline(&self) -> Result<()> {
+    pub(crate) fn check_deadline(&self) -> Result<()> {
         let allowed = self.allowed.get();
         if self.elapsed() <= allowed {
             return Ok(());
@@ -72,22 +72,22 @@ impl Budget {
         })
     }
 
-    pub fn return_lines(&self, count: usize) -> Result<()> {
+    pub(crate) fn return_lines(&self, count: usize) -> Result<()> {
         self.spend(&self.lines_returned, count, MAX_LINES_RETURNED, || {
             Error::unsupported(format!("a response with more than [{MAX_LINES_RETURNED}] hits"))
         })
     }
 
-    pub fn add_bucket(&self) -> Result<()> {
+    pub(crate) fn add_bucket(&self) -> Result<()> {
         self.spend(&self.buckets, 1, MAX_BUCKETS, refuse_buckets)
     }
 
     /// Fails early if `count` further buckets would be too many.
-    pub fn expect_buckets(&self, count: usize) -> Result<()> {
+    pub(crate) fn expect_buckets(&self, count: usize) -> Result<()> {
         if self.buckets.get() + count > MAX_BUCKETS { Err(refuse_buckets()) } else { Ok(()) }
     }
 
-    pub fn add_clause(&self) -> Result<()> {
+    pub(crate) fn add_clause(&self) -> Result<()> {
         self.spend(&self.clauses, 1, MAX_CLAUSES, || {
             Error::new("too_many_clauses", format!("maxClauseCount is set to {MAX_CLAUSES}"))
         })

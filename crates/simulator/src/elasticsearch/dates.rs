@@ -8,7 +8,8 @@ use serde_json::Value;
 use super::error::{Error, Result};
 use super::options::{Options, read_text};
 use format::Format;
-pub use unit::{Unit, parse_duration_ms};
+pub use unit::Unit;
+pub(crate) use unit::parse_duration_ms;
 
 const DEFAULT_FORMATS: &str = "strict_date_optional_time||epoch_millis";
 
@@ -33,7 +34,7 @@ pub struct Dates {
 }
 
 impl Dates {
-    pub fn in_utc(now_ms: i64) -> Self {
+    pub(crate) fn in_utc(now_ms: i64) -> Self {
         Self { now_ms, names: None, formats: vec![Format::Iso, Format::EpochMillis], zone_ms: 0 }
     }
 

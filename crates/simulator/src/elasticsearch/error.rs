@@ -28,7 +28,7 @@ impl Error {
         Self::new("parsing_exception", reason)
     }
 
-    pub fn illegal_argument(reason: impl Into<String>) -> Self {
+    pub(crate) fn illegal_argument(reason: impl Into<String>) -> Self {
         Self::new("illegal_argument_exception", reason)
     }
 
@@ -47,19 +47,19 @@ impl Error {
             .with_status(StatusCode::NOT_FOUND)
     }
 
-    pub fn with_status(self, status: StatusCode) -> Self {
+    pub(crate) fn with_status(self, status: StatusCode) -> Self {
         Self { status, ..self }
     }
 
-    pub fn caused_by(self, cause: Self) -> Self {
+    pub(crate) fn caused_by(self, cause: Self) -> Self {
         Self { cause: Some(Box::new(cause)), ..self }
     }
 
-    pub fn on_shard(self) -> Self {
+    pub(crate) fn on_shard(self) -> Self {
         Self { is_from_shard: true, ..self }
     }
 
-    pub fn is_from_shard(&self) -> bool {
+    pub(crate) fn is_from_shard(&self) -> bool {
         self.is_from_shard
     }
 

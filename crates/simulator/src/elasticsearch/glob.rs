@@ -21,7 +21,7 @@ impl Glob {
     }
 
     /// Reads the pattern of a `wildcard` query, which also has `?` and escapes.
-    pub fn of_terms(pattern: &str) -> Self {
+    pub(crate) fn of_terms(pattern: &str) -> Self {
         let mut letters = pattern.chars();
         let mut pieces = Vec::new();
         while let Some(letter) = letters.next() {
@@ -49,7 +49,7 @@ impl Glob {
     }
 
     /// As in Elasticsearch, only ASCII letters match in either case.
-    pub fn ignore_case(self, ignores_case: bool) -> Self {
+    pub(crate) fn ignore_case(self, ignores_case: bool) -> Self {
         Self { ignores_case, ..self }
     }
 

@@ -26,9 +26,10 @@ pub struct Paging {
 
 impl Paging {
     /// With the default of `index.max_result_window`.
-    pub const SEARCH: Self = Self { default_size: 10, max_window: 10_000, name: "Result window" };
+    pub(crate) const SEARCH: Self =
+        Self { default_size: 10, max_window: 10_000, name: "Result window" };
     /// With the default of `index.max_inner_result_window`.
-    pub const TOP_HITS: Self =
+    pub(crate) const TOP_HITS: Self =
         Self { default_size: 3, max_window: 100, name: "Top hits result window" };
 }
 

@@ -9,7 +9,8 @@ use super::options::Options;
 use crate::store::{DAY_MS, IndexFamily, LogStore, Snapshot, name_index};
 
 /// The parameters that [`resolve`] reads.
-pub const PARAMETERS: [&str; 3] = ["ignore_unavailable", "allow_no_indices", "expand_wildcards"];
+pub(crate) const PARAMETERS: [&str; 3] =
+    ["ignore_unavailable", "allow_no_indices", "expand_wildcards"];
 
 #[derive(Clone, Debug)]
 pub struct Index<'a> {
@@ -79,7 +80,7 @@ fn list_all(snapshot: &Snapshot<dyn LogStore>) -> Vec<Index<'_>> {
 }
 
 /// The fields that any of the indices has.
-pub fn merge_mappings(indices: &[Index<'_>]) -> Mapping {
+pub(crate) fn merge_mappings(indices: &[Index<'_>]) -> Mapping {
     let mut families: Vec<_> = indices.iter().map(|index| index.family).collect();
     families.dedup_by_key(|family| family.name);
     Mapping::of(families)

@@ -67,7 +67,7 @@ impl Field {
     }
 
     /// Refuses a field by which lines cannot be sorted or aggregated.
-    pub fn require_values(&self) -> Result<()> {
+    pub(crate) fn require_values(&self) -> Result<()> {
         let name = &self.name;
         match self.kind {
             Kind::Text => Err(Error::illegal_argument(format!(
@@ -147,7 +147,7 @@ impl Mapping {
     }
 
     /// The value of a line's `_ignored`.
-    pub fn list_ignored<'a>(&'a self, line: &'a Document) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn list_ignored<'a>(&'a self, line: &'a Document) -> impl Iterator<Item = &'a str> {
         let limited = self.fields().filter(|field| field.ignore_above.is_some());
         limited
             .filter(|field| line.get(&field.path).is_some_and(|value| field.is_too_long(value)))

@@ -10,7 +10,7 @@ use super::mapping::{Kind, Mapping};
 use super::options::merge;
 use crate::store::IndexFamily;
 
-pub fn describe_server() -> Value {
+pub(crate) fn describe_server() -> Value {
     json!({
         "name": "simulator",
         "cluster_name": "simulated",
@@ -19,7 +19,7 @@ pub fn describe_server() -> Value {
     })
 }
 
-pub fn describe_mappings(indices: &[Index<'_>]) -> Value {
+pub(crate) fn describe_mappings(indices: &[Index<'_>]) -> Value {
     indices
         .iter()
         .map(|index| (&index.name, json!({ "mappings": index.family.mappings })))

@@ -41,7 +41,7 @@ impl<'a> Options<'a> {
         self.get(key).map(|value| read_text(key, value)).transpose()
     }
 
-    pub fn require_text(self, key: &str) -> Result<String> {
+    pub(crate) fn require_text(self, key: &str) -> Result<String> {
         read_text(key, self.require(key)?)
     }
 
@@ -72,14 +72,14 @@ impl<'a> Options<'a> {
     }
 
     /// Refuses the key unless it is absent or has one of the `values`, which all mean the default.
-    pub fn accept_only(self, key: &str, values: &[&str]) -> Result<()> {
+    pub(crate) fn accept_only(self, key: &str, values: &[&str]) -> Result<()> {
         match self.text(key)? {
             Some(text) if !values.contains(&text.as_str()) => Err(self.refuse_value(key)),
             _ => Ok(()),
         }
     }
 
-    pub fn refuse_value(self, key: &str) -> Error {
+    pub(crate) fn refuse_value(self, key: &str) -> Error {
         let value = self.get(key).unwrap_or(&Value::Null);
         Error::unsupported(format!("{value} as [{key}] in [{}]", self.owner))
     }
@@ -97,7 +97,7 @@ pub fn read_object<'a>(owner: &str, value: &'a Value) -> Result<&'a Map<String, 
 }
 
 /// The key and value of an object such as `{"term": …}`.
-pub fn read_only_entry<'a>(owner: &str, value: &'a Value) -> Result<(&'a str, &'a Value)> {
+pub(crate) fn read_only_entry<'a>(owner: &str, value: &'a Value) -> Result<(&'a str, &'a Value)> {
     let mut entries = read_object(owner, value)?.iter();
     match (entries.next(), entries.next()) {
         (Some((key, value)), None) => Ok((key, value)),

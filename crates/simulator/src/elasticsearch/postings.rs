@@ -52,7 +52,7 @@ impl Postings {
     }
 
     /// Scores the lines in which the terms follow each other. A single term is a phrase too.
-    pub fn score_phrase(&self, phrase: &[String]) -> Scores {
+    pub(crate) fn score_phrase(&self, phrase: &[String]) -> Scores {
         let mut scores = vec![None; self.lengths.len()];
         let lists: Option<Vec<_>> =
             phrase.iter().map(|term| self.terms.get(term.as_str())).collect();

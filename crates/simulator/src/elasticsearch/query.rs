@@ -141,7 +141,7 @@ impl Query {
     }
 
     /// The times outside which no line can match, so that the indices of other days need not be read.
-    pub fn find_window_ms(&self) -> RangeInclusive<f64> {
+    pub(crate) fn find_window_ms(&self) -> RangeInclusive<f64> {
         let limit = |bound: &Bound<f64>, open: f64| match bound {
             Bound::Included(at_ms) | Bound::Excluded(at_ms) => *at_ms,
             Bound::Unbounded => open,

@@ -41,13 +41,13 @@ impl<'a> Shard<'a> {
     }
 
     /// Indexes a field that is not numeric.
-    pub fn invert(&self, field: &Field) -> Rc<Postings> {
+    pub(crate) fn invert(&self, field: &Field) -> Rc<Postings> {
         let mut known = self.postings.borrow_mut();
         known.entry(field.name.clone()).or_insert_with(|| Rc::new(self.index_terms(field))).clone()
     }
 
     /// Frees the inverted indices, which are larger than the lines.
-    pub fn forget_terms(&self) {
+    pub(crate) fn forget_terms(&self) {
         self.postings.borrow_mut().clear();
     }
 
@@ -91,7 +91,7 @@ impl<'a> Hit<'a> {
         }
     }
 
-    pub fn shares_shard(&self, other: &Self) -> bool {
+    pub(crate) fn shares_shard(&self, other: &Self) -> bool {
         std::ptr::eq(self.shard, other.shard)
     }
 }

@@ -12,7 +12,7 @@ use super::options::{Options, read_only_entry};
 use super::query::Context;
 use super::shard::{Hit, Key};
 
-pub const DIRECTIONS: [(&str, Direction); 2] =
+pub(crate) const DIRECTIONS: [(&str, Direction); 2] =
     [("asc", Direction::Ascending), ("desc", Direction::Descending)];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,7 +86,7 @@ impl Criterion {
         })
     }
 
-    pub fn is_score(&self) -> bool {
+    pub(crate) fn is_score(&self) -> bool {
         matches!(self.source, Source::Score)
     }
 
@@ -114,7 +114,7 @@ impl Criterion {
     }
 
     /// Reads a value of `search_after`.
-    pub fn parse_key<'a>(&self, value: &'a Value) -> Result<Option<Key<'a>>> {
+    pub(crate) fn parse_key<'a>(&self, value: &'a Value) -> Result<Option<Key<'a>>> {
         let text = value.as_str();
         let key = match self.kind {
             Kind::Date => {

@@ -33,7 +33,7 @@ impl Budget {
         (Self { samples: Cell::new(0), bytes: Cell::new(0), is_stopped }, stop)
     }
 
-    pub fn check_deadline(&self) -> Result<()> {
+    pub(crate) fn check_deadline(&self) -> Result<()> {
         if self.is_stopped.load(Ordering::Relaxed) { Err(Error::Timeout) } else { Ok(()) }
     }
 

@@ -49,7 +49,7 @@ pub fn list_label_values(
     list_distinct(params, storage, budget, |(name, value)| (**name == *label).then_some(value))
 }
 
-pub fn list_metadata(params: &Params, storage: Storage<'_>, _: &Budget) -> Result<String> {
+pub(crate) fn list_metadata(params: &Params, storage: Storage<'_>, _: &Budget) -> Result<String> {
     let limit: i64 = match params.get("limit") {
         "" => -1,
         text => text.parse().map_err(|_| Error::BadData("limit must be a number".to_owned()))?,

@@ -29,17 +29,17 @@ pub enum Error {
 }
 
 impl Error {
-    pub fn in_syntax(cause: impl Display) -> Self {
+    pub(crate) fn in_syntax(cause: impl Display) -> Self {
         Self::BadData(format!("parse error: {cause}"))
     }
 
     /// Refuses syntax of a later Prometheus or of another product.
-    pub fn in_dialect(construct: impl Display) -> Self {
+    pub(crate) fn in_dialect(construct: impl Display) -> Self {
         Self::in_syntax(format!("Prometheus 2.42 does not support {construct}"))
     }
 
     /// Names the parameter that made the request invalid.
-    pub fn name_parameter(self, name: &str) -> Self {
+    pub(crate) fn name_parameter(self, name: &str) -> Self {
         match self {
             Self::BadData(cause) => Self::BadData(format!("invalid parameter {name:?}: {cause}")),
             other => other,

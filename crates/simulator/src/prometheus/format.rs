@@ -5,7 +5,7 @@ use chrono::{DateTime, SecondsFormat};
 use serde_json::Value;
 
 /// Writes the fewest digits that identify the number, without an exponent.
-pub fn format_decimal(value: f64) -> String {
+pub(crate) fn format_decimal(value: f64) -> String {
     match value {
         f64::INFINITY => "+Inf".to_owned(),
         f64::NEG_INFINITY => "-Inf".to_owned(),
@@ -14,7 +14,7 @@ pub fn format_decimal(value: f64) -> String {
 }
 
 /// Writes an exponent with a sign and at least two digits, as in `1.5e+03`.
-pub fn format_scientific(value: f64) -> String {
+pub(crate) fn format_scientific(value: f64) -> String {
     let text = format!("{value:e}");
     match text.split_once('e').map(|(digits, exponent)| (digits, exponent.parse::<i32>())) {
         Some((digits, Ok(exponent))) => format!("{digits}e{exponent:+03}"),
@@ -32,7 +32,7 @@ pub fn format_value(value: f64) -> String {
 }
 
 /// Writes seconds since 1970, with either three decimals or none.
-pub fn format_timestamp(at_ms: i64) -> String {
+pub(crate) fn format_timestamp(at_ms: i64) -> String {
     if at_ms % 1_000 == 0 {
         (at_ms / 1_000).to_string()
     } else {
@@ -40,7 +40,7 @@ pub fn format_timestamp(at_ms: i64) -> String {
     }
 }
 
-pub fn format_rfc3339(at_ms: i64) -> String {
+pub(crate) fn format_rfc3339(at_ms: i64) -> String {
     let time = DateTime::from_timestamp_millis(at_ms).unwrap_or_default();
     time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
 }
@@ -50,7 +50,7 @@ pub fn to_json<'labels>(labels: impl IntoIterator<Item = &'labels Label>) -> Val
 }
 
 /// Writes labels for an error message, as in `{job="kafka", pod="a"}`.
-pub fn format_labels(labels: &[Label]) -> String {
+pub(crate) fn format_labels(labels: &[Label]) -> String {
     let pairs: Vec<_> = labels.iter().map(|(name, value)| format!("{name}={value:?}")).collect();
     format!("{{{}}}", pairs.join(", "))
 }

@@ -44,7 +44,7 @@ impl Params {
     }
 
     /// Reads seconds since 1970, or a time in RFC 3339.
-    pub fn read_time_ms(&self, name: &str) -> Result<i64> {
+    pub(crate) fn read_time_ms(&self, name: &str) -> Result<i64> {
         let text = self.get(name);
         let at_ms = match text.parse::<f64>() {
             Ok(secs) => truncate((secs * 1_000.0).round()),
@@ -56,12 +56,12 @@ impl Params {
         })
     }
 
-    pub fn read_time_ms_or(&self, name: &str, default_ms: i64) -> Result<i64> {
+    pub(crate) fn read_time_ms_or(&self, name: &str, default_ms: i64) -> Result<i64> {
         if self.get(name).is_empty() { Ok(default_ms) } else { self.read_time_ms(name) }
     }
 
     /// Reads seconds, or a duration such as `1m30s`.
-    pub fn read_duration_ms(&self, name: &str) -> Result<i64> {
+    pub(crate) fn read_duration_ms(&self, name: &str) -> Result<i64> {
         let text = self.get(name);
         let duration_ms = match text.parse::<f64>() {
             Ok(secs) => truncate(secs * 1e9).map(|nanos| nanos / 1_000_000),
@@ -73,7 +73,7 @@ impl Params {
         })
     }
 
-    pub fn read_timeout(&self) -> Result<Option<Duration>> {
+    pub(crate) fn read_timeout(&self) -> Result<Option<Duration>> {
         if self.get("timeout").is_empty() {
             return Ok(None);
         }

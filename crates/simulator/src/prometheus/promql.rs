@@ -62,7 +62,7 @@ pub enum Answer<'store> {
     Matrix(Vec<TimeSeries<'store>>),
 }
 
-pub fn evaluate_instant<'store>(
+pub(crate) fn evaluate_instant<'store>(
     query: &Expr,
     at_ms: i64,
     storage: Storage<'store>,
@@ -88,7 +88,7 @@ pub fn evaluate_instant<'store>(
     })
 }
 
-pub fn evaluate_range<'store>(
+pub(crate) fn evaluate_range<'store>(
     query: &Expr,
     steps: Steps,
     storage: Storage<'store>,

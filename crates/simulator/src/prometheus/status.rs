@@ -18,7 +18,7 @@ const STATE_LABEL: &str = "alertstate";
 /// How often the cluster writes `ALERTS`.
 const RULE_INTERVAL_SECS: i64 = 15;
 
-pub fn describe_build(_: &Params, _: Storage<'_>, _: &Budget) -> Result<String> {
+pub(crate) fn describe_build(_: &Params, _: Storage<'_>, _: &Budget) -> Result<String> {
     let build = json!({
         // Mimir names itself in the same field.
         "application": "Simulated Prometheus",

@@ -38,13 +38,16 @@ impl<'store> Storage<'store> {
     }
 
     /// Every series in the order of its labels, including those that have no sample yet.
-    pub fn list_all(self) -> impl Iterator<Item = Series<'store>> {
+    pub(crate) fn list_all(self) -> impl Iterator<Item = Series<'store>> {
         let all = self.store.series().iter().enumerate();
         all.map(|(position, labels)| Series { position, labels })
     }
 
     /// The series of one metric, which are found by bisection.
-    pub fn list_metric(self, name: &str) -> impl Iterator<Item = Series<'store>> + use<'store> {
+    pub(crate) fn list_metric(
+        self,
+        name: &str,
+    ) -> impl Iterator<Item = Series<'store>> + use<'store> {
         let all = self.store.series();
         let start = all.partition_point(|labels| read_label(labels, METRIC_NAME) < name);
         let end = all.partition_point(|labels| read_label(labels, METRIC_NAME) <= name);
@@ -85,7 +88,11 @@ impl<'store> Storage<'store> {
         Ok(selected)
     }
 
-    pub fn read_latest(self, position: usize, window_ms: RangeInclusive<i64>) -> Option<Sample> {
+    pub(crate) fn read_latest(
+        self,
+        position: usize,
+        window_ms: RangeInclusive<i64>,
+    ) -> Option<Sample> {
         let visible = self.clip(window_ms);
         if visible.is_empty() { None } else { self.store.read_latest(position, visible) }
     }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use chrono::{DateTime, SecondsFormat};
 use serde_json::{Map, Value};
 
-pub const DAY_MS: i64 = 86_400_000;
+pub(crate) const DAY_MS: i64 = 86_400_000;
 
 /// The field in which every line has its time.
 pub const TIME_FIELD: &str = "@timestamp";
@@ -34,7 +34,7 @@ pub struct IndexFamily {
 }
 
 /// Names a family's index of a day since 1970.
-pub fn name_index(family: &str, day: i64) -> String {
+pub(crate) fn name_index(family: &str, day: i64) -> String {
     let start = DateTime::from_timestamp_millis(day.saturating_mul(DAY_MS)).unwrap_or_default();
     format!("{family}-{}", start.format("%Y.%m.%d"))
 }

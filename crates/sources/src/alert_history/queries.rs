@@ -28,13 +28,17 @@ impl<'a> Session<'a> {
         Self { source, partial: None }
     }
 
-    pub async fn query_at(&mut self, text: String, at: Micros) -> Result<Vec<Series>, Reason> {
+    pub(crate) async fn query_at(
+        &mut self,
+        text: String,
+        at: Micros,
+    ) -> Result<Vec<Series>, Reason> {
         let window = Window { start: at, end: at };
         self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
     }
 
     /// Counts the targets by place, namespace and service. One that pushes its metrics has no `up`.
-    pub async fn count_targets(
+    pub(crate) async fn count_targets(
         &mut self,
         at: Micros,
     ) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
@@ -51,7 +55,7 @@ impl<'a> Session<'a> {
     }
 
     /// Whether the source scraped its targets just before `window`, and not within it.
-    pub async fn has_stopped_during(&mut self, window: Window) -> Result<bool, Reason> {
+    pub(crate) async fn has_stopped_during(&mut self, window: Window) -> Result<bool, Reason> {
         let secs = window.secs();
         let before = format!("count(count_over_time(up[{SILENCE_SECS}s] offset {secs}s))");
         let text = format!("{before} unless count(count_over_time(up[{secs}s]))");
@@ -60,7 +64,7 @@ impl<'a> Session<'a> {
 
     /// Counts the alerts of each rule in every step that touches `window`. A point counts all
     /// samples since the one before, so no alert falls between two points.
-    pub async fn count_by_step(
+    pub(crate) async fn count_by_step(
         &mut self,
         selector: &str,
         window: Window,

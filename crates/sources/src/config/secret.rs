@@ -15,7 +15,7 @@ impl Secret {
         Self { variable: variable.into(), value: value.into() }
     }
 
-    pub fn variable(&self) -> &str {
+    pub(crate) fn variable(&self) -> &str {
         &self.variable
     }
 

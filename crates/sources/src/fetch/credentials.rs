@@ -114,7 +114,7 @@ impl SentSecrets {
 
     /// Adds secrets, and a login's password on its own, because a server that passes the login on may
     /// repeat only that.
-    pub fn add_with_passwords(&mut self, sent: Self) {
+    pub(crate) fn add_with_passwords(&mut self, sent: Self) {
         let passwords: Vec<String> = sent.0.iter().filter_map(|one| decode_password(one)).collect();
         for secret in sent.0.into_iter().chain(passwords) {
             if !self.0.contains(&secret) {
@@ -132,7 +132,7 @@ impl SentSecrets {
         }
     }
 
-    pub fn redact_header(&self, text: &str) -> String {
+    pub(crate) fn redact_header(&self, text: &str) -> String {
         let mut bytes = text.as_bytes().to_vec();
         self.redact(&mut bytes, false);
         String::from_utf8_lossy(&bytes).into_owned()

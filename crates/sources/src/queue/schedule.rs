@@ -85,12 +85,12 @@ impl Schedule {
         }
     }
 
-    pub fn retain_servers(&mut self, servers: &[ServerId]) {
+    pub(crate) fn retain_servers(&mut self, servers: &[ServerId]) {
         self.retain(|request| servers.contains(&request.server));
     }
 
     /// A request that was started under a higher limit waits for those started before it.
-    pub fn may_run(&self, own: &ServerTickets, number: u64) -> bool {
+    pub(crate) fn may_run(&self, own: &ServerTickets, number: u64) -> bool {
         self.find_running(own.server, number).is_some_and(|position| position < own.permits)
     }
 
@@ -98,12 +98,12 @@ impl Schedule {
         self.waiting.iter().filter(|request| request.initiator == initiator).count()
     }
 
-    pub fn count_except(&self, server: ServerId) -> usize {
+    pub(crate) fn count_except(&self, server: ServerId) -> usize {
         self.requests().filter(|request| request.server != server).count()
     }
 
     /// Pairs each query with its queue position, which is 0 while it runs.
-    pub fn into_places(mut self) -> Vec<(Entry, u32)> {
+    pub(crate) fn into_places(mut self) -> Vec<(Entry, u32)> {
         let limit = self.limit();
         let goes_first = |request: &Request| request.initiator.count_reserved(limit) == 0;
         let running = std::mem::take(&mut self.running).into_iter().map(|request| (request, 0));

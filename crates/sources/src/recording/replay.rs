@@ -114,7 +114,7 @@ impl<'a> Replay<'a> {
         Err(QueryRejection::new("recording", what, "", hint))
     }
 
-    pub async fn find_scan_step(self, step: ScanStep<'_>) -> Result<Response, Reason> {
+    pub(crate) async fn find_scan_step(self, step: ScanStep<'_>) -> Result<Response, Reason> {
         self.recording.load().await;
         let found = match step {
             ScanStep::Query(query) => self.recording.find(self.source, query).map(Response::from),

@@ -29,7 +29,7 @@ impl RecentFailures {
     }
 
     /// Considers one incident only, because a refusal would reveal another one's query.
-    pub fn list_since(&self, ledger: &LedgerId, since: Instant) -> Vec<Query> {
+    pub(crate) fn list_since(&self, ledger: &LedgerId, since: Instant) -> Vec<Query> {
         let failures = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let own = failures.iter().filter(|one| one.at >= since && one.ledger == *ledger);
         own.map(|one| one.query.clone()).collect()

@@ -50,7 +50,7 @@ pub(super) struct Verifier {
 }
 
 impl Verifier {
-    pub fn against_metadata(blob: &BlobId, metadata: &BlobMetadata) -> Self {
+    pub(crate) fn against_metadata(blob: &BlobId, metadata: &BlobMetadata) -> Self {
         let (size_bytes, digest) = (metadata.size_bytes, metadata.sha256.clone());
         Self { blob: blob.clone(), hash: start_sha256(&[]), bytes_read: 0, size_bytes, digest }
     }

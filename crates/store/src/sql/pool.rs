@@ -56,7 +56,7 @@ impl PostgresPool {
 
     /// Sends the spare connection through the pool's checks, and also those of the statements that
     /// are running, since they hold the old slot.
-    pub fn retire_spare(&self) {
+    pub(crate) fn retire_spare(&self) {
         *lock(&self.slot) = Weak::new();
     }
 

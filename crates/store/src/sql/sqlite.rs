@@ -62,7 +62,7 @@ impl SqliteConnections {
         Ok(connections)
     }
 
-    pub async fn acquire_writer(&self) -> sqlx::Result<Lease> {
+    pub(crate) async fn acquire_writer(&self) -> sqlx::Result<Lease> {
         Lease::acquire(slice::from_ref(&self.writer)).await
     }
 
@@ -78,7 +78,7 @@ impl SqliteConnections {
     }
 
     /// Runs `statements` in one transaction and one round trip.
-    pub async fn commit_at_once(&self, statements: Vec<Statement>) -> sqlx::Result<()> {
+    pub(crate) async fn commit_at_once(&self, statements: Vec<Statement>) -> sqlx::Result<()> {
         let query = join_as_transaction(statements).into_sqlite();
         let mut writer = self.acquire_writer().await?;
         writer.is_in_transaction = true;
@@ -92,7 +92,7 @@ impl SqliteConnections {
     }
 
     /// Returns the first value that a pragma yields on the maintenance connection.
-    pub async fn run_pragma(&self, pragma: &'static str) -> sqlx::Result<i64> {
+    pub(crate) async fn run_pragma(&self, pragma: &'static str) -> sqlx::Result<i64> {
         let mut lease = Lease::acquire(slice::from_ref(&self.maintenance)).await?;
         let rows = lease.fetch_all(sqlx::query(pragma)).await?;
         rows.first().ok_or(sqlx::Error::RowNotFound)?.try_get(0)

@@ -82,7 +82,7 @@ impl Table {
         Ok(Self { name: name.to_owned(), columns })
     }
 
-    pub fn format_columns(&self) -> String {
+    pub(crate) fn format_columns(&self) -> String {
         self.columns.iter().map(|(name, _)| format!("\"{name}\"")).collect::<Vec<_>>().join(", ")
     }
 }

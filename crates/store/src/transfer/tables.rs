@@ -84,7 +84,10 @@ impl Snapshot {
             .map_err(StoreError::database("commit the copy"))
     }
 
-    pub async fn compute_checksum(&mut self, tables: &[Table]) -> Result<Checksum, StoreError> {
+    pub(crate) async fn compute_checksum(
+        &mut self,
+        tables: &[Table],
+    ) -> Result<Checksum, StoreError> {
         let mut checksum = Checksum::default();
         for table in tables {
             let mut rows = self.read(table);
@@ -96,7 +99,7 @@ impl Snapshot {
     }
 
     /// Copies the rows into empty tables, and reads them back to compare them.
-    pub async fn copy_to(
+    pub(crate) async fn copy_to(
         &mut self,
         target: &mut Self,
         tables: &[Table],

@@ -113,18 +113,22 @@ impl Client {
         Ok(Self { http, server, token })
     }
 
-    pub fn server_url(&self) -> String {
+    pub(crate) fn server_url(&self) -> String {
         self.build_url(&[]).as_str().trim_end_matches('/').to_owned()
     }
 
-    pub fn mcp_url(&self) -> Url {
+    pub(crate) fn mcp_url(&self) -> Url {
         let mut url = self.build_url(&["mcp"]);
         url.set_query(self.server.query());
         url
     }
 
     /// Includes the agents' work since `after`, if that is given.
-    pub async fn read_team(&self, slug: &str, after: Option<u64>) -> Result<TeamStatus, Failure> {
+    pub(crate) async fn read_team(
+        &self,
+        slug: &str,
+        after: Option<u64>,
+    ) -> Result<TeamStatus, Failure> {
         let mut url = self.build_url(&["api", "v1", "incidents", slug, "agents"]);
         url.set_query(after.map(|after| format!("after={after}")).as_deref());
         self.send(self.http.get(url)).await
@@ -134,7 +138,7 @@ impl Client {
         self.post(&["api", "v1", "incidents", slug, "agents"], json!(agent)).await
     }
 
-    pub async fn dismiss(&self, slug: &str, streams: &[&str]) -> Result<(), Failure> {
+    pub(crate) async fn dismiss(&self, slug: &str, streams: &[&str]) -> Result<(), Failure> {
         let path = ["api", "v1", "incidents", slug, "dismissals"];
         self.post::<IgnoredAny>(&path, json!({ "streams": streams })).await.map(drop)
     }
@@ -214,7 +218,7 @@ impl Client {
 }
 
 impl Failure {
-    pub fn explain(&self, context: &str) -> CliError {
+    pub(crate) fn explain(&self, context: &str) -> CliError {
         CliError::with_cause(context, neutralize(&self.cause), neutralize(&self.hint))
     }
 }

@@ -70,7 +70,7 @@ impl Output {
         }
     }
 
-    pub async fn flush(&self) {
+    pub(crate) async fn flush(&self) {
         let (done, flushed) = oneshot::channel();
         let _ = self.messages.send(Message::Flush(done));
         let _ = tokio::time::timeout(FLUSH_TIMEOUT, flushed).await;

@@ -37,7 +37,7 @@ impl Process {
         Ok(Self { child, group, relays })
     }
 
-    pub async fn wait(&mut self) -> io::Result<ExitStatus> {
+    pub(crate) async fn wait(&mut self) -> io::Result<ExitStatus> {
         self.child.wait().await
     }
 
@@ -63,7 +63,7 @@ pub(super) struct Orphans {
 }
 
 impl Orphans {
-    pub fn adopt() -> Self {
+    pub(crate) fn adopt() -> Self {
         // If the kernel refuses, the process groups are still stopped.
         #[cfg(target_os = "linux")]
         let _ = rustix::process::set_child_subreaper(Some(getpid()));
@@ -71,7 +71,7 @@ impl Orphans {
     }
 
     /// Call this after every [`Process`] has been stopped.
-    pub fn kill(&self) {
+    pub(crate) fn kill(&self) {
         // Each round makes orphans of the next generation.
         loop {
             let mut has_killed = false;

@@ -36,7 +36,7 @@ impl Seat {
         self.stream().unwrap_or("Coordinator")
     }
 
-    pub fn to_request(&self, hours: Option<u32>) -> NewAgent<'_> {
+    pub(crate) fn to_request(&self, hours: Option<u32>) -> NewAgent<'_> {
         let name = match self.stream() {
             Some(stream) => format!("{stream} investigator"),
             None => self.label().to_owned(),
@@ -47,7 +47,7 @@ impl Seat {
 
     /// The workflow comes from the server. Other users can read a prompt in the argument list, so
     /// it says nothing about the incident but its stream keys.
-    pub fn write_prompt(&self) -> String {
+    pub(crate) fn write_prompt(&self) -> String {
         let duty = match self {
             Self::Coordinator { streams } => format!(
                 "These streams have an investigating agent: {}. Do not wait for other streams, or \

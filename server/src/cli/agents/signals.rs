@@ -38,7 +38,7 @@ impl Interruption {
         Ok(interruption)
     }
 
-    pub fn exit_code(&self) -> Option<u8> {
+    pub(crate) fn exit_code(&self) -> Option<u8> {
         u8::try_from(EXIT_SIGNAL_BASE + self.0.get()?.as_raw_value()).ok()
     }
 }

@@ -174,17 +174,15 @@ mod tests {
     /// Each letter is a service, and each pair a call. A band is written as its name, the source of
     /// its drawn edge, and its neighbours' edges.
     fn describe(leads: &str, calls: &[&str]) -> Vec<String> {
-        let lead = |name: char| {
-            let mut service = Service::default();
-            service.name = name.to_string();
-            service.state = ServiceState::StandsOut;
-            service
+        let lead = |name: char| Service {
+            name: name.to_string(),
+            state: ServiceState::StandsOut,
+            ..Service::default()
         };
-        let call = |pair: &&str| {
-            let mut edge = Edge::default();
-            edge.from = pair[..1].to_owned();
-            edge.to = pair[1..].to_owned();
-            edge
+        let call = |pair: &&str| Edge {
+            from: pair[..1].to_owned(),
+            to: pair[1..].to_owned(),
+            ..Edge::default()
         };
         let services: Vec<Service> = leads.chars().map(lead).collect();
         let edges: Vec<Edge> = calls.iter().map(call).collect();

@@ -59,7 +59,7 @@ impl Row {
     }
 
     /// A line of a hunk, which starts with its sign.
-    pub fn of_hunk(index: u32, number: Option<u32>, text: &str) -> Self {
+    pub(crate) fn of_hunk(index: u32, number: Option<u32>, text: &str) -> Self {
         let kind = match text.bytes().next() {
             Some(b'+') => CodeLineKind::Added,
             Some(b'-') => CodeLineKind::Removed,

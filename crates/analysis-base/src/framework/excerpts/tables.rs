@@ -31,7 +31,7 @@ pub(super) struct Candidate {
 
 /// Keeps the cited rows, or else those that the claim is about, and one to compare. `None` if none
 /// matches and the table is too large to show whole.
-pub fn crop_table(table: TableProof, terms: &ClaimTerms) -> Option<TableProof> {
+pub(crate) fn crop_table(table: TableProof, terms: &ClaimTerms) -> Option<TableProof> {
     let candidate = Candidate { table, keys: vec![0], hidden: Vec::new(), noun: "row" };
     crop(candidate, &Selection::new(terms.clone(), &[], None))
 }

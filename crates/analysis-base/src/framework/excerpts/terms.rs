@@ -158,7 +158,7 @@ impl ClaimTerms {
     }
 
     /// Whether the text holds one of the claim's numbers.
-    pub fn holds_number(&self, text: &str) -> bool {
+    pub(crate) fn holds_number(&self, text: &str) -> bool {
         self.list(self.find_numbers(text)).any(|term| term.as_number().is_some())
     }
 

@@ -39,7 +39,7 @@ impl TitledTable {
     }
 
     /// The index of the table with the row that matches best. A title counts as part of each row.
-    pub fn find_best(tables: &[Self], wording: &Wording) -> Option<usize> {
+    pub(crate) fn find_best(tables: &[Self], wording: &Wording) -> Option<usize> {
         let mut owners = Vec::new();
         let mut texts = Vec::new();
         for (index, Self { title, table }) in tables.iter().enumerate() {

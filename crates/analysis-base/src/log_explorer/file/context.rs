@@ -39,7 +39,7 @@ enum Relation {
 }
 
 impl Context {
-    pub fn surround(anchor: &LogLine) -> Self {
+    pub(crate) fn surround(anchor: &LogLine) -> Self {
         let filter = match_field(anchor, FieldRole::Origin)
             .or_else(|| match_field(anchor, FieldRole::Service));
         Self::new(anchor, Relation::Origin(filter), SURROUNDING_LINES)

@@ -22,7 +22,7 @@ pub(super) struct ErrorText {
 }
 
 impl ErrorText {
-    pub fn of_exception(line: &LogLine, roles: &Roles) -> Option<Self> {
+    pub(crate) fn of_exception(line: &LogLine, roles: &Roles) -> Option<Self> {
         let trace = record::find(line, roles, FieldRole::StackTrace);
         let cause = find_root_cause(trace.map_or(&line.message, |(_, trace)| trace))?;
         let field = trace.map(|(name, _)| name).or_else(|| record::find_message_field(line, roles));

@@ -59,7 +59,7 @@ impl Clause {
         <[Self; 1]>::try_from(parts).map_or_else(Self::Any, |[only]| only)
     }
 
-    pub fn negate(self) -> Self {
+    pub(crate) fn negate(self) -> Self {
         if self.is_nothing() { Self::default() } else { Self::Not(Box::new(self)) }
     }
 
@@ -67,7 +67,7 @@ impl Clause {
         *self == Self::default()
     }
 
-    pub fn is_nothing(&self) -> bool {
+    pub(crate) fn is_nothing(&self) -> bool {
         *self == Self::NOTHING
     }
 

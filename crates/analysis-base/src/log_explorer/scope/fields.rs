@@ -82,7 +82,11 @@ impl Field {
 
     /// Selects the values that `normalize` turns into one of the names, or nothing if the field has none.
     /// The other names are kept too, because their owners may log at another time.
-    pub fn match_names(&self, names: &BTreeSet<String>, normalize: fn(&str) -> String) -> Clause {
+    pub(crate) fn match_names(
+        &self,
+        names: &BTreeSet<String>,
+        normalize: fn(&str) -> String,
+    ) -> Clause {
         let seen = self.values.iter().filter(|value| names.contains(&normalize(value)));
         let seen: BTreeSet<_> = seen.cloned().collect();
         if seen.is_empty() && self.is_complete {
@@ -92,7 +96,7 @@ impl Field {
     }
 
     /// Selects a workload, and the pods and other objects that are named after it.
-    pub fn match_workload(&self, name: &str) -> Clause {
+    pub(crate) fn match_workload(&self, name: &str) -> Clause {
         let of_parts =
             self.exact.clone().map(|field| Clause::Prefix { field, value: format!("{name}-") });
         Clause::any(of_parts.into_iter().chain([self.match_values([name.to_owned()].into())]))

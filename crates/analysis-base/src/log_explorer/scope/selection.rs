@@ -89,7 +89,7 @@ impl<'a> Selector<'a> {
     }
 
     /// Selects the lines that are inside whichever service writes them.
-    pub fn select_homes(&self) -> Clause {
+    pub(crate) fn select_homes(&self) -> Clause {
         Clause::any([
             self.select_in_namespaces(Role::Namespace, &|_| Clause::NOTHING),
             self.match_names(Role::Host, &self.contents.hosts, normalize_host),

@@ -83,7 +83,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// The lines that pass all the filters.
-    pub fn keep_all(&mut self, filters: &[Filter], among: Vec<usize>) -> Vec<usize> {
+    pub(crate) fn keep_all(&mut self, filters: &[Filter], among: Vec<usize>) -> Vec<usize> {
         filters.iter().fold(among, |among, filter| self.keep(filter, &among))
     }
 

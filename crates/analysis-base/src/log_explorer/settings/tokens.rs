@@ -27,7 +27,7 @@ impl Token {
     }
 
     /// Whether it is a word that says nothing about the grammar of the line, and so may be a name.
-    pub fn is_content(&self) -> bool {
+    pub(crate) fn is_content(&self) -> bool {
         let word = self.word.as_str();
         !self.is_mark
             && self.text.starts_with(|first: char| first.is_alphabetic() || "/-_".contains(first))

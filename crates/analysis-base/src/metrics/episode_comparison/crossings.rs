@@ -92,11 +92,12 @@ pub fn find_crossings(
         episode.step_secs = Micros(signals.step_us).secs();
         episode
     };
-    let mut crossings = Crossings::default();
-    crossings.value = level;
-    crossings.unit = unit;
-    crossings.known = Window { start, end: unrecovered.map_or(end, |last| last.at) };
-    crossings.episodes = periods.into_iter().map(to_episode).collect();
+    let crossings = Crossings {
+        value: level,
+        unit,
+        known: Window { start, end: unrecovered.map_or(end, |last| last.at) },
+        episodes: periods.into_iter().map(to_episode).collect(),
+    };
     Ok(crossings)
 }
 

@@ -80,7 +80,7 @@ impl Judge<'_> {
     }
 
     /// The longest time that no sample shows, in the part of the episode that the result covers.
-    pub fn measure_unseen_secs(self, signal: &Signal, episode: Window) -> i64 {
+    pub(crate) fn measure_unseen_secs(self, signal: &Signal, episode: Window) -> i64 {
         let Signals { step_us, reach_us, covered, .. } = *self.signals;
         let seen = intersect(episode, covered).unwrap_or(episode);
         let times = signal.select(seen).iter().map(|sample| sample.at);
@@ -92,7 +92,7 @@ impl Judge<'_> {
     }
 
     /// Whether the series exists only once, and its absence is what decides one of its `marks`.
-    pub fn counts_absence_of_one_run(self, signal: &Signal, marks: &[Mark]) -> bool {
+    pub(crate) fn counts_absence_of_one_run(self, signal: &Signal, marks: &[Mark]) -> bool {
         // It takes two steps to make a gap.
         let step_us = self.signals.step_us.max(Micros::from_secs(MAX_SCRAPE_GAP_SECS / 2).0);
         let mut marked = self.episodes.iter().zip(marks);
@@ -102,7 +102,7 @@ impl Judge<'_> {
 
     /// The time before the first episode is left out, or a series that rose then and never fell
     /// would seem to come and go. A single episode is compared with the time around it.
-    pub fn list_between(self, signal: &Signal) -> Between {
+    pub(crate) fn list_between(self, signal: &Signal) -> Between {
         let covered = self.signals.covered;
         let pauses = match self.episodes {
             [only] => {
@@ -121,7 +121,7 @@ impl Judge<'_> {
         between
     }
 
-    pub fn measure_share(self, between: &Between, level: f64) -> Option<f64> {
+    pub(crate) fn measure_share(self, between: &Between, level: f64) -> Option<f64> {
         let beyond = between.values.iter().filter(|value| self.is_beyond(**value, level)).count();
         let known = self.count_known(between);
         (known > 0).then(|| beyond as f64 / known as f64)
@@ -131,7 +131,7 @@ impl Judge<'_> {
         (self.count_known(between) as f64) < MIN_KNOWN_SHARE * between.steps as f64
     }
 
-    pub fn count_steps(self, window: Window) -> usize {
+    pub(crate) fn count_steps(self, window: Window) -> usize {
         usize::try_from((window.end.0 - window.start.0) / self.signals.step_us).unwrap_or(0)
     }
 

@@ -104,7 +104,7 @@ impl WorkloadSelector {
     }
 
     /// The scope of those labels that are among `names`.
-    pub fn of_names(labels: &LabelValues, names: &[String]) -> Self {
+    pub(crate) fn of_names(labels: &LabelValues, names: &[String]) -> Self {
         let mut labels = labels.clone();
         labels.retain(|name, _| names.contains(name));
         Self::new(&labels)
@@ -112,7 +112,7 @@ impl WorkloadSelector {
 
     /// The scope of the source's record of the alerts. If their subject is a host, the pod that
     /// reported on it selects nothing.
-    pub fn of_alerts(labels: &LabelValues, own_names: &[String]) -> Self {
+    pub(crate) fn of_alerts(labels: &LabelValues, own_names: &[String]) -> Self {
         let mut labels = labels.clone();
         if Self::of_names(&labels, own_names).has_host() {
             labels
@@ -132,7 +132,7 @@ impl WorkloadSelector {
 
     /// A matcher that leaves out the other pods among `all`. They were there when the alert fired, so
     /// they cannot stand in for its own pod, as a newer one can.
-    pub fn exclude_siblings(&self, all: &[&Series]) -> Option<Matcher> {
+    pub(crate) fn exclude_siblings(&self, all: &[&Series]) -> Option<Matcher> {
         let (name, own) = self.0.iter().find(|(name, _)| LabelRole::Pod.includes(name))?;
         let pods: BTreeSet<_> = all.iter().filter_map(|series| series.label(name)).collect();
         let (alerting, siblings): (Vec<&str>, Vec<&str>) =
@@ -145,7 +145,7 @@ impl WorkloadSelector {
     }
 
     /// How many different hosts, queues or the like the series are of. Pods come and go, and count as one.
-    pub fn count_subjects(&self, all: &[&Series]) -> usize {
+    pub(crate) fn count_subjects(&self, all: &[&Series]) -> usize {
         let identify = |series: &&Series| {
             let is_own = |name: &str| self.0.contains_key(name) && !LabelRole::Pod.includes(name);
             series.labels.iter().filter(|(name, _)| is_own(name)).cloned().collect::<Vec<_>>()
@@ -176,7 +176,7 @@ impl WorkloadSelector {
 
     /// These also select a series without the label, since Prometheus adds its external labels only
     /// to what it sends.
-    pub fn list_lenient_matchers(&self) -> Vec<Matcher> {
+    pub(crate) fn list_lenient_matchers(&self) -> Vec<Matcher> {
         let to_matcher = |(name, values): (&String, _)| {
             match_pattern(name, "=~", &format!("{}|", write_pattern(name, values)))
         };

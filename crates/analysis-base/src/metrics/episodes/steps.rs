@@ -58,7 +58,7 @@ impl Observation {
         self.is_held || self.is_firing || self.is_pending
     }
 
-    pub fn without_hold(self) -> Self {
+    pub(crate) fn without_hold(self) -> Self {
         Self {
             is_held: false,
             is_beyond_limit: false,
@@ -218,7 +218,7 @@ impl Reading {
     }
 
     /// Whether a step at the end lacks a sample that may still be on its way to the store.
-    pub fn awaits_samples(&self, secs: i64, delay_secs: i64) -> bool {
+    pub(crate) fn awaits_samples(&self, secs: i64, delay_secs: i64) -> bool {
         let is_late = |input: &Scrapes| {
             let due = secs as f64 - LATE_INTERVALS * input.interval_secs;
             input.newest.get(&secs).is_some_and(|sampled| *sampled < due)
@@ -229,7 +229,7 @@ impl Reading {
 
     /// Whether a recorded input has no value yet. By default, vmalert writes the newest one up to 150
     /// seconds late, and VictoriaMetrics shows it for little more than a minute.
-    pub fn awaits_recording(&self, secs: i64, transient: &[usize]) -> bool {
+    pub(crate) fn awaits_recording(&self, secs: i64, transient: &[usize]) -> bool {
         let lasting = self.recorded_inputs.iter().filter(|position| !transient.contains(position));
         let mut newest =
             lasting.filter_map(|position| self.inputs.get(*position)?.newest.last_key_value());
@@ -239,7 +239,7 @@ impl Reading {
     }
 
     /// The last step before `secs` at which the source shows a record of the alert.
-    pub fn find_last_record(&self, secs: i64) -> Option<i64> {
+    pub(crate) fn find_last_record(&self, secs: i64) -> Option<i64> {
         let records =
             [&self.firing, &self.pending].map(|record| record.newest.range(..secs).next_back());
         records.into_iter().flatten().map(|(shown, _)| *shown).max()
@@ -247,7 +247,7 @@ impl Reading {
 
     /// The inputs that were mostly absent before the fault although their targets were up, as the
     /// reason for which a pod waits is.
-    pub fn list_transient_inputs(&self, healthy_end: Micros) -> Vec<usize> {
+    pub(crate) fn list_transient_inputs(&self, healthy_end: Micros) -> Vec<usize> {
         let is_up =
             |secs: &i64| self.targets.find_fresh(*secs).is_some() && !self.down.contains_key(secs);
         let steps: Vec<_> = self.list_healthy_steps(healthy_end).filter(is_up).collect();
@@ -259,7 +259,7 @@ impl Reading {
     }
 
     /// Whether the charted comparison often held before the fault, while a guard kept the rule clear.
-    pub fn is_comparison_usual(&self, healthy_end: Micros) -> bool {
+    pub(crate) fn is_comparison_usual(&self, healthy_end: Micros) -> bool {
         let Some(compared) = &self.compared else { return false };
         let mut steps: Vec<_> = self.list_healthy_steps(healthy_end).collect();
         // A guard can hide the first minutes of the fault.
@@ -271,7 +271,7 @@ impl Reading {
     }
 
     /// The longest time for which the rule held before the fault without firing, if it often did.
-    pub fn measure_usual_hold(&self, healthy_end: Micros) -> i64 {
+    pub(crate) fn measure_usual_hold(&self, healthy_end: Micros) -> i64 {
         let steps: Vec<_> = self.held.keys().copied().collect();
         let runs = steps.chunk_by(|one, next| next - one == self.step_secs);
         let lengths: Vec<_> = runs
@@ -285,13 +285,13 @@ impl Reading {
     }
 
     /// Whether the rule's metric mostly had a value before the fault.
-    pub fn is_level_usual(&self, healthy_end: Micros) -> bool {
+    pub(crate) fn is_level_usual(&self, healthy_end: Micros) -> bool {
         let steps: Vec<_> = self.list_healthy_steps(healthy_end).collect();
         2 * steps.iter().filter(|secs| self.presence.contains_key(secs)).count() > steps.len()
     }
 
     /// The level of the reference before the fault, if it never moved.
-    pub fn find_steady_reference(&self, healthy_end: Micros) -> Option<f64> {
+    pub(crate) fn find_steady_reference(&self, healthy_end: Micros) -> Option<f64> {
         let steps = self.list_healthy_steps(healthy_end);
         let mut levels = steps.filter_map(|secs| self.reference.get(&secs).copied());
         let first = levels.next()?;
@@ -315,7 +315,7 @@ impl Reading {
     }
 
     /// The mean traffic of the `length_secs` until `end`, in which a gap counts as none.
-    pub fn measure_traffic(&self, end: i64, length_secs: i64) -> f64 {
+    pub(crate) fn measure_traffic(&self, end: i64, length_secs: i64) -> f64 {
         let steps = (length_secs / self.step_secs).max(1);
         let recent = self.traffic.range(end - (steps - 1) * self.step_secs..=end);
         recent.map(|(_, traffic)| traffic).sum::<f64>() / steps as f64
@@ -323,7 +323,7 @@ impl Reading {
 
     /// An outage can halve the traffic, or double it by retries. So this is the lower of the levels
     /// before the onset, and from then until the rule fired.
-    pub fn find_usual_traffic(&self, onset: i64, fired: i64) -> f64 {
+    pub(crate) fn find_usual_traffic(&self, onset: i64, fired: i64) -> f64 {
         let levels =
             [onset - USUAL_TRAFFIC_SECS..=onset, (onset + 1).min(fired)..=fired].map(|range| {
                 median(

@@ -274,8 +274,7 @@ pub(super) fn tests_absence(condition: &str) -> bool {
 fn describe(condition: &Expr) -> RuleQuery {
     let comparison = remove_guards(condition);
     let test = find_shortest_window(&comparison).unwrap_or(&comparison);
-    let mut query = RuleQuery::default();
-    query.condition = condition.to_string();
+    let mut query = RuleQuery { condition: condition.to_string(), ..RuleQuery::default() };
     // A threshold on a ratio to the past is none of the metric, and a baseline does not keep the rule firing.
     let present = find_present_operand(&comparison);
     let threshold = find_mildest_threshold(&comparison).filter(|_| present.is_none());

@@ -250,12 +250,12 @@ impl Line {
         joined
     }
 
-    pub fn has_value_within(&self, start: i64, end: i64) -> bool {
+    pub(crate) fn has_value_within(&self, start: i64, end: i64) -> bool {
         self.values.range(start..=end.max(start)).next().is_some()
     }
 
     /// The median of the traffic before `end`.
-    pub fn find_usual_traffic(&self, end: i64) -> Option<f64> {
+    pub(crate) fn find_usual_traffic(&self, end: i64) -> Option<f64> {
         median(&mut self.traffic.range(..end).map(|(_, traffic)| *traffic).collect::<Vec<_>>())
     }
 }

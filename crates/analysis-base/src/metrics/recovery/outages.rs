@@ -141,7 +141,7 @@ impl<'a> Subject<'a> {
         Some(Baseline { level, noise: measure_noise(levels.into_iter(), level)? })
     }
 
-    pub fn is_switch(&self) -> bool {
+    pub(crate) fn is_switch(&self) -> bool {
         self.samples.iter().all(|sample| [0.0, 1.0].contains(&sample.value.abs()))
     }
 
@@ -159,7 +159,7 @@ impl<'a> Subject<'a> {
     }
 
     /// `None` unless the line is known to have failed between the two times.
-    pub fn find_scale(&self, start: i64, end: i64) -> Option<Scale> {
+    pub(crate) fn find_scale(&self, start: i64, end: i64) -> Option<Scale> {
         let levels = list_levels(select(&self.samples, start, end), self.history.hold_secs);
         // An outage that has only just begun has not yet filled an interval.
         let latest = select(&self.samples, start.max(end - self.history.hold_secs), end);
@@ -251,7 +251,7 @@ impl<'a> Subject<'a> {
     }
 
     /// How long the line must be healthy for an outage with such a lull to end.
-    pub fn choose_hold(&self, lull_secs: i64) -> i64 {
+    pub(crate) fn choose_hold(&self, lull_secs: i64) -> i64 {
         self.history.hold_secs.max((2 * lull_secs).min(MAX_HOLD_SECS))
     }
 
@@ -269,7 +269,7 @@ impl<'a> Subject<'a> {
     /// Whether enough traffic arrived between `start` and `end`. An outage can halve the traffic or
     /// double it by retries, so the reference is the lower of two rates: before the outage, and at
     /// its start.
-    pub fn has_traffic(&self, outage_began: i64, start: i64, end: i64) -> bool {
+    pub(crate) fn has_traffic(&self, outage_began: i64, start: i64, end: i64) -> bool {
         let Some(traffic) = self.history.measure_traffic(self.line, start, end) else {
             return true;
         };

@@ -52,11 +52,11 @@ impl MetricHistory {
     fn describe_series(&self, candidate: &Candidate<'_>) -> MetricSeries {
         let restore =
             |(secs, value): (&i64, &f64)| (Micros::from_secs(*secs), self.restore(*value));
-        let mut series = MetricSeries::default();
-        series.name = self.name_series(candidate.labels);
-        series.points = candidate.values.iter().map(restore).collect();
-        series.value = candidate.current.map(|value| self.restore(value));
-        series
+        MetricSeries {
+            name: self.name_series(candidate.labels),
+            points: candidate.values.iter().map(restore).collect(),
+            value: candidate.current.map(|value| self.restore(value)),
+        }
     }
 
     fn name_series(&self, labels: &Labels) -> String {

@@ -27,11 +27,11 @@ impl Checks {
         self.add(name, &format!(r#"label_replace({counts}, "value", "$1", {quoted}, "(.*)")"#));
     }
 
-    pub fn is_too_long(&self) -> bool {
+    pub(crate) fn is_too_long(&self) -> bool {
         self.0.iter().map(String::len).sum::<usize>() > MAX_QUERY_CHARS
     }
 
-    pub fn to_promql(&self) -> String {
+    pub(crate) fn to_promql(&self) -> String {
         format!("max by (check, value) (\n  {}\n)", self.0.join("\n  or "))
     }
 }

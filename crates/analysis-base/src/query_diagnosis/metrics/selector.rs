@@ -125,13 +125,13 @@ impl<'a> EmptySelector<'a> {
     }
 
     /// The selector up to and including the blamed matcher, unless that is the last one.
-    pub fn select_through_blamed(&self, survey: &Survey<'_>) -> Option<String> {
+    pub(crate) fn select_through_blamed(&self, survey: &Survey<'_>) -> Option<String> {
         let count = self.find_blamed(survey)?.0 + 1;
         (count < self.labels.len()).then(|| self.with_labels(count))
     }
 
     /// Names the matcher that removed the last series. `None` if the metric had none.
-    pub fn blame_matcher(&self, survey: &Survey<'_>) -> Option<FoundCause> {
+    pub(crate) fn blame_matcher(&self, survey: &Survey<'_>) -> Option<FoundCause> {
         let (position, matcher) = self.find_blamed(survey)?;
         let values = survey.counts.values(&name_matcher_check(position));
         let replacement = correct_matcher(matcher, &values);

@@ -39,12 +39,12 @@ impl<'a> Node<'a> {
         std::iter::once(self.in_context(self.expr).into()).chain(self.unions.clone())
     }
 
-    pub fn is_in_subquery(&self) -> bool {
+    pub(crate) fn is_in_subquery(&self) -> bool {
         !self.subqueries.is_empty()
     }
 
     /// An instant vector that has a series wherever `expr` has one in the place of this node.
-    pub fn in_context(&self, expr: &Expr) -> String {
+    pub(crate) fn in_context(&self, expr: &Expr) -> String {
         let inner = match expr.value_type() {
             ValueType::Matrix => format!("last_over_time({expr})"),
             _ => expr.to_string(),

@@ -29,7 +29,7 @@ impl Checks {
         checks
     }
 
-    pub fn to_body(&self, with_samples: bool) -> String {
+    pub(crate) fn to_body(&self, with_samples: bool) -> String {
         let mut aggregations: Map<_, _> = self
             .aggregations
             .iter()
@@ -74,7 +74,7 @@ impl Counts {
     }
 
     /// The dotted name and value of each field in the sample documents.
-    pub fn list_sample_fields(&self) -> Vec<(String, &Value)> {
+    pub(crate) fn list_sample_fields(&self) -> Vec<(String, &Value)> {
         let hits = self.aggregations.pointer("/sample/documents/hits/hits");
         let hits = hits.and_then(Value::as_array).into_iter().flatten();
         hits.filter_map(|hit| hit.get("_source")).flat_map(list_fields).collect()

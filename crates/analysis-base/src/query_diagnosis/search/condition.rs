@@ -37,12 +37,12 @@ impl Condition {
     }
 
     /// The text field that a `.keyword` field is derived from.
-    pub fn parent_field(&self) -> Option<&str> {
+    pub(crate) fn parent_field(&self) -> Option<&str> {
         self.field.as_deref()?.strip_suffix(".keyword")
     }
 
     /// Searches for the value's words. `None` if there are wildcards between them.
-    pub fn to_phrase(&self) -> Option<Self> {
+    pub(crate) fn to_phrase(&self) -> Option<Self> {
         let value = match self.operator {
             Operator::Term | Operator::Phrase => self.value.as_str(),
             Operator::Pattern => {
@@ -54,11 +54,11 @@ impl Condition {
     }
 
     /// A clause that matches nothing, instead of failing, on a field of another type.
-    pub fn to_lenient_clause(&self) -> Value {
+    pub(crate) fn to_lenient_clause(&self) -> Value {
         query_leniently(self.field.as_deref(), &self.format_value(Dialect::Lucene))
     }
 
-    pub fn to_clause(&self) -> Value {
+    pub(crate) fn to_clause(&self) -> Value {
         match (&self.field, self.operator) {
             (Some(field), Operator::Term) => json!({ "term": { field: self.value } }),
             (Some(field), Operator::Phrase) => json!({ "match_phrase": { field: self.value } }),

@@ -69,7 +69,7 @@ impl<'a> Filter<'a> {
     }
 
     /// The whole filter as one clause.
-    pub fn to_clause(&self) -> Value {
+    pub(crate) fn to_clause(&self) -> Value {
         let query = self.body.get("query").map_or_else(match_all, |query| self.translate(query));
         match self.body.get("post_filter") {
             Some(post_filter) => json!({ "bool": { "filter": [query, post_filter] } }),
@@ -100,7 +100,7 @@ impl<'a> Filter<'a> {
         Some(Query { ask: spec, window: self.original.window })
     }
 
-    pub fn list_leaves(&self) -> Planned<Vec<Leaf>> {
+    pub(crate) fn list_leaves(&self) -> Planned<Vec<Leaf>> {
         self.collect_all("", ["query", "post_filter"], &mut Budget::default())
     }
 

@@ -219,12 +219,12 @@ impl Item {
         Self { kind, text: text.to_owned(), author, recorded_at, ..Self::default() }
     }
 
-    pub fn is_question(&self) -> bool {
+    pub(crate) fn is_question(&self) -> bool {
         matches!(self.kind, Kind::Question)
     }
 
     /// Leaves out the answers up to the sequence number `seq`.
-    pub fn without_answers_until(mut self, seq: u64) -> Self {
+    pub(crate) fn without_answers_until(mut self, seq: u64) -> Self {
         self.answers.iter_mut().for_each(|answers| answers.retain(|answer| answer.seq > seq));
         self
     }

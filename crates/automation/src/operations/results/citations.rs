@@ -12,21 +12,21 @@ use ledger::model::state::State;
 pub(in crate::operations) struct Citer(Option<EvidenceId>);
 
 impl Citer {
-    pub const NONE: Self = Self(None);
+    pub(crate) const NONE: Self = Self(None);
 
     /// For the rows of a result's view, or else for its lines.
-    pub fn for_rows(state: &State, id: EvidenceId) -> Self {
+    pub(crate) fn for_rows(state: &State, id: EvidenceId) -> Self {
         Self(View::find(state, id).is_none_or(|view| view.is_citable()).then_some(id))
     }
 
     /// For the lines of a file. One with a view is cited by the rows of that view instead.
-    pub fn for_text(state: &State, id: EvidenceId) -> Self {
+    pub(crate) fn for_text(state: &State, id: EvidenceId) -> Self {
         Self(state.find_file_view(id).is_none().then_some(id))
     }
 
     /// For the table of a response. The numbers of a view are not positions in it, except those of
     /// a scan and of a comparison with the episodes.
-    pub fn for_table(state: &State, id: EvidenceId) -> Self {
+    pub(crate) fn for_table(state: &State, id: EvidenceId) -> Self {
         let is_by_position =
             View::find(state, id).is_none_or(|view| matches!(view.name, SCAN | TALLY));
         let has_hits = state.find_run(id).is_some_and(|run| may_have_hits(&run.query.ask));

@@ -86,7 +86,7 @@ struct CitedRow {
 }
 
 impl Line {
-    pub fn with_citation(self, citer: Citer) -> Self {
+    pub(crate) fn with_citation(self, citer: Citer) -> Self {
         Self { cite: citer.cite(self.number), ..self }
     }
 }
@@ -186,7 +186,7 @@ pub(super) fn page_read_lines(
 }
 
 impl DataPage {
-    pub fn has_lines(&self) -> bool {
+    pub(crate) fn has_lines(&self) -> bool {
         self.lines.is_some() || self.text.is_some()
     }
 

@@ -308,7 +308,7 @@ impl LogSample {
 
 impl LogPattern {
     /// For a list that shares its response with others.
-    pub fn brief(row: PatternRow, writer: &QueryWriter, cite: Option<String>) -> Self {
+    pub(crate) fn brief(row: PatternRow, writer: &QueryWriter, cite: Option<String>) -> Self {
         Self { last: None, example: None, ..Self::new(row, true, writer, cite) }
     }
 

@@ -37,15 +37,15 @@ pub(super) struct SeriesSelection {
 }
 
 impl SeriesSelection {
-    pub fn has_series(&self) -> bool {
+    pub(crate) fn has_series(&self) -> bool {
         self.index.is_some() || !self.compared.is_empty()
     }
 
-    pub fn is_first_page(&self, pager: Pager) -> bool {
+    pub(crate) fn is_first_page(&self, pager: Pager) -> bool {
         !self.has_series() && pager.cursor.is_none()
     }
 
-    pub fn has_times(&self) -> bool {
+    pub(crate) fn has_times(&self) -> bool {
         self.from.is_some() || self.to.is_some()
     }
 }

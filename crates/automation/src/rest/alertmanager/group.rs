@@ -83,7 +83,7 @@ impl AlertGroup {
 
     /// The alerts with only their known fields. Others could take a hundred times their size when
     /// they are parsed.
-    pub fn write_alerts(&self) -> Result<String, Problem> {
+    pub(crate) fn write_alerts(&self) -> Result<String, Problem> {
         serde_json::to_string(&self.list_describing()).map_err(Problem::internal)
     }
 
@@ -102,7 +102,7 @@ impl AlertGroup {
     }
 
     /// The highest severity of the firing alerts whose one-based position `is_selected` accepts.
-    pub fn find_severity(&self, is_selected: impl Fn(u32) -> bool) -> Option<u8> {
+    pub(crate) fn find_severity(&self, is_selected: impl Fn(u32) -> bool) -> Option<u8> {
         (1..)
             .zip(&self.alerts)
             .filter(|(position, alert)| {
@@ -143,7 +143,7 @@ impl AlertGroup {
     }
 
     /// The labels that all alerts share.
-    pub fn common_labels(&self) -> BTreeMap<String, String> {
+    pub(crate) fn common_labels(&self) -> BTreeMap<String, String> {
         let alerts = self.list_describing();
         let candidates = alerts.first().into_iter().flat_map(|alert| &alert.labels);
         candidates

@@ -47,7 +47,7 @@ impl ClaimText {
 
     /// For each name, how many of its label values the claim has. A longer value hides those within
     /// it, so `idle in transaction` does not name `idle`.
-    pub fn count_mentions(&self, names: &[&str]) -> Vec<usize> {
+    pub(crate) fn count_mentions(&self, names: &[&str]) -> Vec<usize> {
         let values: BTreeSet<String> = names.iter().copied().flat_map(list_values).collect();
         let mut values: Vec<_> = values.into_iter().collect();
         values.sort_by_key(|value| Reverse(value.len()));
@@ -126,7 +126,7 @@ impl<'a> Cited<'a> {
 
     /// Whether the claim states another time or period for the number. The sample's line has a value
     /// every `step_secs` throughout `covered`.
-    pub fn excludes_time(self, at: Micros, step_secs: i64, covered: Window) -> bool {
+    pub(crate) fn excludes_time(self, at: Micros, step_secs: i64, covered: Window) -> bool {
         let number = self.number;
         let is_outside_period = number.is_period_own
             && [-step_secs, 0, step_secs]
@@ -138,7 +138,7 @@ impl<'a> Cited<'a> {
 
     /// How many seconds a sample is from the time that the claim gives for the number. `None` if it
     /// gives none, or if the sample is not near it.
-    pub fn measure_secs_off(self, at: Micros, step_secs: i64) -> Option<u64> {
+    pub(crate) fn measure_secs_off(self, at: Micros, step_secs: i64) -> Option<u64> {
         let Measurement { clocks, stated_time, is_near_clock, .. } = self.number;
         let clock = clocks.first().filter(|_| stated_time.is_some() || *is_near_clock)?;
         let secs = if clock.contains(at) { 0 } else { clock.measure_secs_to(at).unsigned_abs() };

@@ -25,7 +25,7 @@ impl TimeFormat {
         if self.has_date { to_time(millis).day_time() } else { to_time(millis).clock() }
     }
 
-    pub fn format_span(self, span: TimeAxis) -> String {
+    pub(crate) fn format_span(self, span: TimeAxis) -> String {
         format!("from {} to {}", self.format(span.start), self.format(span.end))
     }
 }

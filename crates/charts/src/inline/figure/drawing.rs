@@ -29,7 +29,7 @@ pub(super) struct Drawing {
 }
 
 impl Drawing {
-    pub fn of_heading(text: &str) -> Self {
+    pub(crate) fn of_heading(text: &str) -> Self {
         let labels = LAYOUT_WIDTHS.map(|width| {
             let text = escape_text(&shorten(text, width.into()));
             format_html!("<text y=\"12\" font-weight=\"600\" fill=\"var(--text)\">{text}</text>")
@@ -38,11 +38,11 @@ impl Drawing {
     }
 
     /// Stands above the value axis, where it can be read without turning the page.
-    pub fn of_axis_name(text: &str) -> Self {
+    pub(crate) fn of_axis_name(text: &str) -> Self {
         Self::of_note(&format!("↑ {text}"))
     }
 
-    pub fn of_note(text: &str) -> Self {
+    pub(crate) fn of_note(text: &str) -> Self {
         let labels = LAYOUT_WIDTHS.map(|width| {
             format_html!("<text y=\"11\">{}</text>", escape_text(&shorten(text, width.into())))
         });
@@ -50,7 +50,7 @@ impl Drawing {
     }
 
     /// Starts the plot where those of the adjacent charts start.
-    pub fn line_up(&mut self, options: &FigureOptions) {
+    pub(crate) fn line_up(&mut self, options: &FigureOptions) {
         if options.find_shared_axis().is_some() {
             self.margin = SHARED_MARGIN;
         }
@@ -69,7 +69,7 @@ impl Drawing {
         self.margin = self.margin.max(other.margin);
     }
 
-    pub fn into_chart(self, description: String) -> ChartProof {
+    pub(crate) fn into_chart(self, description: String) -> ChartProof {
         let (html, file) = (self.to_html(&description), self.to_file());
         ChartProof::new(html.into_string(), file.into_string(), description)
     }
@@ -82,7 +82,7 @@ impl Drawing {
         wrap_plot(&draw_svg(&self.group(&labels), self.height, description), self.margin)
     }
 
-    pub fn to_file(&self) -> Html {
+    pub(crate) fn to_file(&self) -> Html {
         let mut layouts = LAYOUT_WIDTHS.iter().zip(&self.labels);
         let labels = layouts.find(|(width, _)| **width == FILE_LAYOUT).map(|(_, own)| own.clone());
         let left = self.margin + FILE_PADDING;

@@ -42,7 +42,7 @@ impl<'a> LabelledMarks<'a> {
         self.shown.iter().copied().zip(NUMBERS).map(to_rule).collect()
     }
 
-    pub fn draw_key(&self) -> Drawing {
+    pub(crate) fn draw_key(&self) -> Drawing {
         let numbered = self.shown.iter().zip(NUMBERS).filter(|_| self.are_numbered());
         let notes = numbered.map(|(time, number)| format!("{number}: {}", time.label));
         let mut key = Drawing::default();

@@ -113,7 +113,7 @@ impl<'a> Layout<'a> {
     }
 
     /// Above its dot, or else at a corner or below.
-    pub fn place_at_dot(&mut self, label: &Label<'_>, dot: Position) {
+    pub(crate) fn place_at_dot(&mut self, label: &Label<'_>, dot: Position) {
         let above = dot.y - 2.0 * DISTANCE;
         let below = dot.y + DISTANCE + LINE_HEIGHT;
         let spots = [
@@ -145,7 +145,7 @@ impl<'a> Layout<'a> {
     }
 
     /// Above or below a line, where that is flat and apart from the others.
-    pub fn place_along(&mut self, label: &Label<'_>, outline: &Outline) {
+    pub(crate) fn place_along(&mut self, label: &Label<'_>, outline: &Outline) {
         let half = self.to_percent(measure(label.text) / 2.0);
         let mut spots = Vec::new();
         for place in 0..=PLACES {
@@ -170,7 +170,7 @@ impl<'a> Layout<'a> {
     }
 
     /// Inside a band between two horizontal positions, as high up as possible.
-    pub fn place_in_band(&mut self, label: &Label<'_>, left: f64, right: f64) {
+    pub(crate) fn place_in_band(&mut self, label: &Label<'_>, left: f64, right: f64) {
         let is_narrow = self.to_percent(measure_lines(label.text) + 2.0 * DISTANCE) > right - left;
         let mut columns = vec![(left.midpoint(right), Anchor::Middle, 0.2)];
         if !is_narrow {

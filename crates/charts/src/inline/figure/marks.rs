@@ -52,7 +52,7 @@ impl<'a> TimeMark<'a> {
         }
     }
 
-    pub fn draw_rule(&self, bottom: f64) -> Html {
+    pub(crate) fn draw_rule(&self, bottom: f64) -> Html {
         let Self { x, ink, .. } = self;
         format_html!(
             "<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"{bottom}\" stroke=\"{ink}\"/>"

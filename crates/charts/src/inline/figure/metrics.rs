@@ -81,7 +81,7 @@ impl MetricLines {
         }
     }
 
-    pub fn of_plot(plot: &TimePlot, unit: &str) -> Self {
+    pub(crate) fn of_plot(plot: &TimePlot, unit: &str) -> Self {
         let mut lines = plot.lines.clone();
         shorten_host_names(&mut lines);
         let mut measured = lines.iter_mut().filter(|line| line.kind != LineKind::Reference);
@@ -124,7 +124,7 @@ impl MetricLines {
 
     /// Writes values as the claim does, so that its 85 MiB does not read 89.1 MB, nor its 32% 0.316.
     #[must_use]
-    pub fn adopt_unit(mut self, claim: &ClaimText) -> Self {
+    pub(crate) fn adopt_unit(mut self, claim: &ClaimText) -> Self {
         self.adopt_size(claim);
         if self.unit.is_empty() && !self.is_binary && self.is_cited_as_share(claim) {
             "ratio".clone_into(&mut self.unit);
@@ -133,7 +133,7 @@ impl MetricLines {
     }
 
     /// Does nothing if no sample would be left.
-    pub fn drop_samples_before(&mut self, start: Micros) {
+    pub(crate) fn drop_samples_before(&mut self, start: Micros) {
         if self.lines.iter().flat_map(Line::samples).any(|(at, _)| start.millis() < at) {
             self.window.start = self.window.start.max(start);
             for line in &mut self.lines {

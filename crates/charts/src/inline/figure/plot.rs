@@ -34,7 +34,7 @@ pub(super) struct Shade {
 }
 
 impl Shade {
-    pub fn of_impact(span: TimeAxis) -> Self {
+    pub(crate) fn of_impact(span: TimeAxis) -> Self {
         Self { span, label: "Impact".to_owned(), fill: "var(--danger-bg)", ink: "var(--danger)" }
     }
 
@@ -61,11 +61,11 @@ pub(super) struct Level {
 }
 
 impl Level {
-    pub fn of_threshold(value: f64, span: TimeAxis) -> Self {
+    pub(crate) fn of_threshold(value: f64, span: TimeAxis) -> Self {
         Self { span, value, is_threshold: true }
     }
 
-    pub fn of_median(value: f64, span: TimeAxis) -> Self {
+    pub(crate) fn of_median(value: f64, span: TimeAxis) -> Self {
         Self { span, value, is_threshold: false }
     }
 
@@ -191,7 +191,7 @@ impl LinePlot<'_> {
 }
 
 impl ShownLine {
-    pub fn draw_stroke(&self, path: &str) -> Html {
+    pub(crate) fn draw_stroke(&self, path: &str) -> Html {
         draw_stroke(path, &self.line.colour, if self.is_subject { 2.0 } else { 1.25 }, self.dashes)
     }
 }

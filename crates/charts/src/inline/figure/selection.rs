@@ -67,7 +67,7 @@ impl ShownLine {
         }
     }
 
-    pub fn new_subject(line: Line, position: usize) -> Self {
+    pub(crate) fn new_subject(line: Line, position: usize) -> Self {
         let line = Line { colour: colour(position).to_owned(), ..line };
         let dashes = DASHES.get(position % DASHES.len()).copied().unwrap_or("none");
         Self {
@@ -81,7 +81,7 @@ impl ShownLine {
     }
 
     /// Marks its lowest sample if it fell, and otherwise its highest.
-    pub fn mark_extreme(&mut self) {
+    pub(crate) fn mark_extreme(&mut self) {
         let Some(Extremes { lowest, highest }) = Extremes::of(&self.line) else { return };
         let is_fall = self.change.is_some_and(|change| change.is_fall);
         self.dots = vec![if is_fall { lowest } else { highest }];

@@ -371,8 +371,7 @@ fn a_marked_value_has_the_unit_of_its_axis() {
 fn a_number_is_shown_with_its_label_and_hidden_by_its_stored_name() {
     for (query, values) in [("lag", &[2.0, 5.0][..]), ("up", &[1.0, 0.0]), ("lag", &[2.0])] {
         let all = ["3", "4", "5"].map(|number| series(&[("partition", number)], values.to_vec()));
-        let mut view = ProofView::default();
-        view.hidden_series = vec!["4".to_owned()];
+        let view = ProofView { hidden_series: vec!["4".to_owned()], ..ProofView::default() };
         let figure = draw(query, "", &all, &FigureOptions { view: Some(view), ..claim("") });
         assert_eq!(figure.series, ["3", "4", "5"]);
         let content = format!("{:?}", figure.content);

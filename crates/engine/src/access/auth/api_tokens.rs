@@ -37,7 +37,7 @@ impl Auth {
     }
 
     /// Returns `None` if the token is unknown, expired or revoked.
-    pub async fn find_token(
+    pub(crate) async fn find_token(
         &self,
         secret: &str,
         now: Micros,

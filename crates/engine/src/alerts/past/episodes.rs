@@ -62,11 +62,11 @@ impl<'a> Firing<'a> {
         Micros(self.evaluated.end.0.saturating_add(self.track.interval_us.unwrap_or(0)))
     }
 
-    pub fn identify_service(&self) -> ServiceKey<'a> {
+    pub(crate) fn identify_service(&self) -> ServiceKey<'a> {
         self.location.identify_service()
     }
 
-    pub fn identify_workload(&self) -> Workload<'a> {
+    pub(crate) fn identify_workload(&self) -> Workload<'a> {
         let has_pod = self.labels.keys().any(|name| LabelRole::Pod.includes(name));
         let generalize = |(name, value): (&'a String, &'a String)| {
             if LabelRole::Pod.includes(name) {
@@ -88,7 +88,7 @@ impl<'a> FiringGroup<'a> {
         self.first.evaluated.start
     }
 
-    pub fn list_firings(&self) -> impl Iterator<Item = &Firing<'a>> {
+    pub(crate) fn list_firings(&self) -> impl Iterator<Item = &Firing<'a>> {
         std::iter::once(&self.first).chain(&self.others)
     }
 
@@ -97,7 +97,7 @@ impl<'a> FiringGroup<'a> {
     }
 
     /// An episode at the very start of the history may have begun before it.
-    pub fn has_known_start(&self, history: &AlertHistory) -> bool {
+    pub(crate) fn has_known_start(&self, history: &AlertHistory) -> bool {
         self.first.pattern != AlertPattern::Constant
             && self.start() > history.covered.start.plus_secs(TOGETHER_SECS)
     }
@@ -246,7 +246,7 @@ pub(super) mod tests {
 
     /// Each alert is written as `Rule name=value`, with the seconds of its firings. The history ends
     /// after 14 days, and an alert that reaches its end is firing.
-    pub fn build_history(alerts: &[(&str, &[(i64, i64)])]) -> AlertHistory {
+    pub(crate) fn build_history(alerts: &[(&str, &[(i64, i64)])]) -> AlertHistory {
         let to_window = |&(start, end): &(i64, i64)| Window {
             start: Micros::from_secs(start),
             end: Micros::from_secs(end),
@@ -256,10 +256,12 @@ pub(super) mod tests {
         for (alert, firings) in alerts {
             let pairs =
                 alert.split(' ').map(|pair| pair.split_once('=').unwrap_or(("alertname", pair)));
-            let mut track = AlertTrack::default();
-            track.firings = firings.iter().map(to_window).collect();
-            track.interval_us = Some(10_000_000);
-            track.is_firing = firings.last().is_some_and(|(_, end)| *end == 14 * DAY);
+            let track = AlertTrack {
+                firings: firings.iter().map(to_window).collect(),
+                interval_us: Some(10_000_000),
+                is_firing: firings.last().is_some_and(|(_, end)| *end == 14 * DAY),
+                ..AlertTrack::default()
+            };
             let labels = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
             history.alerts.insert(labels.collect(), track);
         }

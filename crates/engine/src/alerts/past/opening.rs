@@ -82,7 +82,7 @@ impl Choice {
         }
     }
 
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         json!(self).to_string()
     }
 

@@ -137,11 +137,13 @@ fn describe_episode(
     subjects: &Subjects<'_>,
     episode: &FiringGroup<'_>,
 ) -> AlertEpisode {
-    let mut shown = AlertEpisode::default();
-    shown.name = shorten(episode.first.rule(), MAX_NAME_CHARS);
-    shown.subject = subjects.name(&episode.first);
-    shown.others = name_others(subjects, episode);
-    shown.is_firing = episode.is_firing();
+    let mut shown = AlertEpisode {
+        name: shorten(episode.first.rule(), MAX_NAME_CHARS),
+        subject: subjects.name(&episode.first),
+        others: name_others(subjects, episode),
+        is_firing: episode.is_firing(),
+        ..AlertEpisode::default()
+    };
     let end = if shown.is_firing { history.covered.end } else { episode.end };
     shown.window = Window { start: episode.start(), end };
     shown.is_rough = episode.list_firings().any(|firing| firing.track.is_summary);

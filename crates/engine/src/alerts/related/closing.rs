@@ -60,7 +60,7 @@ impl Closer {
         Self { after_secs, waiting: HashMap::new() }
     }
 
-    pub async fn close_due(&mut self, engine: &Engine) {
+    pub(crate) async fn close_due(&mut self, engine: &Engine) {
         let now = engine.clock.now();
         for ledger in engine.0.summaries.list_matching(|summary| self.is_due(summary, now)) {
             // A failure is logged, and the next round tries again.

@@ -257,16 +257,17 @@ mod tests {
     fn build_setting(object: &str, name: &str, secs: i64) -> Answer {
         let mut setting = ChangedSetting::default();
         (setting.object, setting.name) = (object.to_owned(), name.to_owned());
-        let mut answer = Answer::default();
-        answer.setting = Some(setting);
-        answer.change = Some(Event {
-            kind: EventKind::Setting,
-            at: Micros::from_secs(secs),
-            subject: "kafka".to_owned(),
-            title: "Topic other: segment.ms set to 5".to_owned(),
-            ..Event::default()
-        });
-        answer
+        Answer {
+            setting: Some(setting),
+            change: Some(Event {
+                kind: EventKind::Setting,
+                at: Micros::from_secs(secs),
+                subject: "kafka".to_owned(),
+                title: "Topic other: segment.ms set to 5".to_owned(),
+                ..Event::default()
+            }),
+            ..Answer::default()
+        }
     }
 
     #[test]

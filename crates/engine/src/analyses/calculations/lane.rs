@@ -32,7 +32,7 @@ pub(crate) struct LanePermit {
 }
 
 impl Lane {
-    pub fn memory_bytes(self) -> usize {
+    pub(crate) fn memory_bytes(self) -> usize {
         match self {
             Self::Small => SMALL_MEMORY_BYTES,
             Self::Large => MEMORY_LIMIT,

@@ -186,7 +186,7 @@ impl Job {
     }
 
     /// Sends the pages of a scan's search for settings, each of which is planned from those before.
-    pub async fn search_settings(
+    pub(crate) async fn search_settings(
         &self,
         request: &TaskRequest,
         schema: &Schema,
@@ -208,7 +208,7 @@ impl Job {
     }
 
     /// Sends a scan's searches for Kubernetes events, announced changes and each service's first line.
-    pub async fn search_cluster(
+    pub(crate) async fn search_cluster(
         &self,
         request: &TaskRequest,
         schema: &Schema,
@@ -269,7 +269,7 @@ impl Job {
     /// Sends further requests of a result, waits for them and for the result, and returns the state
     /// after that. A part that cannot be sent is left for the result's reader to report. `round` goes
     /// into the command IDs.
-    pub async fn send_round(
+    pub(crate) async fn send_round(
         &self,
         result: EvidenceId,
         queries: Vec<Query>,

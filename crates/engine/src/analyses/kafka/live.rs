@@ -88,8 +88,8 @@ impl Engine {
         cluster: Cluster,
     ) -> Result<FollowedPage, ApiError> {
         let (ledger, is_present) = (cluster.ledger.clone(), cluster.at.is_none());
-        let mut page = FollowedPage::default();
-        page.stream = Some(cluster.stream.key.clone());
+        let mut page =
+            FollowedPage { stream: Some(cluster.stream.key.clone()), ..FollowedPage::default() };
         let reading =
             self.follower().read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
         page.problem = reading.problem;

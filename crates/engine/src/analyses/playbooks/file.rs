@@ -17,7 +17,7 @@ const MAX_CITATIONS: usize = 12;
 impl Engine {
     /// Files a playbook once per incident: repeating the call returns the same items. The
     /// hypotheses start untested, and cite the evidence of the key checks that matched.
-    pub async fn file_playbook(
+    pub(crate) async fn file_playbook(
         &self,
         session: &Session,
         slug: &Slug,

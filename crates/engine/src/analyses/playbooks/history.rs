@@ -15,7 +15,7 @@ pub(super) struct RecordedRun<'a> {
 }
 
 impl<'a> RecordedRun<'a> {
-    pub fn list_all_queries(&self) -> impl Iterator<Item = &RecordedQuery<'a>> {
+    pub(crate) fn list_all_queries(&self) -> impl Iterator<Item = &RecordedQuery<'a>> {
         self.queries.iter().chain(&self.searches)
     }
 }

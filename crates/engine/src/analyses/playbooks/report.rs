@@ -63,13 +63,13 @@ impl Engine {
                 .checks
                 .iter()
                 .filter(|check| check.key && check.status == CheckStatus::Matched);
-            let mut found = PlaybookMatch::default();
-            found.evidence = keys.find_map(|check| check.evidence.first().copied());
-            found.id = result.id;
-            found.title = result.title;
-            found.description = result.description;
-            found.page = format!("playbooks?run={check}");
-            found
+            PlaybookMatch {
+                evidence: keys.find_map(|check| check.evidence.first().copied()),
+                id: result.id,
+                title: result.title,
+                description: result.description,
+                page: format!("playbooks?run={check}"),
+            }
         };
         let results = self.evaluate_run(ledger, state, run).await?;
         Ok(results.into_iter().filter(|result| result.suggested).map(describe).collect())

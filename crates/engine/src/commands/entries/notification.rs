@@ -122,7 +122,7 @@ impl Notification {
     }
 
     /// Adds the sender's start to each new entry among `events` that begins at another time.
-    pub fn keep_reported_starts(&self, events: &mut Vec<Event>) {
+    pub(crate) fn keep_reported_starts(&self, events: &mut Vec<Event>) {
         let keep = |event: &Event| {
             let Event::MomentAdded { moment: entry, occurred, cites, .. } = event else {
                 return None;
@@ -135,7 +135,7 @@ impl Notification {
     }
 
     /// Adds the sender's reason to each entry that `events` end.
-    pub fn keep_end_reasons(&self, events: &mut Vec<Event>) {
+    pub(crate) fn keep_end_reasons(&self, events: &mut Vec<Event>) {
         let keep = |event: &Event| {
             let (Event::MomentAdded { moment: entry, cites, .. }
             | Event::MomentCorrected { moment: entry, cites, .. }) = event

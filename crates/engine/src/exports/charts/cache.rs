@@ -30,14 +30,14 @@ impl<K: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Dra
         Self::with_lifetime(capacity, LIFETIME)
     }
 
-    pub fn with_lifetime(capacity: u64, lifetime: Duration) -> Self {
+    pub(crate) fn with_lifetime(capacity: u64, lifetime: Duration) -> Self {
         let builder = Cache::builder().time_to_live(lifetime).max_capacity(capacity);
         let values = builder.eviction_policy(EvictionPolicy::lru()).build();
         Self { values, generation: AtomicU64::new(0) }
     }
 
     /// A drawing that was made while evidence could not be read is returned, but not kept.
-    pub async fn get_or_draw(&self, key: K, draw: impl Future<Output = V>) -> V {
+    pub(crate) async fn get_or_draw(&self, key: K, draw: impl Future<Output = V>) -> V {
         let key = (self.generation.load(Ordering::SeqCst), key);
         let draw = async {
             if let Err(failure) = check_reads() {

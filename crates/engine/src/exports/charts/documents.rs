@@ -1,52 +1,18 @@
 //! Charts as documents show them.
 
 use super::build_chart;
-use super::colours::load_palette;
 use super::figures::draw_mixed_result;
 use super::markers::{generalize, list_markers};
 use crate::exports::drawing::{ChartRenderer, Size};
-use crate::parsing::{ParseCache, StoredEvidence};
+use crate::parsing::StoredEvidence;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use charts::{Chart, LeadershipLayout, Marker, Palette};
 use kafka_analysis::leadership::load_document_figure;
 use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::model::state::State;
-use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
 use ledger::proof::{ChartProof, ProofContent};
 use std::sync::Arc;
-use store::blobs::BlobStore;
-
-/// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.
-pub async fn draw_all(
-    renderer: &ChartRenderer,
-    blobs: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
-    document: &Document,
-) -> Charts {
-    let (mut ids, mut charts) = (charts_of(document), Charts::new());
-    let quotes = document.list_quotes(state);
-    ids.retain(|id| quotes.iter().all(|(quoted, _)| quoted != id));
-    if ids.is_empty() {
-        return charts;
-    }
-    let source = DocumentCharts {
-        stored: StoredEvidence { blobs, ledger, state },
-        palette: load_palette(blobs, ledger, state, &ParseCache::new()).await,
-        is_internal: is_internal(document),
-    };
-    for id in ids {
-        match source.draw(renderer, id).await {
-            Ok(drawing) => {
-                charts.insert(id, drawing);
-            }
-            Err(ApiError::Missing) => {}
-            Err(error) => tracing::warn!(%id, %error, "a chart of a document was not drawn"),
-        }
-    }
-    charts
-}
 
 impl Engine {
     pub(super) async fn open_document_charts<'a>(
@@ -81,7 +47,7 @@ impl DocumentCharts<'_> {
     }
 
     /// `None` unless the evidence is a query of leader counts.
-    pub async fn draw_leadership(
+    pub(crate) async fn draw_leadership(
         &self,
         renderer: &ChartRenderer,
         id: EvidenceId,
@@ -98,7 +64,7 @@ impl DocumentCharts<'_> {
         })
     }
 
-    pub async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {
+    pub(crate) async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {
         let StoredEvidence { blobs, ledger, state } = self.stored;
         let chart = self.palette.paint(build_chart(blobs, ledger, state, id, None).await?);
         let AnyId::EvidenceId(id) = id else { return Ok(chart) };

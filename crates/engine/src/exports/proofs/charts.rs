@@ -53,8 +53,8 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
         options.threshold = threshold.and_then(|threshold| threshold.parse().ok());
     } else {
         let cited = CitedEvidence::new(id, Vec::new());
-        let mut claim = Claim::default();
-        claim.presentation = context.presentation.cloned().map(Box::new);
+        let claim =
+            Claim { presentation: context.presentation.cloned().map(Box::new), ..Claim::default() };
         if let Some(proof) = Box::pin(prove_with_view(context, &claim, &cited)).await {
             return Some(proof);
         }

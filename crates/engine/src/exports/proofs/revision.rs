@@ -52,7 +52,7 @@ impl<'a> Revisions<'a> {
     }
 
     /// A number that changes when an event may have changed the answer to `request`.
-    pub fn compute(&self, request: &ProofRequest) -> u64 {
+    pub(crate) fn compute(&self, request: &ProofRequest) -> u64 {
         let state = self.context.stored.state;
         let mut hasher = self.shared.clone();
         self.add_request(request, &mut hasher);
@@ -79,7 +79,6 @@ impl<'a> Revisions<'a> {
                     self.add_request(basis, hasher);
                 }
             }
-            _ => state.seq.hash(hasher),
         }
     }
 

@@ -194,7 +194,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// Whether the source has the metrics, and they have not turned out to be those of several clusters.
-    pub fn follows_one_cluster(&self) -> bool {
+    pub(crate) fn follows_one_cluster(&self) -> bool {
         !self.reading.names.is_empty() && !self.has_several_clusters
     }
 
@@ -235,7 +235,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// What a snapshot would have shown at each step, without the stall signals.
-    pub async fn read_distributions(
+    pub(crate) async fn read_distributions(
         &mut self,
         window: Window,
         step_secs: i64,

@@ -26,7 +26,7 @@ impl<T> Default for Recent<T> {
 
 impl<T: PartialEq> Recent<T> {
     /// Returns a value that was read recently, perhaps before an incident's latest event.
-    pub async fn get_any(
+    pub(crate) async fn get_any(
         &self,
         read: impl Future<Output = Result<T, ApiError>>,
     ) -> Result<Arc<T>, ApiError> {

@@ -17,7 +17,7 @@ impl Params {
     }
 
     /// Parses the parameters of a single-page application: `#/route?a=b`.
-    pub fn from_fragment(url: &Url) -> Self {
+    pub(crate) fn from_fragment(url: &Url) -> Self {
         url.fragment()
             .and_then(|fragment| fragment.split_once('?'))
             .map_or_else(Self::default, |(_, encoded)| Self::parse(encoded))
@@ -34,7 +34,7 @@ impl Params {
     }
 
     /// Names the remaining parameters, except `harmless` ones. Values are omitted because they may be secret.
-    pub fn note_unused(self, harmless: &[&str], notes: &mut Vec<String>) {
+    pub(crate) fn note_unused(self, harmless: &[&str], notes: &mut Vec<String>) {
         let names: BTreeSet<&str> = self
             .0
             .iter()

@@ -13,7 +13,7 @@ pub(super) struct NumericDates {
 impl NumericDates {
     /// A number above 12 settles the order. Otherwise the date that the user entered for the first
     /// line does, if it is one reading of the first date.
-    pub fn infer(text: &str, entered: Option<NaiveDate>) -> Self {
+    pub(crate) fn infer(text: &str, entered: Option<NaiveDate>) -> Self {
         let infer_order = |separator| {
             DateOrder::of(text, separator).or_else(|| {
                 let (first, ..) = written::find_numeric_dates(text, separator).next()?;
@@ -40,7 +40,7 @@ impl NumericDates {
     }
 
     /// Returns the date at the start of `text` and the remaining text, if the date's order is unknown.
-    pub fn split_ambiguous<'a>(&self, text: &'a str) -> Option<(&'a str, &'a str)> {
+    pub(crate) fn split_ambiguous<'a>(&self, text: &'a str) -> Option<(&'a str, &'a str)> {
         let Readings { separator, day_first, month_first, rest } = Readings::parse(text)?;
         let is_ambiguous = self.find_order(separator).is_none() && day_first != month_first;
         is_ambiguous.then_some((text.strip_suffix(rest)?, rest))

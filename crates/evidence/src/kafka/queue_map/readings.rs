@@ -122,7 +122,11 @@ impl RequestMetrics {
     }
 
     /// Records which request types were queried, so that one without timers is shown as not exported instead of being left out.
-    pub fn with_queried_requests(mut self, requests: impl IntoIterator<Item = String>) -> Self {
+    #[cfg(feature = "readers")]
+    pub(crate) fn with_queried_requests(
+        mut self,
+        requests: impl IntoIterator<Item = String>,
+    ) -> Self {
         self.queried_requests.extend(requests);
         self
     }

@@ -36,7 +36,7 @@ pub(super) struct ShortDates {
 
 impl ShortDates {
     /// Prefers the order that gives past dates, then dates close together, then recent ones.
-    pub fn infer(sample: &str, latest: NaiveDate) -> Option<Self> {
+    pub(crate) fn infer(sample: &str, latest: NaiveDate) -> Option<Self> {
         let dates: Vec<[u8; 3]> = sample
             .match_indices('/')
             .filter_map(|(slash, _)| {

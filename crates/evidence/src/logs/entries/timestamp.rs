@@ -95,7 +95,7 @@ impl TimestampParser {
     }
 
     /// Finds an ambiguous date, such as `09/10/2026`.
-    pub fn find_ambiguous_date(self, text: &str) -> Option<&str> {
+    pub(crate) fn find_ambiguous_date(self, text: &str) -> Option<&str> {
         written::find_numeric_dates(text, '/')
             .next()
             .map(|(day, ..)| day)
@@ -119,14 +119,18 @@ impl TimestampParser {
     }
 
     /// Whether a text starts with a date or a time of day.
-    pub fn starts_like_time(self, text: &str) -> bool {
+    pub(crate) fn starts_like_time(self, text: &str) -> bool {
         let text = text.trim_start_matches('[');
         written::clock(text).is_some() || written::day(text, self.latest, self.order).is_some()
     }
 
     /// Reads the times of librdkafka (`%3|1789046285.123|`), zap (`1.789046285123e+09 INFO`) and klog
     /// (`I0910 13:18:05.123`).
-    pub fn parse_compact<'a>(self, before: &str, text: &'a str) -> Option<(Timestamp, &'a str)> {
+    pub(crate) fn parse_compact<'a>(
+        self,
+        before: &str,
+        text: &'a str,
+    ) -> Option<(Timestamp, &'a str)> {
         if before.ends_with('|') && before.contains('%') {
             let (secs, rest) = text.split_once('|')?;
             return Some((self.parse(secs)?, rest));
@@ -167,7 +171,7 @@ impl TimestampParser {
 
     /// Reads the time at the start of a line, `2026-09-10 13:18:05,123`,
     /// `[2026-09-10T13:18:05.123+0000]` or `Sep 10 13:18:05`, and gives what follows it.
-    pub fn parse_prefix(self, line: &str) -> Option<(Timestamp, &str)> {
+    pub(crate) fn parse_prefix(self, line: &str) -> Option<(Timestamp, &str)> {
         parse_iso_prefix(line).or_else(|| self.parse_any_prefix(line))
     }
 

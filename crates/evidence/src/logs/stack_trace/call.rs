@@ -36,7 +36,7 @@ impl<'a> Call<'a> {
     }
 
     /// Reads what follows `at`. `callee` is the frame above it.
-    pub fn parse_at(frame: &'a str, span: Range<usize>, callee: Option<&Self>) -> Self {
+    pub(crate) fn parse_at(frame: &'a str, span: Range<usize>, callee: Option<&Self>) -> Self {
         let Some((method, _)) = split_method(frame) else {
             let named = frame.trim_start_matches("async ").trim_start_matches("new ");
             let function = named.split_once(" (").map_or("", |(function, _)| function);
@@ -55,7 +55,7 @@ impl<'a> Call<'a> {
     }
 
     /// Reads what follows `File "`.
-    pub fn parse_python(frame: &'a str, span: Range<usize>) -> Self {
+    pub(crate) fn parse_python(frame: &'a str, span: Range<usize>) -> Self {
         let function = frame.rsplit_once(", in ").map_or("", |(_, function)| function);
         Self::new(Runtime::Python, function, frame, span)
     }

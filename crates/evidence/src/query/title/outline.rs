@@ -284,7 +284,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The matchers whose label `is_telling`, and then the comparisons and offsets.
-    pub fn list_filters(&self, is_telling: impl Fn(&str) -> bool) -> Vec<String> {
+    pub(crate) fn list_filters(&self, is_telling: impl Fn(&str) -> bool) -> Vec<String> {
         let matchers = self.matchers.iter().filter(|matcher| is_telling(matcher.label));
         matchers.map(Matcher::quote).chain(self.conditions.iter().cloned()).collect()
     }

@@ -31,7 +31,7 @@ impl<'a> Completeness<'a> {
     }
 
     /// Returns a failed reading if no shard was queried or none responded.
-    pub fn detect_total_failure(&self) -> Option<Reading> {
+    pub(crate) fn detect_total_failure(&self) -> Option<Reading> {
         let total = self.total_shards?;
         // Amazon OpenSearch Serverless reports zero shards in every response.
         if total == 0 && (self.has_matches() || self.response.get(EXISTING_INDICES).is_some()) {
@@ -67,7 +67,7 @@ impl<'a> Completeness<'a> {
     }
 
     /// Downgrades an exact total to a lower bound if the search was incomplete.
-    pub fn adjust_total(&self, total: Total) -> Total {
+    pub(crate) fn adjust_total(&self, total: Total) -> Total {
         let complete = !self.timed_out && !self.terminated_early && self.missing().is_empty();
         match total {
             Total::Exact(count) if !complete => Total::AtLeast(count),
@@ -122,7 +122,7 @@ impl<'a> Completeness<'a> {
     }
 
     /// Describes remote clusters that were skipped, failed or returned partial results.
-    pub fn missing_clusters(&self) -> Vec<String> {
+    pub(crate) fn missing_clusters(&self) -> Vec<String> {
         let Some(clusters) = self.response.get("_clusters") else { return Vec::new() };
         let total = clusters.get("total").and_then(Json::count).unwrap_or(0);
         let mut missing = Vec::new();

@@ -82,7 +82,7 @@ impl<'a> Document<'a> {
         })
     }
 
-    pub fn list_prose(&self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn list_prose(&self) -> impl Iterator<Item = &'a str> {
         self.parts.iter().filter_map(|part| match part {
             Part::Prose(prose) => Some(*prose),
             Part::Value(_) => None,
@@ -90,7 +90,7 @@ impl<'a> Document<'a> {
     }
 
     /// Whether prose stands between two values, and so may say what each of them is.
-    pub fn is_interleaved(&self) -> bool {
+    pub(crate) fn is_interleaved(&self) -> bool {
         let is_value = |part: &Part<'_>| matches!(part, Part::Value(_));
         let runs = self.parts.chunk_by(|one, next| is_value(one) == is_value(next));
         runs.filter(|run| run.first().is_some_and(is_value)).count() > 1
@@ -99,7 +99,7 @@ impl<'a> Document<'a> {
     /// Whether `structured` holds the same data as the text. Servers wrap other values in an
     /// object, and may send each item of a list as a separate block. Python's SDK may repeat the
     /// blocks.
-    pub fn is_repeated_by(&self, structured: &Json) -> bool {
+    pub(crate) fn is_repeated_by(&self, structured: &Json) -> bool {
         let wrapped = match structured.entries() {
             [(_, only)] => Some(only),
             _ => None,

@@ -17,8 +17,9 @@ mod thread;
 pub use locks::{ContendedLock, Deadlock};
 pub use pools::{Pool, StackGroup};
 pub use series::Series;
+pub use stack::Stack;
+pub(crate) use stack::shorten_frame;
 pub(super) use stack::{Frames, is_application_frame, locate_frame};
-pub use stack::{Stack, shorten_frame};
 pub use thread::{Activity, ThreadState};
 
 use super::Reader;
@@ -122,7 +123,7 @@ impl Dump {
 
     /// What a figure for the worst lock leaves out: more locks that its thread pool waits for, and
     /// threads that wait to borrow from a connection or object pool.
-    pub fn describe_other_waits(&self) -> Vec<String> {
+    pub(crate) fn describe_other_waits(&self) -> Vec<String> {
         self.describe_lock_total().into_iter().chain(self.describe_pool_waits()).collect()
     }
 

@@ -38,7 +38,7 @@ impl Members {
         few.0.iter().filter(|document| many.0.binary_search(document).is_ok()).count()
     }
 
-    pub fn count_either(&self, other: &Self) -> usize {
+    pub(crate) fn count_either(&self, other: &Self) -> usize {
         self.len() + other.len() - self.count_common(other)
     }
 }
@@ -73,7 +73,7 @@ impl Population {
         Sides { selection: self.add_shares(selection), baseline: self.add_shares(baseline) }
     }
 
-    pub fn keep_selected(&self, members: &Members) -> Members {
+    pub(crate) fn keep_selected(&self, members: &Members) -> Members {
         Members(self.split(members).selection.to_vec())
     }
 

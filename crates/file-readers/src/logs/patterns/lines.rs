@@ -65,7 +65,7 @@ impl FileMiner {
     }
 
     /// For a caller that asks only which pattern each entry has.
-    pub fn for_ids() -> Self {
+    pub(crate) fn for_ids() -> Self {
         Self { needs_statistics: false, ..Self::new(Miner::default()) }
     }
 

@@ -34,7 +34,7 @@ impl Shape {
         key(self.seed, &self.words)
     }
 
-    pub fn key_without_code(&self) -> u64 {
+    pub(crate) fn key_without_code(&self) -> u64 {
         self.key().wrapping_sub(hash_code(&self.code))
     }
 }

@@ -180,7 +180,7 @@ impl Words {
     }
 
     /// Masks the strings and numbers of the SQL that was read. Its other words are names.
-    pub fn mask_literals(&mut self, statement: &str) {
+    pub(crate) fn mask_literals(&mut self, statement: &str) {
         for position in (0..self.list.len()).rev() {
             let Some(word) = self.list.get_mut(position) else { continue };
             let earlier = statement.get(..word.start).unwrap_or_default();
@@ -194,7 +194,7 @@ impl Words {
     }
 
     /// Masks the last word if it ends at `length`, where the message was cut.
-    pub fn mask_cut_word(&mut self, length: usize) {
+    pub(crate) fn mask_cut_word(&mut self, length: usize) {
         self.list.pop_if(|word| word.end >= length);
         self.ends_with_value = true;
     }
@@ -209,12 +209,12 @@ impl Words {
     }
 
     /// Whether a value comes before the word at `position`, or at the end if there is no such word.
-    pub fn has_value_at(&self, position: usize) -> bool {
+    pub(crate) fn has_value_at(&self, position: usize) -> bool {
         self.list.get(position).map_or(self.ends_with_value, |word| word.follows_value)
     }
 
     /// Notes the values of another message with the same words.
-    pub fn include_values(&mut self, other: &Self) {
+    pub(crate) fn include_values(&mut self, other: &Self) {
         for (word, other) in self.list.iter_mut().zip(&other.list) {
             word.follows_value |= other.follows_value;
         }

@@ -197,7 +197,7 @@ impl Entry {
 
     /// Gives the message and the wanted fields without copying anything, as most entries allow.
     /// Returns `None` if [`read_with`](Self::read_with) has to put them together.
-    pub fn borrow_parts(&self, is_wanted: FieldFilter<'_>) -> Option<BorrowedEntry<'_>> {
+    pub(crate) fn borrow_parts(&self, is_wanted: FieldFilter<'_>) -> Option<BorrowedEntry<'_>> {
         let has_one_line = self.below.is_empty() && self.joined_line.is_none();
         if !has_one_line || self.is_fragment || self.labels.is_some() {
             return None;
@@ -233,7 +233,7 @@ impl Entry {
 
     /// Like [`read`](Self::read), for previews and exports. The level is the first field, and the
     /// line as it was written is left out.
-    pub fn into_row(mut self) -> reading::Line {
+    pub(crate) fn into_row(mut self) -> reading::Line {
         let origin = match &self.source {
             Source::Text { line, .. } | Source::Record(line) => self.parser.find_origin(line),
             Source::Parsed(_) => String::new(),

@@ -29,7 +29,7 @@ impl Assembler {
     }
 
     /// Ends the open record if `line` cannot be a part of it. Call it before [`Self::read`].
-    pub fn take_unclosed(&mut self, line: &str) -> Option<Assembled> {
+    pub(crate) fn take_unclosed(&mut self, line: &str) -> Option<Assembled> {
         let text = line.trim();
         // A pasted record may have lost its indentation.
         let may_be_inside = measure_indentation(line) > self.indentation

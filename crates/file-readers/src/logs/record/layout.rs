@@ -69,7 +69,7 @@ impl Layout {
     }
 
     /// Makes this the layout that [`decide`](Self::decide) returns for `input`.
-    pub fn keep_in(&self, input: &mut Input<'_>) {
+    pub(crate) fn keep_in(&self, input: &mut Input<'_>) {
         input.layout = Some(Box::new(self.clone()));
     }
 
@@ -103,7 +103,7 @@ impl Layout {
         })
     }
 
-    pub fn has_headers(&self) -> bool {
+    pub(crate) fn has_headers(&self) -> bool {
         self.form != Form::Untimed
     }
 
@@ -158,7 +158,7 @@ fn describe_text(text: &str, survey: &Survey) -> &'static str {
 }
 
 /// The indentation of the records, if the text starts with one that spans lines.
-pub fn find_record_indentation(text: &str, parser: LogTimeParser) -> Option<usize> {
+pub(crate) fn find_record_indentation(text: &str, parser: LogTimeParser) -> Option<usize> {
     let mut rest = text;
     for line in text.split_inclusive('\n').take(MAX_LINES_ABOVE_RECORD) {
         let indentation = measure_indentation(line);

@@ -127,7 +127,7 @@ fn has_level(line: &LogLine) -> bool {
 }
 
 /// Whether a field tells standard output from standard error.
-pub fn is_stream_field(name: &str) -> bool {
+pub(crate) fn is_stream_field(name: &str) -> bool {
     name == "stream" || name.ends_with("iostream")
 }
 

@@ -70,7 +70,7 @@ impl Flow {
     }
 
     /// `None` if neither offset differs from the baseline in a way that adds lag.
-    pub fn write_title(&self) -> Option<String> {
+    pub(crate) fn write_title(&self) -> Option<String> {
         let (group, partitions) = (&self.group, self.name_partitions());
         if let Some(stop) = self.stop {
             let stopped = match self.partitions.len() {
@@ -138,7 +138,7 @@ impl Flow {
 
     /// For a statement that may hold for further partitions.
     /// Its single partition, or else the topic of all its partitions.
-    pub fn list_objects(&self) -> Vec<String> {
+    pub(crate) fn list_objects(&self) -> Vec<String> {
         match self.partitions.as_slice() {
             [only] => vec![only.clone()],
             _ => self.topic.iter().cloned().collect(),

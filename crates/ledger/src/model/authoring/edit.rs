@@ -3,8 +3,6 @@
 use super::{PastBelief, SectionKey};
 use crate::id::{ActorId, AnyId};
 use crate::model::command::{Command, DocumentCommand};
-use crate::model::event::Part;
-use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 
 /// A change that only a person may make.

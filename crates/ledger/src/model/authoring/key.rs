@@ -87,10 +87,10 @@ impl SectionKey {
     pub const ROOT_CAUSE: &'static str = "root-cause";
     pub const FIX: &'static str = "resolution";
     pub const KEY_FIGURES: &'static str = "key-figures";
-    pub const KEY_CHART: &'static str = "key-chart";
+    pub(crate) const KEY_CHART: &'static str = "key-chart";
     pub const FOLLOW_UPS: &'static str = "follow-ups";
     pub const STEPS: &'static str = "proof";
-    pub const TESTS: &'static str = "tests";
+    pub(crate) const TESTS: &'static str = "tests";
     pub const RULED_OUT: &'static str = "ruled-out";
     pub const TIMELINE: &'static str = "timeline";
 

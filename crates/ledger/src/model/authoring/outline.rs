@@ -52,7 +52,7 @@ impl Outline {
 
     /// Whether an author keeps a section of [`Part::WhatHappened`] from management. Those sections are
     /// known only by their position, so after a new text any of them may be that one.
-    pub fn hides_own_section(&self) -> bool {
+    pub(crate) fn hides_own_section(&self) -> bool {
         self.entries.iter().any(|entry| entry.key.is_own_section() && !entry.is_for_management)
     }
 
@@ -66,7 +66,7 @@ impl Outline {
 
     /// The section in front of which a suggested one goes. Several sections for one place keep the
     /// order in which they were suggested, in whichever order they are accepted.
-    pub fn find_successor(&self, suggestion: &Suggestion) -> Option<SectionKey> {
+    pub(crate) fn find_successor(&self, suggestion: &Suggestion) -> Option<SectionKey> {
         let preceding = self.entries.iter().take(self.find_position(suggestion.before.as_ref()));
         let suggested_at = suggestion.section.find_added_at();
         let later = preceding.rev().take_while(|entry| entry.key.find_added_at() > suggested_at);

@@ -52,7 +52,7 @@ impl State {
     }
 
     /// The people who were asked to review the report, and have neither finished nor signed it since.
-    pub fn list_reviewers(&self) -> Vec<Stamped<'_, ActorId>> {
+    pub(crate) fn list_reviewers(&self) -> Vec<Stamped<'_, ActorId>> {
         let has_signed = |asked: &Stamped<'_, ActorId>| {
             let mut signatures = self.published.iter().flat_map(|version| &version.signed);
             signatures.any(|signed| signed.by == asked.value && signed.seq > asked.stamp.seq)

@@ -97,7 +97,7 @@ impl LedgerEvent for Event {
         ("action.metric_chosen", 2),
     ];
 
-    /// Uses the lowest version that can hold the event, so that older releases read most of them.
+    /// Uses the lowest version that can hold the event.
     fn encode_body(&self, body: &mut Value) -> u16 {
         if let Some((field, value)) = body.get_mut("value").zip(self.find_structured_value()) {
             *field = value;

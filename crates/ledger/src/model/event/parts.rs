@@ -92,7 +92,7 @@ pub enum Material {
 
 impl Material {
     /// Whether the evidence can be reproduced.
-    pub fn can_be_repeated(&self) -> bool {
+    pub(crate) fn can_be_repeated(&self) -> bool {
         !matches!(self, Self::Link { .. } | Self::Statement { .. } | Self::Picture { .. })
     }
 }

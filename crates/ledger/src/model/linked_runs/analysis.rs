@@ -35,7 +35,7 @@ impl AnalysisRequest {
         Self { analysis: analysis.to_owned(), settings }
     }
 
-    pub fn to_attribute(&self) -> (Attribute, String) {
+    pub(crate) fn to_attribute(&self) -> (Attribute, String) {
         (Attribute::AnalysisRequest, json!(self).to_string())
     }
 }

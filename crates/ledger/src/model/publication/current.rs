@@ -30,7 +30,7 @@ impl CurrentVersion {
 impl State {
     /// The last version for this audience, unless somebody has changed the record since. Automatic
     /// work is no change. `None` if another release of Inquest stored that version.
-    pub fn find_current_version(&self, profile: Profile) -> Option<&Published> {
+    pub(crate) fn find_current_version(&self, profile: Profile) -> Option<&Published> {
         let last: &Published = self.published.iter().rfind(|version| version.profile == profile)?;
         let is_current = match self.find_stored_version(last.version) {
             Some(stored) => {

@@ -7,7 +7,7 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 /// Limits the readings in the state. The ledger keeps all of them.
-pub const MAX_WATCH_READINGS: usize = 240;
+pub(crate) const MAX_WATCH_READINGS: usize = 240;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Watch {

@@ -37,7 +37,7 @@ impl<'a> Retractions<'a> {
     }
 
     /// Removes the claims whose retraction cites this finding or any of this evidence.
-    pub fn take_refuted_by(
+    pub(crate) fn take_refuted_by(
         &mut self,
         state: &State,
         finding: Option<FindingId>,
@@ -58,7 +58,7 @@ impl<'a> Retractions<'a> {
         refuted.map(|(_, claim)| claim).collect()
     }
 
-    pub fn into_remaining(self) -> Vec<RetractedClaim> {
+    pub(crate) fn into_remaining(self) -> Vec<RetractedClaim> {
         self.0.into_iter().map(|(_, claim)| claim).collect()
     }
 }

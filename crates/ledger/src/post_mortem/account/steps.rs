@@ -65,7 +65,7 @@ impl<'a> StepWriter<'a> {
         Self { state, names, impact, retractions, used: BTreeSet::new(), quoted: BTreeSet::new() }
     }
 
-    pub fn list_quoted(&self) -> &BTreeSet<FindingId> {
+    pub(crate) fn list_quoted(&self) -> &BTreeSet<FindingId> {
         &self.quoted
     }
 
@@ -88,7 +88,7 @@ impl<'a> StepWriter<'a> {
 
     /// The findings that were added to the post-mortem, then the most severe and the most cited.
     /// Leaves out `reasons`, which appear with the causes that they ruled out.
-    pub fn list_known_facts(&mut self, reasons: &BTreeSet<FindingId>) -> Vec<Content> {
+    pub(crate) fn list_known_facts(&mut self, reasons: &BTreeSet<FindingId>) -> Vec<Content> {
         let state = self.state;
         let mut findings: Vec<&Finding> = active_findings(state).collect();
         findings.retain(|finding| !reasons.contains(&finding.id));
@@ -101,7 +101,7 @@ impl<'a> StepWriter<'a> {
     }
 
     /// The proofs of those `findings` whose authors saw one as they recorded them.
-    pub fn list_seen_proofs(&self, findings: &BTreeSet<FindingId>) -> Vec<Content> {
+    pub(crate) fn list_seen_proofs(&self, findings: &BTreeSet<FindingId>) -> Vec<Content> {
         let findings = findings.iter().filter_map(|id| self.state.findings.get(id));
         let claims = findings.map(|finding| claim_of_finding(self.state, finding));
         let seen = claims.filter(|claim| claim.view.is_some());

@@ -54,7 +54,7 @@ impl Compiler<'_> {
     }
 
     /// The paragraphs and figures of a text for the section `key`.
-    pub fn compile_text(self, key: &SectionKey, text: &str) -> Vec<Content> {
+    pub(crate) fn compile_text(self, key: &SectionKey, text: &str) -> Vec<Content> {
         let key_figures = (key.as_str() == SectionKey::KEY_FIGURES).then(|| read_key_figures(text));
         match key_figures.flatten() {
             Some(figures) => vec![Content::KeyFigures(figures)],
@@ -177,7 +177,7 @@ impl Compiler<'_> {
     }
 
     /// Replaces or removes the generated figures that an author has changed.
-    pub fn apply_figure_choices(self, generated: &mut Vec<Content>, edits: &SectionEdits) {
+    pub(crate) fn apply_figure_choices(self, generated: &mut Vec<Content>, edits: &SectionEdits) {
         let choose = |proof: &mut Option<PlacedProof>| {
             proof.take_if(|placed| !self.apply_choice(placed, edits));
         };

@@ -45,7 +45,7 @@ impl Report {
     }
 
     /// The `style` attribute of the root element that puts the title on each printed page.
-    pub fn to_page_style(&self) -> String {
+    pub(crate) fn to_page_style(&self) -> String {
         format_page_style(self.name_kind(), &self.title)
     }
 }

@@ -1,6 +1,6 @@
 //! Finds what page one leaves out or may overstate, because the record has a gap.
 //!
-//! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
+//! These are open points too. They are sentences, unlike a [`Lint`](super::Lint).
 
 use crate::model::event::Attribute;
 use crate::model::state::State;

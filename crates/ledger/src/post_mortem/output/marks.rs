@@ -87,7 +87,7 @@ impl<'a> Numbering<'a> {
     /// Replaces citations with the output of `cite`. An aside loses its parentheses, and is joined
     /// to the word before it with `space`. The last aside is omitted if it cites only `shown`, which
     /// the proof beneath the text cites.
-    pub fn replace_citations<Out: Output>(
+    pub(crate) fn replace_citations<Out: Output>(
         self,
         tokens: Vec<Token>,
         shown: Option<EvidenceId>,

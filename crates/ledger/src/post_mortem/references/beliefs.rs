@@ -32,7 +32,12 @@ impl Retracted {
     }
 
     /// The sentences of `text` that have the full warning.
-    pub fn list_unsettled(&self, state: &State, text: &Prose, is_typed: bool) -> Vec<PastBelief> {
+    pub(crate) fn list_unsettled(
+        &self,
+        state: &State,
+        text: &Prose,
+        is_typed: bool,
+    ) -> Vec<PastBelief> {
         let (names, profile) = (&Names::default(), Profile::Internal);
         let rewriter = Rewriter { state, names, profile, listed: None, retracted: self };
         if state.fallen.is_empty() || !is_typed && rewriter.is_cleared(&text.0) {

@@ -47,7 +47,7 @@ impl TimeFormat {
 
     /// A time without a stated precision has seconds, unless it is a whole minute and so was
     /// probably typed without them.
-    pub fn to_occurred(at: Micros) -> Occurred {
+    pub(crate) fn to_occurred(at: Micros) -> Occurred {
         let is_whole_minute = at.0.rem_euclid(60_000_000) == 0;
         Occurred::point(at, if is_whole_minute { Precision::Minute } else { Precision::Second })
     }

@@ -1,4 +1,4 @@
-//! The open points of typed sections, which the released [`Place`](super::Place) cannot name.
+//! The open points of typed sections, which a [`Place`](super::Place) cannot name.
 
 use super::{Doubt, DoubtfulNumber, NumberPoints};
 use crate::model::authoring::{SectionEdits, SectionKey};
@@ -28,7 +28,7 @@ pub(in crate::post_mortem) struct CheckedSection {
 
 impl CheckedSection {
     /// Each result continues a sentence that starts with the label.
-    pub fn describe_numbers(&self) -> Vec<String> {
+    pub(crate) fn describe_numbers(&self) -> Vec<String> {
         let Some(numbers) = &self.numbers else {
             return vec!["has numbers that could not be checked".to_owned()];
         };

@@ -9,7 +9,7 @@ pub struct Touched(u16);
 impl Touched {
     pub const NOTHING: Self = Self(0);
     /// Sequence number and time. Set by every event.
-    pub const SEQ: Self = Self(1);
+    pub(crate) const SEQ: Self = Self(1);
     /// Incident details, members, problems and the next update time.
     pub const HEADER: Self = Self(1 << 1);
     pub const STREAMS: Self = Self(1 << 2);
@@ -17,21 +17,21 @@ impl Touched {
     /// Evidence and unsent queries.
     pub const EVIDENCE: Self = Self(1 << 4);
     /// Findings, which also appear in the note.
-    pub const FINDINGS: Self = Self(1 << 5);
+    pub(crate) const FINDINGS: Self = Self(1 << 5);
     pub const RETRACTIONS: Self = Self(1 << 6);
     /// Passes and paragraphs.
     pub const NOTE: Self = Self(1 << 7);
     /// The impact statement and the status summary.
-    pub const STATUS_SUMMARY: Self = Self(1 << 8);
+    pub(crate) const STATUS_SUMMARY: Self = Self(1 << 8);
     /// Timeline entries.
     pub const TIMELINE: Self = Self(1 << 9);
     /// Hypotheses, refuters and raters.
     pub const HYPOTHESES: Self = Self(1 << 10);
-    pub const PREDICTIONS: Self = Self(1 << 11);
-    pub const CONTRADICTIONS: Self = Self(1 << 12);
-    pub const ACTIONS: Self = Self(1 << 13);
+    pub(crate) const PREDICTIONS: Self = Self(1 << 11);
+    pub(crate) const CONTRADICTIONS: Self = Self(1 << 12);
+    pub(crate) const ACTIONS: Self = Self(1 << 13);
     /// Post-mortem text, pins, comments, follow-ups and published versions.
-    pub const DOCUMENT: Self = Self(1 << 14);
+    pub(crate) const DOCUMENT: Self = Self(1 << 14);
     /// Used when the whole state was replaced.
     pub const ALL: Self = Self((1 << 15) - 1);
 

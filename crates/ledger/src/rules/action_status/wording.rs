@@ -7,7 +7,7 @@
 //! | `explain` | `The metric of OrdersFail fell from 51% to 0%, and OrdersFail cleared at 14:07:00.` |
 //! | `describe` | `Recovered (metric chosen afterwards): the metric of OrdersFail fell from 51% to 0%, and …` |
 //!
-//! The API has two released fields with older words, which `summarize` and `describe_change` write.
+//! The API has two fields with other words, which `summarize` and `describe_change` write.
 
 use super::{ActionStatus, ActionVerdict, OutcomeCaveat};
 use crate::model::event::StatedOutcome;
@@ -24,7 +24,7 @@ impl ActionVerdict<'_> {
         if self.state.predates_editor() { self.name_in_detail() } else { self.name_plainly() }
     }
 
-    /// The name that earlier releases published and quoted, such as `Better, but still failing`.
+    /// The name that stored reports and statuses quote, such as `Better, but still failing`.
     pub(crate) fn name_in_detail(&self) -> String {
         let assessment = self.assessment.as_ref();
         // "Alert cleared" alone would read as good news.

@@ -12,7 +12,7 @@ use evidence::time::Window;
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;
-/// The query step that is stored with an action's metric, because the released format requires a
+/// The query step that is stored with an action's metric, because the stored form requires a
 /// step. Measurements choose their own.
 const STEP_SECS: u32 = 30;
 

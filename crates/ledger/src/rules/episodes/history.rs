@@ -229,12 +229,9 @@ pub struct Progress {
     /// moved, and its highest during the fault.
     pub steady_reference: Option<f64>,
     pub highest_reference: Option<f64>,
-    /// These three were released, and nothing sets them.
-    #[doc(hidden)]
+    /// These three belong to the stored form, and nothing sets them.
     pub normal_level: Option<f64>,
-    #[doc(hidden)]
     pub failing_level: Option<f64>,
-    #[doc(hidden)]
     pub failing_steps: u32,
     /// How late the rule's samples have reached the store.
     pub delay_secs: i64,

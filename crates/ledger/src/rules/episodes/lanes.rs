@@ -109,7 +109,7 @@ impl Lane {
     }
 
     /// The last episode that began before `at`.
-    pub fn find_episode_before(&self, at: Micros) -> Option<&Episode> {
+    pub(crate) fn find_episode_before(&self, at: Micros) -> Option<&Episode> {
         self.episodes.iter().rfind(|episode| episode.began < at)
     }
 

@@ -57,7 +57,7 @@ pub(super) fn list_evidence(
 }
 
 /// The claim whose view `owner` stores, as the report has it. `None` if it has no evidence.
-pub fn find_claim(state: &State, owner: AnyId) -> Option<Claim> {
+pub(crate) fn find_claim(state: &State, owner: AnyId) -> Option<Claim> {
     let causes = explanations(state);
     let steps = causes.iter().flat_map(|cause| list_steps(state, cause));
     let of_steps = steps.filter_map(|step| step.claim());

@@ -56,7 +56,7 @@ impl StepRow {
 }
 
 /// The first explanation that has written steps.
-pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
+pub(crate) fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     let mut ids = explanations(state).into_iter().map(|hypothesis| hypothesis.id);
     ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
 }

@@ -81,7 +81,7 @@ impl Layout {
     }
 
     /// `None` unless the file is one table that is aligned with spaces, below at most one title.
-    pub fn find_aligned(input: &Input<'_>, analysis: &FileAnalysis) -> Option<Self> {
+    pub(crate) fn find_aligned(input: &Input<'_>, analysis: &FileAnalysis) -> Option<Self> {
         if !matches!(analysis.report, Report::Text {}) {
             return None;
         }

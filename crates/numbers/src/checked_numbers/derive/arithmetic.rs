@@ -50,7 +50,7 @@ struct Term<'a> {
 impl Derivation<'_> {
     /// Whether the words around the number allow for this operation: `in total` is not a
     /// difference, and a drop is not a rise.
-    pub fn is_as_worded(&self, wording: &Wording) -> bool {
+    pub(crate) fn is_as_worded(&self, wording: &Wording) -> bool {
         let is_comparison =
             matches!(&*wording.word_after, "more" | "fewer" | "less" | "higher" | "lower");
         let is_fall =

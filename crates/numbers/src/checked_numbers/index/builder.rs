@@ -156,18 +156,18 @@ impl Builder {
     }
 
     /// Adds a single value that describes the evidence. The limits apply to it too.
-    pub fn add_fact(&mut self, kind: Kind, name: &str, unit: Unit, value: f64) {
+    pub(crate) fn add_fact(&mut self, kind: Kind, name: &str, unit: Unit, value: f64) {
         let field = Field { name: self.names.add(name), unit };
         self.add(kind, field, Value { value, ..Value::default() });
     }
 
     /// Adds how many series, rows or lines the evidence has.
-    pub fn add_size(&mut self, name: &str, count: usize) {
+    pub(crate) fn add_size(&mut self, name: &str, count: usize) {
         self.add_fact(Kind::Size, name, Unit::COUNT, count as f64);
     }
 
     /// Adds the seconds from the first to the last of some times.
-    pub fn add_elapsed(&mut self, name: &str, times: impl Iterator<Item = Micros> + Clone) {
+    pub(crate) fn add_elapsed(&mut self, name: &str, times: impl Iterator<Item = Micros> + Clone) {
         if let (Some(first), Some(last)) = (times.clone().min(), times.max())
             && first < last
         {

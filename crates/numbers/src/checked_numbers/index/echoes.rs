@@ -22,7 +22,7 @@ struct Key {
 }
 
 impl Echoes {
-    pub fn of_call(text: &str) -> Self {
+    pub(crate) fn of_call(text: &str) -> Self {
         // The space keeps a value apart from its key.
         let call = text.replace("\":", "\": ");
         let numbers = list_quantities(&call).map(|quantity| to_key(&quantity)).collect();

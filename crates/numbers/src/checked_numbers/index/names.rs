@@ -43,7 +43,7 @@ impl Stems {
     }
 
     /// Whether it has a stem only with another number than the sentence gives it.
-    pub fn is_renumbered(self) -> bool {
+    pub(crate) fn is_renumbered(self) -> bool {
         self.any & !self.same != 0
     }
 
@@ -57,7 +57,7 @@ impl Stems {
 pub(in crate::checked_numbers) struct NameId(u32);
 
 impl NameId {
-    pub const EMPTY: Self = Self(0);
+    pub(crate) const EMPTY: Self = Self(0);
 
     pub fn position(self) -> usize {
         self.0 as usize
@@ -122,7 +122,7 @@ impl Names {
 
     /// For each name, how it compares with the numbered ones among `words`. Empty if there are
     /// none.
-    pub fn match_stems(&self, words: &[String]) -> Vec<Stems> {
+    pub(crate) fn match_stems(&self, words: &[String]) -> Vec<Stems> {
         let stems: Vec<&str> = words.iter().filter_map(|word| find_stem(word)).collect();
         if stems.is_empty() {
             return Vec::new();
@@ -151,7 +151,7 @@ impl Names {
 
     /// Whether `id` is a log line with all the words of `name`, as a caller's line names the
     /// service that it called.
-    pub fn is_in_line(&self, id: NameId, name: &str) -> bool {
+    pub(crate) fn is_in_line(&self, id: NameId, name: &str) -> bool {
         let is_line = self.text(id).is_empty();
         // A line keeps no word with many digits, so it cannot tell such names apart.
         if !is_line || name.bytes().filter(u8::is_ascii_digit).count() > MAX_DIGITS_IN_LINE_WORD {
@@ -166,7 +166,7 @@ impl Names {
         has_any && has_all
     }
 
-    pub fn list_subjects(&self, id: NameId) -> impl Iterator<Item = &Subject> {
+    pub(crate) fn list_subjects(&self, id: NameId) -> impl Iterator<Item = &Subject> {
         let ids = self.names.get(id.position()).into_iter().flat_map(|name| name.subjects.iter());
         ids.filter_map(|id| self.subjects.get(*id))
     }
@@ -225,7 +225,11 @@ impl NamesBuilder {
         self.add_about(text, Subject::find_labels(text))
     }
 
-    pub fn add_about(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
+    pub(crate) fn add_about(
+        &mut self,
+        text: &str,
+        subjects: impl Iterator<Item = Subject>,
+    ) -> NameId {
         let mut words = Vec::new();
         self.add_words(text, Numerals::Keep, &mut words);
         let subjects = self.add_subjects(subjects);

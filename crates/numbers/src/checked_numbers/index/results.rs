@@ -50,7 +50,7 @@ impl Index {
             Some(Numbers::Rows(rows)) => builder.add_lines(rows),
             Some(Numbers::Table(table)) => builder.add_table("", table),
             Some(Numbers::Json(json)) => builder.add_json(json, "", ""),
-            Some(_) | None => {}
+            None => {}
         }
         match &reading.data {
             Data::Nothing => {}

@@ -55,19 +55,19 @@ impl Candidate<'_> {
         self.value.value * self.factor
     }
 
-    pub fn find_provenance(&self) -> Provenance {
+    pub(crate) fn find_provenance(&self) -> Provenance {
         self.index.find_provenance(self.column, self.value.value)
     }
 
     /// Whether it is a constant of an agent's SQL, or a result that may come from those alone.
-    pub fn may_be_typed_in_sql(&self) -> bool {
+    pub(crate) fn may_be_typed_in_sql(&self) -> bool {
         self.index.lineage.is_some()
             && (self.column.kind == Kind::Parameter || self.find_provenance() != Provenance::Read)
     }
 
     /// Whether Inquest's summary of its series shows it: in the headline, or as the highest or the
     /// lowest of all samples.
-    pub fn is_displayed(&self) -> bool {
+    pub(crate) fn is_displayed(&self) -> bool {
         if self.column.kind != Kind::Samples || self.statistic.is_some() {
             return false;
         }
@@ -85,7 +85,7 @@ impl Candidate<'_> {
     }
 
     /// Whether both are the same statistic of the same series, or of the same cell or line.
-    pub fn has_same_source(&self, other: &Candidate<'_>) -> bool {
+    pub(crate) fn has_same_source(&self, other: &Candidate<'_>) -> bool {
         std::ptr::eq(self.column, other.column)
             && (self.value.line, self.value.row) == (other.value.line, other.value.row)
             && self.statistic == other.statistic
@@ -118,7 +118,7 @@ impl Candidate<'_> {
         })
     }
 
-    pub fn to_origin(self, wanted: &Measurement) -> Origin {
+    pub(crate) fn to_origin(self, wanted: &Measurement) -> Origin {
         let Value { value, at, line, .. } = self.value;
         let is_derived = self.statistic.is_some()
             || matches!(self.column.kind, Kind::Size | Kind::Elapsed | Kind::Window);
@@ -187,7 +187,7 @@ impl Candidate<'_> {
     }
 
     /// Whether a citation of this value would also cover `other`.
-    pub fn has_same_citation(&self, other: &Candidate<'_>) -> bool {
+    pub(crate) fn has_same_citation(&self, other: &Candidate<'_>) -> bool {
         match self.value.line {
             0 => self.has_same_source(other) && self.value.at == other.value.at,
             line => self.index.evidence == other.index.evidence && line == other.value.line,

@@ -138,7 +138,7 @@ impl<'a> SearchContext<'a> {
     }
 
     /// The words of the measurement's own clause that a name has.
-    pub fn own_mask(&self, name: NameId) -> WordMask {
+    pub(crate) fn own_mask(&self, name: NameId) -> WordMask {
         self.mask(name) & self.own_words
     }
 
@@ -146,12 +146,12 @@ impl<'a> SearchContext<'a> {
         self.stems.get(name.position()).copied().unwrap_or_default()
     }
 
-    pub fn is_in_period(&self, value: &Value) -> bool {
+    pub(crate) fn is_in_period(&self, value: &Value) -> bool {
         value.at.is_some_and(|at| self.wanted.is_in_period(at.secs()))
     }
 
     /// Whether another column of the same dimension has this one's words of the clause, and more.
-    pub fn has_better_column(&self, column: &Column) -> bool {
+    pub(crate) fn has_better_column(&self, column: &Column) -> bool {
         let own = self.own_mask(column.name);
         let mut others = self.column_masks.iter();
         others
@@ -159,7 +159,7 @@ impl<'a> SearchContext<'a> {
     }
 
     /// Whether a value belongs to another service, broker or host than the sentence names.
-    pub fn is_about_other(&self, row: NameId, column: NameId) -> bool {
+    pub(crate) fn is_about_other(&self, row: NameId, column: NameId) -> bool {
         let names = &self.index.names;
         let is_other = |kind: &'static str| {
             let list_subjects =
@@ -197,13 +197,13 @@ impl<'a> SearchContext<'a> {
     }
 
     /// Whether the sentence spells out the name of another series instead.
-    pub fn rules_out_series(&self, series: &Column) -> bool {
+    pub(crate) fn rules_out_series(&self, series: &Column) -> bool {
         let list = || self.spelling().list_masks(self.list_series().map(|column| column.name));
         self.spelling().rules_out(series.name, self.spelled_series.get_or_init(list))
     }
 
     /// The lowest and highest magnitudes of all the series that the sentence names like this one.
-    pub fn find_extremes_of_peers(&self, series: &Column) -> Option<Extremes> {
+    pub(crate) fn find_extremes_of_peers(&self, series: &Column) -> Option<Extremes> {
         let extremes = self.series_extremes.get_or_init(|| {
             let mut extremes = BTreeMap::new();
             for &Column { name, lowest, highest, .. } in self.list_series() {
@@ -216,11 +216,11 @@ impl<'a> SearchContext<'a> {
     }
 
     /// Whether the evidence has values in a unit of the measurement's kind.
-    pub fn measures_same_dimension(&self) -> bool {
+    pub(crate) fn measures_same_dimension(&self) -> bool {
         self.dimensions.contains(&self.wanted.quantity.unit.dimension)
     }
 
-    pub fn list_own_masks(&self, names: impl Iterator<Item = NameId>) -> BTreeSet<WordMask> {
+    pub(crate) fn list_own_masks(&self, names: impl Iterator<Item = NameId>) -> BTreeSet<WordMask> {
         let mut masks = BTreeSet::new();
         for name in names {
             if masks.len() < MAX_MASKS {
@@ -237,7 +237,7 @@ impl<'a> SearchContext<'a> {
 
     /// Like [`Self::visit`], but gives each converted value with a function that rates it, which is
     /// the slow part. With a `place`, it skips the values of other lines, or else of other columns.
-    pub fn visit_unrated(
+    pub(crate) fn visit_unrated(
         &self,
         place: Option<&Candidate<'_>>,
         range: &Range<f64>,

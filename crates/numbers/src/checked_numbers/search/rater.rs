@@ -32,19 +32,19 @@ use time::TimeCheck;
 /// clauses.
 mod weight {
     /// More than all other signs together.
-    pub const CITED: i32 = 1_000;
+    pub(crate) const CITED: i32 = 1_000;
     /// The sample at the measurement's own time, or the peak or mean that it is said to be.
-    pub const STATED: i32 = 8;
+    pub(crate) const STATED: i32 = 8;
     /// A sample close to that time, or at another time in the sentence.
-    pub const NEAR_TIME: i32 = 4;
+    pub(crate) const NEAR_TIME: i32 = 4;
     /// For each word that the value's names share with the number's own clause.
-    pub const OWN_WORD: i32 = 3;
+    pub(crate) const OWN_WORD: i32 = 3;
     /// A value that people quote: an extreme, the last, a total.
-    pub const PROMINENT: i32 = 3;
-    pub const SAME_UNIT: i32 = 3;
-    pub const IN_PERIOD: i32 = 2;
+    pub(crate) const PROMINENT: i32 = 3;
+    pub(crate) const SAME_UNIT: i32 = 3;
+    pub(crate) const IN_PERIOD: i32 = 2;
     /// For each word that they share with the rest of the sentence.
-    pub const OTHER_WORD: i32 = 1;
+    pub(crate) const OTHER_WORD: i32 = 1;
 }
 
 /// Nobody reads through a longer table, such as the spans of a search. So if a text cites one of
@@ -121,7 +121,7 @@ impl<'s, 'a> Rater<'s, 'a> {
     }
 
     /// Rates a stored value. `factor` converts it to the measurement's unit.
-    pub fn rate_value(&self, value: Value, factor: f64) -> Candidate<'a> {
+    pub(crate) fn rate_value(&self, value: Value, factor: f64) -> Candidate<'a> {
         let mut candidate = self.rate_names(value, factor, self.context.mask(value.row));
         if self.is_prominent(value) {
             candidate.relevance += weight::PROMINENT;
@@ -140,7 +140,7 @@ impl<'s, 'a> Rater<'s, 'a> {
     }
 
     /// Rates a statistic, which has no time of its own.
-    pub fn rate_derived(&self, derived: &Derived, factor: f64) -> Candidate<'a> {
+    pub(crate) fn rate_derived(&self, derived: &Derived, factor: f64) -> Candidate<'a> {
         let candidate = self.rate_names(derived.value, factor, derived.mask);
         Candidate {
             statistic: Some(derived.statistic),

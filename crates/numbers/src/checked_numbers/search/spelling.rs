@@ -55,12 +55,12 @@ impl Spelling {
     }
 
     /// The distinct masks of those `names` that the sentence spells out a part of.
-    pub fn list_masks(&self, names: impl Iterator<Item = NameId>) -> BTreeSet<u64> {
+    pub(crate) fn list_masks(&self, names: impl Iterator<Item = NameId>) -> BTreeSet<u64> {
         names.filter_map(|name| self.masks.get(&name).copied()).collect()
     }
 
     /// Whether the number's clause names one of the `siblings` instead of `name`.
-    pub fn rules_out(&self, name: NameId, siblings: &BTreeSet<u64>) -> bool {
+    pub(crate) fn rules_out(&self, name: NameId, siblings: &BTreeSet<u64>) -> bool {
         let own = self.masks.get(&name).copied().unwrap_or(0);
         siblings.iter().any(|sibling| {
             let only_of_sibling = sibling & !own;

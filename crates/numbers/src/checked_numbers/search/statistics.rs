@@ -45,7 +45,7 @@ impl Statistic {
         matches!((self, role), (Self::Mean, Some(Role::Mean)) | (Self::Median, Some(Role::Median)))
     }
 
-    pub fn list_mentioned(wanted: &Measurement) -> Vec<Self> {
+    pub(crate) fn list_mentioned(wanted: &Measurement) -> Vec<Self> {
         Self::ALL.into_iter().filter(|statistic| statistic.is_mentioned(wanted)).collect()
     }
 

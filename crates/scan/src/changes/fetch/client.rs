@@ -175,7 +175,7 @@ impl<'a> Client<'a> {
     }
 
     /// Records the requests that were sent early, and that a failure has made useless.
-    pub fn record_unused(&mut self) {
+    pub(crate) fn record_unused(&mut self) {
         for Exchange { request, result } in std::mem::take(&mut self.arrived) {
             self.record(&request, &result);
         }
@@ -186,12 +186,17 @@ impl<'a> Client<'a> {
         self.query(subject, &range.to_request(text))
     }
 
-    pub fn query_instant(&mut self, subject: &str, text: &str, at: i64) -> Option<Vec<Series>> {
+    pub(crate) fn query_instant(
+        &mut self,
+        subject: &str,
+        text: &str,
+        at: i64,
+    ) -> Option<Vec<Series>> {
         self.query(subject, &build_request(QuerySpec::promql_instant(text), at, at))
     }
 
     /// Like `query_range`, for a query that the caller can divide. Its refusal is then no failure.
-    pub fn query_divisible(
+    pub(crate) fn query_divisible(
         &mut self,
         subject: &str,
         text: &str,
@@ -311,16 +316,16 @@ impl<'a> Client<'a> {
     }
 
     /// The bytes that are left for the series that screening has found.
-    pub fn count_spare_bytes(&self) -> usize {
+    pub(crate) fn count_spare_bytes(&self) -> usize {
         FIGURE_BYTES.saturating_sub(self.bytes)
     }
 
     /// Whether the scan has stopped because its queries failed, rather than by a limit or an order.
-    pub fn has_given_up(&self) -> bool {
+    pub(crate) fn has_given_up(&self) -> bool {
         self.stopped.is_some() && self.stopped == self.last_failure
     }
 
-    pub fn can_screen(&self) -> bool {
+    pub(crate) fn can_screen(&self) -> bool {
         self.stopped.is_none()
             && self.requests < SCREENING_REQUESTS
             && self.bytes < SCREENING_BYTES
@@ -328,7 +333,7 @@ impl<'a> Client<'a> {
     }
 
     /// Whether the scan's limits leave room for the two requests that a batch of figures needs.
-    pub fn can_fetch_figures(&self) -> bool {
+    pub(crate) fn can_fetch_figures(&self) -> bool {
         self.stopped.is_none() && self.requests + 2 <= FIGURE_REQUESTS && self.bytes < FIGURE_BYTES
     }
 
@@ -339,7 +344,7 @@ impl<'a> Client<'a> {
     }
 
     /// Notes something that the scan read, and has no room to show.
-    pub fn leave_out(&mut self, note: String) {
+    pub(crate) fn leave_out(&mut self, note: String) {
         if self.skipped.len() < MAX_NOTES && !self.skipped.contains(&note) {
             self.skipped.push(note);
         }

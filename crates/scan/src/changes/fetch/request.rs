@@ -69,7 +69,7 @@ pub(in crate::changes) fn refuse_setting(error: SettingError) -> ApiError {
 }
 
 /// A filter for the place of the incident's alert, and matchers for its component.
-pub fn suggest_matchers(state: &State) -> (String, Vec<String>) {
+pub(crate) fn suggest_matchers(state: &State) -> (String, Vec<String>) {
     let labels = state.incident.iter().flat_map(|incident| &incident.labels);
     let place = Scope::of_labels(labels.clone()).write_matchers();
     let mut component = Vec::new();

@@ -82,20 +82,20 @@ impl Grid {
         usize::try_from(points / size).unwrap_or(0)
     }
 
-    pub fn rate_secs(self) -> i64 {
+    pub(crate) fn rate_secs(self) -> i64 {
         self.steps_per_rate * self.recent.step
     }
 
     /// The range of the rates in the queries of figures. A series that fills each slot may have only one
     /// sample in each, and a rate needs two.
-    pub fn figure_secs(self) -> i64 {
+    pub(crate) fn figure_secs(self) -> i64 {
         self.rate_secs().max(MIN_FIGURE_SECS).max(TWO_EXPORTS_SECS.min(2 * self.recent.step))
     }
 
     /// The range of a figure's rate, for a series with a sample every `spacing_secs`. A range
     /// longer than the window would mix healthy time into every value, so such a range is shortened
     /// to two samples.
-    pub fn choose_range(self, spacing_secs: i64) -> i64 {
+    pub(crate) fn choose_range(self, spacing_secs: i64) -> i64 {
         if spacing_secs <= self.recent.step {
             return self.figure_secs();
         }
@@ -104,7 +104,7 @@ impl Grid {
     }
 
     /// The slots that it takes to cover this time.
-    pub fn count_slots(self, secs: i64) -> usize {
+    pub(crate) fn count_slots(self, secs: i64) -> usize {
         usize::try_from(divide_up(secs, self.recent.step)).unwrap_or(0).max(1)
     }
 
@@ -113,7 +113,7 @@ impl Grid {
         self.baseline.times().chain(self.recent.times())
     }
 
-    pub fn find_slots(self) -> Slots {
+    pub(crate) fn find_slots(self) -> Slots {
         let (split, end) = (self.baseline.times().count(), self.times().count());
         let find = |from: i64| split + self.recent.times().take_while(|at| *at < from).count();
         Slots {
@@ -184,12 +184,12 @@ impl Raw {
     }
 
     /// The value in each slot; NaN without one.
-    pub fn to_levels(&self, grid: Grid) -> Vec<f64> {
+    pub(crate) fn to_levels(&self, grid: Grid) -> Vec<f64> {
         [place(&self.baseline, grid.baseline), place(&self.recent, grid.recent)].concat()
     }
 
     /// The increase in each slot. Allows for resets and gaps, and a new series starts from zero.
-    pub fn to_increases(&self, grid: Grid) -> Vec<f64> {
+    pub(crate) fn to_increases(&self, grid: Grid) -> Vec<f64> {
         let is_late = |(at, _): &(i64, f64)| *at > grid.recent.start + grid.rate_secs();
         let is_new = self.baseline.is_empty() && self.recent.first().is_some_and(is_late);
         let [old, new] = [place(&self.baseline, grid.baseline), place(&self.recent, grid.recent)];
@@ -197,7 +197,7 @@ impl Raw {
     }
 
     /// The usual seconds between this series' samples. Series of one source can differ in this.
-    pub fn find_spacing(&self) -> i64 {
+    pub(crate) fn find_spacing(&self) -> i64 {
         let pairs = self.recent.iter().zip(self.recent.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(old, new)| new.0 - old.0).collect();
         gaps.sort_unstable();

@@ -40,7 +40,7 @@ struct Histogram {
 }
 
 impl QueryData {
-    pub fn into_series(self) -> Vec<Series> {
+    pub(crate) fn into_series(self) -> Vec<Series> {
         let mut all = Vec::new();
         for Item { metric: mut labels, value, values, histograms } in self.result {
             let tagged = labels.remove(NAME_LABEL);
@@ -67,7 +67,7 @@ impl QueryData {
 }
 
 impl Series {
-    pub fn max_value(&self) -> f64 {
+    pub(crate) fn max_value(&self) -> f64 {
         self.points.iter().map(|(_, value)| *value).fold(0.0, f64::max)
     }
 }

@@ -86,7 +86,7 @@ pub(super) struct Deploy {
 }
 
 impl Deploy {
-    pub fn choose_lookback(&self, step: i64) -> i64 {
+    pub(crate) fn choose_lookback(&self, step: i64) -> i64 {
         choose_lookback(step, self.interval)
     }
 

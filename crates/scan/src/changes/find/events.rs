@@ -287,7 +287,7 @@ pub(in crate::changes) struct Changes {
 
 impl Changes {
     /// The most relevant first. Without `instances`, a host is not traced to its service.
-    pub fn to_events(&self, instances: &[Instance]) -> Vec<Event> {
+    pub(crate) fn to_events(&self, instances: &[Instance]) -> Vec<Event> {
         self.changes.iter().map(|change| change.clone().finish(instances)).collect()
     }
 }

@@ -64,7 +64,7 @@ pub(in crate::changes) struct Messages {
 
 impl Messages {
     /// `None` for other kinds of change. It is empty for a setting that no notice describes.
-    pub fn find_setting(&self, change: &Event) -> Option<ChangedSetting> {
+    pub(crate) fn find_setting(&self, change: &Event) -> Option<ChangedSetting> {
         let is_its_line = |noticed: &&NoticedChange| {
             let Event { kind, evidence, row, .. } = noticed.event;
             (kind, evidence, row) == (change.kind, change.evidence, change.row)
@@ -73,12 +73,12 @@ impl Messages {
         (change.kind == EventKind::Setting).then(|| noticed.unwrap_or_default())
     }
 
-    pub fn list_unlisted(&self) -> Vec<PatternLead> {
+    pub(crate) fn list_unlisted(&self) -> Vec<PatternLead> {
         self.unlisted.iter().map(|counted| counted.add_up(&[])).collect()
     }
 
     /// The unlisted pattern with this key, as its row counts it.
-    pub fn find_unlisted(&self, key: &str) -> Option<PatternLead> {
+    pub(crate) fn find_unlisted(&self, key: &str) -> Option<PatternLead> {
         self.unlisted.iter().map(|counted| &counted.lead).find(|lead| lead.key == key).cloned()
     }
 

@@ -74,7 +74,7 @@ impl<'a> Scrapes<'a> {
 
     /// Lists the stays in order. There are none if two addresses answered side by side, because the
     /// name then belongs to several pods, such as those of two namespaces.
-    pub fn list_address_periods(&self, instance: &StableInstance) -> Vec<AddressPeriod> {
+    pub(crate) fn list_address_periods(&self, instance: &StableInstance) -> Vec<AddressPeriod> {
         let mut by_host: BTreeMap<Option<&str>, Vec<&Series>> = BTreeMap::new();
         for series in &self.series {
             if series.labels.get(&instance.label) == Some(&instance.name)

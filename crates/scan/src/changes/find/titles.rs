@@ -45,7 +45,7 @@ impl Untitled {
     }
 
     /// Takes over the places and outages of another change.
-    pub fn absorb(&mut self, other: &mut Self) {
+    pub(crate) fn absorb(&mut self, other: &mut Self) {
         self.places.append(&mut other.places);
         for (place, outage) in &other.outages {
             let kept = self.outages.entry(place.clone()).or_insert(*outage);
@@ -235,11 +235,12 @@ mod tests {
     use super::*;
 
     fn instance(service: &str, name: &str, address: &str) -> Instance {
-        let mut instance = Instance::default();
-        instance.service = service.to_owned();
-        instance.name = name.to_owned();
-        instance.addresses = vec![address.to_owned()];
-        instance
+        Instance {
+            service: service.to_owned(),
+            name: name.to_owned(),
+            addresses: vec![address.to_owned()],
+            ..Instance::default()
+        }
     }
 
     fn finish(kind: EventKind, variant: Variant, subject: &str, place: &str) -> Event {

@@ -109,12 +109,12 @@ impl Catalog {
         CATALOG.as_ref()
     }
 
-    pub fn with_custom(&self, custom: &CustomEntries) -> Self {
+    pub(crate) fn with_custom(&self, custom: &CustomEntries) -> Self {
         Self { custom: custom.clone(), ..self.clone() }
     }
 
     /// Lets guesses find failures in those of a source's labels that are named like a status.
-    pub fn with_labels(self, labels: &[String]) -> Self {
+    pub(crate) fn with_labels(self, labels: &[String]) -> Self {
         Self { guesser: Arc::new(self.guesser.with_labels(labels)), ..self }
     }
 
@@ -166,24 +166,24 @@ impl Metric {
     }
 
     /// Whether any of its series can have a meaning that passes the test.
-    pub fn can_mean(&self, test: impl Fn(Meaning) -> bool) -> bool {
+    pub(crate) fn can_mean(&self, test: impl Fn(Meaning) -> bool) -> bool {
         self.list_entries().any(|entry| test(entry.meaning))
     }
 
     /// Whether it is a histogram of requests, calls or messages.
-    pub fn is_traffic_histogram(&self) -> bool {
+    pub(crate) fn is_traffic_histogram(&self) -> bool {
         self.list_entries().any(Entry::is_traffic_histogram)
     }
 
     /// The type that the catalog gives it, rather than a guess.
-    pub fn find_listed_type(&self) -> Option<MetricType> {
+    pub(crate) fn find_listed_type(&self) -> Option<MetricType> {
         self.list_entries().filter(|entry| !entry.is_guess).find_map(|entry| entry.metric_type)
     }
 
     /// The `when` condition of the metric's only traffic entry, if it tests nothing but routes, for
     /// example to exclude health checks. Queries repeat the condition, since there are too many
     /// routes to list or group by.
-    pub fn find_route_filter(&self) -> Option<&Condition> {
+    pub(crate) fn find_route_filter(&self) -> Option<&Condition> {
         let mut of_traffic = self.entries.iter().filter(|entry| entry.meaning.is_traffic());
         let (Some(only), None) = (of_traffic.next(), of_traffic.next()) else { return None };
         let is_of_routes = only.when.list_labels().all(|label| only.is_route(label));
@@ -191,7 +191,7 @@ impl Metric {
     }
 
     /// The labels that decide which entry a series takes, except those of the route filter.
-    pub fn list_deciding_labels(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn list_deciding_labels(&self) -> impl Iterator<Item = &str> {
         let filtered: Vec<&str> =
             self.find_route_filter().into_iter().flat_map(Condition::list_labels).collect();
         let all = self.entries.iter().flat_map(|entry| entry.when.list_labels());

@@ -177,10 +177,12 @@ impl Directory {
             }
         }
         if target.run.last >= window_start {
-            let mut instance = Instance::default();
-            instance.service = place.service;
-            instance.name = short_name;
-            instance.addresses = hosts.into_iter().filter(|host| !is_loopback(host)).collect();
+            let instance = Instance {
+                service: place.service,
+                name: short_name,
+                addresses: hosts.into_iter().filter(|host| !is_loopback(host)).collect(),
+                ..Instance::default()
+            };
             self.instances
                 .insert(name.to_owned(), Running { instance, claim: *claim, run: target.run });
         }
@@ -235,12 +237,12 @@ impl Directory {
         }
     }
 
-    pub fn has_service(&self, name: &str) -> bool {
+    pub(crate) fn has_service(&self, name: &str) -> bool {
         self.services.contains(name)
     }
 
     /// The service that a series calls. An unknown host is a service of its own.
-    pub fn find_callee(&self, peer: &Peer<'_>, entry: &Entry, labels: &Labels) -> Place {
+    pub(crate) fn find_callee(&self, peer: &Peer<'_>, entry: &Entry, labels: &Labels) -> Place {
         let name = peer.strip_namespace(&self.namespaces);
         let whole = |service: String| Place { service, instance: None };
         if self.has_service(&name) {
@@ -277,25 +279,25 @@ impl Directory {
     }
 
     /// The service that has this name, or that other metrics know by it.
-    pub fn find_caller<'a>(&'a self, name: &'a str) -> Option<&'a str> {
+    pub(crate) fn find_caller<'a>(&'a self, name: &'a str) -> Option<&'a str> {
         if self.has_service(name) {
             return Some(name);
         }
         find_only(self.aliases.get(name)?.iter().map(String::as_str))
     }
 
-    pub fn spell_topic(&self, topic: &str) -> String {
+    pub(crate) fn spell_topic(&self, topic: &str) -> String {
         self.topics.get(topic).map_or(topic, String::as_str).to_owned()
     }
 
     /// The instance that is scraped at this pod or address.
-    pub fn find_instance(&mut self, target: &str) -> Option<&mut Instance> {
+    pub(crate) fn find_instance(&mut self, target: &str) -> Option<&mut Instance> {
         self.instances.get_mut(target).map(|running| &mut running.instance)
     }
 
     /// Lists the instances, starting with the services that have signals. A duplicate is left out
     /// unless a signal that stands out names it.
-    pub fn list_instances(&self, signals: &[Signal]) -> Vec<Instance> {
+    pub(crate) fn list_instances(&self, signals: &[Signal]) -> Vec<Instance> {
         let mut services: BTreeMap<&str, Vec<&Running>> = BTreeMap::new();
         for running in self.instances.values() {
             services.entry(&running.instance.service).or_default().push(running);

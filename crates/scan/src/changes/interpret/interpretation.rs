@@ -75,14 +75,14 @@ pub(in crate::changes) fn interpret(inputs: &Inputs<'_>) -> Interpretation {
     let metrics = list_metrics(inputs);
     let services = list_services(inputs);
     let guesses = guesses::list(inputs, &metrics);
-    let mut interpretation = Interpretation::default();
-    interpretation.service_count = services.len();
-    interpretation.services = services.into_iter().take(MAX_SERVICES).collect();
-    interpretation.families = list_families(&metrics);
-    interpretation.custom = list_custom_entries(inputs.listing, &metrics);
-    interpretation.guess_count = guesses.count;
-    interpretation.guesses = guesses.first;
-    interpretation
+    Interpretation {
+        service_count: services.len(),
+        services: services.into_iter().take(MAX_SERVICES).collect(),
+        families: list_families(&metrics),
+        custom: list_custom_entries(inputs.listing, &metrics),
+        guess_count: guesses.count,
+        guesses: guesses.first,
+    }
 }
 
 /// The result whose details are the [`Interpretation`] that a scan has stored.
@@ -142,14 +142,14 @@ fn list_custom_entries(listing: &Listing, metrics: &[ReadMetric<'_>]) -> Vec<Cus
         let is_same = |other: &Arc<Entry>| Arc::ptr_eq(entry, other);
         let is_used = metrics.iter().any(|read| read.takes(is_same))
             || entry.meaning == Meaning::Ignore && ignored.iter().any(is_same);
-        let mut described = CustomEntry::default();
-        described.names = join_names(entry.names.iter().map(String::as_str));
-        described.description = if is_used {
-            guesses::name_meaning(entry.meaning).to_owned()
-        } else {
-            "Not used: it covers no series of this scan".to_owned()
-        };
-        described
+        CustomEntry {
+            names: join_names(entry.names.iter().map(String::as_str)),
+            description: if is_used {
+                guesses::name_meaning(entry.meaning).to_owned()
+            } else {
+                "Not used: it covers no series of this scan".to_owned()
+            },
+        }
     };
     custom.list().iter().take(MAX_CUSTOM_ENTRIES).map(describe).collect()
 }
@@ -198,11 +198,9 @@ fn list_services(inputs: &Inputs<'_>) -> Vec<NamedService> {
             .cluster
             .extend(others.map(|other| other.service.as_str()));
     }
-    let describe = |(name, facts): (&str, ServiceFacts<'_>)| {
-        let mut service = NamedService::default();
-        service.name = truncate(name, MAX_NAME_BYTES).to_owned();
-        service.description = facts.describe();
-        service
+    let describe = |(name, facts): (&str, ServiceFacts<'_>)| NamedService {
+        name: truncate(name, MAX_NAME_BYTES).to_owned(),
+        description: facts.describe(),
     };
     services.into_iter().map(describe).collect()
 }

@@ -94,7 +94,12 @@ impl Listing {
     }
 
     /// Finds the metrics for which [`Self::fit_filter`] must change a scan's `filter`.
-    pub fn find_respelled(&mut self, client: &mut Client<'_>, filter: &str, windows: Windows) {
+    pub(crate) fn find_respelled(
+        &mut self,
+        client: &mut Client<'_>,
+        filter: &str,
+        windows: Windows,
+    ) {
         if respell_namespace(filter) == filter
             || !self.list_labels().any(|label| label == NAMESPACE_LABEL)
         {
@@ -127,7 +132,7 @@ impl Listing {
     }
 
     /// Queries that together apply `wrap` to these metrics. It must keep their names.
-    pub fn write_for_all(
+    pub(crate) fn write_for_all(
         &self,
         names: &[&str],
         matchers: &str,
@@ -150,7 +155,7 @@ impl Listing {
     }
 
     /// Announces the requests of [`Self::query_all`] for each range.
-    pub fn announce_all(
+    pub(crate) fn announce_all(
         &self,
         client: &mut Client<'_>,
         query: &BulkQuery<'_>,
@@ -203,7 +208,7 @@ impl Listing {
 
     /// Finds the gauge of the request rate that belongs to the success ratio `name`, if the source
     /// has such a gauge.
-    pub fn find_request_rate(&self, name: &str) -> Option<&str> {
+    pub(crate) fn find_request_rate(&self, name: &str) -> Option<&str> {
         let candidates = guess::list_request_rates(name);
         candidates.iter().find_map(|rate| self.names.get(rate)).map(String::as_str)
     }
@@ -212,7 +217,7 @@ impl Listing {
         self.labels.iter().map(String::as_str)
     }
 
-    pub fn find_pod_label(&self) -> &str {
+    pub(crate) fn find_pod_label(&self) -> &str {
         let spell = |name: &str| self.list_labels().find(|label| is_named(label, name));
         self.roles.list_labels(LabelRole::Pod).find_map(spell).unwrap_or("pod")
     }
@@ -251,7 +256,7 @@ impl Listing {
     }
 
     /// The name as the source has it, which may be with dots.
-    pub fn spell_metric(&self, name: &str) -> Option<&str> {
+    pub(crate) fn spell_metric(&self, name: &str) -> Option<&str> {
         let dotted = || self.names.iter().find(|other| is_named(other, name));
         self.names.get(name).or_else(dotted).map(String::as_str)
     }
@@ -266,7 +271,7 @@ impl Listing {
     }
 
     /// The matchers that leave out the routes that do not count as a metric's requests; may be empty.
-    pub fn write_route_filter(&self, name: &str) -> String {
+    pub(crate) fn write_route_filter(&self, name: &str) -> String {
         let spell = |name: &str| self.list_labels().find(|label| is_named(label, name));
         let metric = self.describe(name);
         metric.find_route_filter().and_then(|filter| filter.write(spell)).unwrap_or_default()
@@ -278,7 +283,7 @@ impl Listing {
     }
 
     /// The type that the source or the name gives a metric.
-    pub fn find_stated_type(&self, name: &str) -> Option<MetricType> {
+    pub(crate) fn find_stated_type(&self, name: &str) -> Option<MetricType> {
         let is_paired = |own: &str, other: &str| {
             // The parts of a native histogram have names that the source does not list.
             name.strip_suffix(own).is_some_and(|stem| {
@@ -296,13 +301,13 @@ impl Listing {
     }
 
     /// Whether the catalog, the source or the name says that it only grows.
-    pub fn is_counter(&self, name: &str) -> bool {
+    pub(crate) fn is_counter(&self, name: &str) -> bool {
         let metric_type = self.describe(name).find_listed_type().or(self.find_stated_type(name));
         metric_type.is_some_and(|metric_type| metric_type.only_grows(name))
     }
 
     /// A classic histogram has no series under its own name.
-    pub fn is_native_histogram(&self, name: &str) -> bool {
+    pub(crate) fn is_native_histogram(&self, name: &str) -> bool {
         let metadata = self.metadata.get(name).and_then(|entries| entries.first());
         metadata.is_some_and(|metadata| metadata.kind == "histogram")
     }

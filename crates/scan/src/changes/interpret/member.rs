@@ -54,7 +54,7 @@ pub(in crate::changes) struct Member<'a> {
 
 impl Member<'_> {
     /// A percentile jumps with one slow request, and stays there for minutes.
-    pub fn is_percentile(&self) -> bool {
+    pub(crate) fn is_percentile(&self) -> bool {
         self.entry.meaning == Meaning::Percentile || self.labels.contains_key("quantile")
     }
 }

@@ -37,7 +37,7 @@ pub(in crate::changes) struct Screen<'a> {
 impl Screen<'_> {
     /// Reads a counter's totals by service, status and callee, unless they are more than `limit`
     /// series. Returns how many they are.
-    pub fn read_totals(
+    pub(crate) fn read_totals(
         &self,
         client: &mut Client<'_>,
         name: &str,

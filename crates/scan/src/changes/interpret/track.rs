@@ -42,12 +42,12 @@ pub(in crate::changes) struct Key<'a> {
 impl Key<'_> {
     /// Whether the track adds up requests of every status. A share would otherwise divide the
     /// failures by themselves.
-    pub fn covers_all_statuses(&self) -> bool {
+    pub(crate) fn covers_all_statuses(&self) -> bool {
         self.kind == SignalKind::Traffic || matches!(self.measure, Measure::Mean | Measure::Share)
     }
 
     /// Whether both measure the same in the same service.
-    pub fn is_sibling_of(&self, other: &Key<'_>) -> bool {
+    pub(crate) fn is_sibling_of(&self, other: &Key<'_>) -> bool {
         self.metric == other.metric
             && self.measure == other.measure
             && self.is_total == other.is_total
@@ -55,7 +55,7 @@ impl Key<'_> {
     }
 
     /// Whether both measure the same thing at the same place, by any metric and in any scope.
-    pub fn is_parallel_to(&self, other: &Key<'_>) -> bool {
+    pub(crate) fn is_parallel_to(&self, other: &Key<'_>) -> bool {
         self.kind == other.kind
             && self.measure == other.measure
             && self.service == other.service
@@ -64,7 +64,7 @@ impl Key<'_> {
     }
 
     /// The track's topic; empty unless the track measures one known topic.
-    pub fn find_topic(&self) -> &str {
+    pub(crate) fn find_topic(&self) -> &str {
         match &self.messages {
             Some(Messages::Consumed { topic } | Messages::Published { topic }) => topic,
             _ => "",
@@ -107,7 +107,7 @@ pub(in crate::changes) struct Track<'a> {
 
 impl<'a> Track<'a> {
     /// The name of its metric at the source, where a native histogram has no `_sum` or `_count`.
-    pub fn find_source_name(&self) -> &'a str {
+    pub(crate) fn find_source_name(&self) -> &'a str {
         let is_native = self.members.iter().any(|member| member.raw.is_native);
         match self.key.metric.rsplit_once('_') {
             Some((stem, _)) if is_native => stem,
@@ -116,13 +116,13 @@ impl<'a> Track<'a> {
     }
 
     /// A counter of failures that did not exist yet had counted none.
-    pub fn counts_absent_as_zero(&self) -> bool {
+    pub(crate) fn counts_absent_as_zero(&self) -> bool {
         self.is_new && self.key.measure == Measure::Rate && self.key.kind.is_symptom()
     }
 
     /// The factor that converts the track's values to displayed figures: restarts are per minute,
     /// and busy time is a share.
-    pub fn find_factor(&self) -> f64 {
+    pub(crate) fn find_factor(&self) -> f64 {
         if self.key.kind == SignalKind::Restarts {
             60.0
         } else if self.entry.is_busy_time(self.key.metric) {

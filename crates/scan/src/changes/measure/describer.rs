@@ -18,7 +18,10 @@ pub(in crate::changes) struct Describer<'a> {
 
 impl Describer<'_> {
     /// The keys of the tracks that measure the same in the same service, including this one.
-    pub fn list_siblings<'b>(&'b self, key: &'b Key<'b>) -> impl Iterator<Item = &'b Key<'b>> {
+    pub(crate) fn list_siblings<'b>(
+        &'b self,
+        key: &'b Key<'b>,
+    ) -> impl Iterator<Item = &'b Key<'b>> {
         self.tracks.iter().map(|track| &track.key).filter(move |other| other.is_sibling_of(key))
     }
 }

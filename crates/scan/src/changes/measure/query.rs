@@ -46,7 +46,7 @@ impl<'a> Part<'a> {
         Self { is_absent_zero: track.has_ended, ..Self::whole(track) }
     }
 
-    pub fn by_instance(track: &'a Track<'a>, is_kept: impl Fn(&str) -> bool) -> Self {
+    pub(crate) fn by_instance(track: &'a Track<'a>, is_kept: impl Fn(&str) -> bool) -> Self {
         let members = track.members.iter().filter(|member| is_kept(&member.instance)).collect();
         Self { members, is_by_instance: true, ..Self::whole(track) }
     }

@@ -173,7 +173,7 @@ impl<'a> Scored<'a> {
         self.own_values.as_ref().unwrap_or(&self.track.values)
     }
 
-    pub fn doublings(&self) -> f64 {
+    pub(crate) fn doublings(&self) -> f64 {
         self.shift.map_or(0.0, |shift| shift.doublings)
     }
 

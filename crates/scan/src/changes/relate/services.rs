@@ -17,7 +17,7 @@ mod headline;
 mod hosts;
 mod rank;
 mod relapse;
-pub mod row;
+pub(crate) mod row;
 pub(super) mod sentences;
 #[cfg(test)]
 mod tests;
@@ -89,8 +89,7 @@ fn word_stored_signal(signal: &Signal) -> String {
 fn describe(row: &Row<'_>, state: ServiceState, rows: &Rows<'_>) -> Service {
     let facts = sentences::list_facts(row);
     let differing = sentences::find_differing_instance(&facts, row);
-    let mut service = Service::default();
-    service.key = row.to_key();
+    let mut service = Service { key: row.to_key(), ..Service::default() };
     service.name.clone_from(&row.name);
     service.state = state;
     service.score = row.score();

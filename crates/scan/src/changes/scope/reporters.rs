@@ -43,7 +43,7 @@ impl<Kind> Reporter<Kind> {
 
 impl ScopeFinder<'_> {
     /// Reads the whole environment at a time before the fault, which may have ended some processes.
-    pub fn list_reporters<Kind: Copy>(
+    pub(crate) fn list_reporters<Kind: Copy>(
         &mut self,
         markers: &[Marker<Kind>],
         label_filter: &str,

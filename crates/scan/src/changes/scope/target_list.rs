@@ -132,7 +132,7 @@ impl TargetList {
     }
 
     /// The labels that [`Self::locate`] needs, for a `by` clause.
-    pub fn write_locating_labels(&self) -> String {
+    pub(crate) fn write_locating_labels(&self) -> String {
         format!("{}, {}", self.namespace_label, self.service_label)
     }
 
@@ -149,29 +149,29 @@ impl TargetList {
         self.targets.iter().any(|target| target.labels.get(label).is_some_and(|own| own == value))
     }
 
-    pub fn is_on_targets(&self, label: &str) -> bool {
+    pub(crate) fn is_on_targets(&self, label: &str) -> bool {
         self.targets.iter().any(|target| target.labels.contains_key(label))
     }
 
-    pub fn is_on_rule_series(&self, label: &str) -> bool {
+    pub(crate) fn is_on_rule_series(&self, label: &str) -> bool {
         self.rule_series.iter().any(|series| series.contains_key(label))
     }
 
-    pub fn is_of_own_stage(&self, part: &Member) -> bool {
+    pub(crate) fn is_of_own_stage(&self, part: &Member) -> bool {
         part.namespace.as_ref().is_none_or(|namespace| !self.other_stages.contains(namespace))
     }
 
     /// The targets of the alert's stage that have a namespace or a service.
-    pub fn list_own_stage(&self) -> impl Iterator<Item = &Target> {
+    pub(crate) fn list_own_stage(&self) -> impl Iterator<Item = &Target> {
         let is_usable = |part: &Member| self.is_of_own_stage(part) && !part.name().is_empty();
         self.targets.iter().filter(move |target| is_usable(&target.part))
     }
 
-    pub fn list_in<'a>(&'a self, member: &'a Member) -> impl Iterator<Item = &'a Target> {
+    pub(crate) fn list_in<'a>(&'a self, member: &'a Member) -> impl Iterator<Item = &'a Target> {
         self.targets.iter().filter(move |target| member.contains(&target.part))
     }
 
-    pub fn list_namespaces(&self) -> BTreeSet<String> {
+    pub(crate) fn list_namespaces(&self) -> BTreeSet<String> {
         self.targets.iter().filter_map(|target| target.part.namespace.clone()).collect()
     }
 
@@ -193,7 +193,7 @@ impl TargetList {
     }
 
     /// The namespaces and services that the labels of an alert or a series name.
-    pub fn list_named(&self, labels: &Labels, max_services: usize) -> Vec<Member> {
+    pub(crate) fn list_named(&self, labels: &Labels, max_services: usize) -> Vec<Member> {
         let mut namespaces: Vec<_> = list_namespace_hints(labels).collect();
         namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
         let resolve = |label: &&str| self.resolve(labels.get(*label)?, &namespaces);
@@ -392,7 +392,7 @@ pub(super) mod tests {
     use super::*;
     use crate::changes::fetch::labels::parse_labels;
 
-    pub fn fetch_target_list(targets: &[&str]) -> TargetList {
+    pub(crate) fn fetch_target_list(targets: &[&str]) -> TargetList {
         let all = targets.iter().map(|labels| parse_labels(labels)).collect();
         TargetList::new(all, &Scope::default(), &Roles::default())
     }

@@ -83,12 +83,11 @@ impl LastCommit {
             row: usize::try_from(last.index).ok(),
             ..Event::default()
         };
-        let note = |text: String| {
-            let mut sentence = Sentence::default();
-            sentence.text = text;
-            sentence.citation = Some(record.id.to_string());
-            sentence.target = Some(Target::Page(record.id.to_string()));
-            sentence
+        let note = |text: String| Sentence {
+            text,
+            citation: Some(record.id.to_string()),
+            target: Some(Target::Page(record.id.to_string())),
+            ..Sentence::default()
         };
         // This is the subject that `git revert` writes.
         let reversal = format!("Revert \"{}\"", last.message);

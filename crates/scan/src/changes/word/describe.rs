@@ -42,7 +42,7 @@ struct Measured {
 impl Describer<'_> {
     /// Builds the signal for a track. If `stop` is set, the signal describes that stop instead of
     /// the scored shift.
-    pub fn describe_signal(&self, scored: &Scored<'_>, stop: Option<Stop>) -> Signal {
+    pub(crate) fn describe_signal(&self, scored: &Scored<'_>, stop: Option<Stop>) -> Signal {
         let track = scored.track;
         let Track { key, entry, .. } = track;
         let part = if stop.is_some() { Part::stopped(track) } else { self.choose_part(scored) };
@@ -110,7 +110,7 @@ impl Describer<'_> {
     }
 
     /// Unless `is_specific`, its key stands for all label sets of the metric in its service.
-    pub fn describe_lead(&self, scored: &Scored<'_>, is_specific: bool) -> MetricShift {
+    pub(crate) fn describe_lead(&self, scored: &Scored<'_>, is_specific: bool) -> MetricShift {
         let mut shift = self.measure_scored(scored, &self.choose_part(scored), None).shift;
         if !is_specific {
             shift.key = write_key(&scored.track.key, &scored.track.key.service);

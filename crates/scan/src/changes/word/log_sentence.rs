@@ -47,18 +47,19 @@ pub fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     } else {
         format!(", in {}", name_frame(&pattern.frame))
     };
-    let mut sentence = Sentence::default();
-    sentence.text =
-        match pattern.example.lines().nth(1).filter(|line| line.starts_with(RECORD_MARK)) {
+    let mut sentence = Sentence {
+        text: match pattern.example.lines().nth(1).filter(|line| line.starts_with(RECORD_MARK)) {
             Some(record) => format!(
                 "{} {}: {name}{place}",
                 start.trim_end_matches(':'),
                 shorten_quotation(record)
             ),
             None => format!("{start} {name}{place}"),
-        };
-    sentence.emphasis = name;
-    sentence.detail = detail;
+        },
+        emphasis: name,
+        detail,
+        ..Sentence::default()
+    };
     sentence.key.clone_from(&lead.key);
     sentence.citation = Some(lead.evidence.to_string());
     sentence

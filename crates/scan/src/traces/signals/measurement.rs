@@ -31,11 +31,11 @@ pub(super) struct Measurement {
 }
 
 impl Measurement {
-    pub fn of_medians(row: &Row, timings: Sides<&Timing>, measure: Measure) -> Self {
+    pub(crate) fn of_medians(row: &Row, timings: Sides<&Timing>, measure: Measure) -> Self {
         Self::of_times(row, measure, timings.map(|timing| read_median(timing, measure)))
     }
 
-    pub fn of_times(row: &Row, measure: Measure, ms: Sides<Option<f64>>) -> Self {
+    pub(crate) fn of_times(row: &Row, measure: Measure, ms: Sides<Option<f64>>) -> Self {
         let (kind, title) = match measure {
             Measure::Own => (SignalKind::OwnTime, "Own time"),
             Measure::Waiting if row.is_queued => (SignalKind::Waiting, "Time in the queue"),
@@ -56,7 +56,7 @@ impl Measurement {
         Self { kind, title, values: ms, texts, statement, note: note.to_owned() }
     }
 
-    pub fn of_slowdown(row: &Row, timings: Sides<&Timing>, shift: Shift) -> Self {
+    pub(crate) fn of_slowdown(row: &Row, timings: Sides<&Timing>, shift: Shift) -> Self {
         let Figures { ms, are_medians } = Figures::choose(timings, shift);
         let mut measurement = Self::of_times(row, shift.measure, ms.map(|ms| Some(*ms)));
         if !are_medians {
@@ -72,7 +72,7 @@ impl Measurement {
         measurement
     }
 
-    pub fn of_failures(row: &Row, timings: Sides<&Timing>) -> Self {
+    pub(crate) fn of_failures(row: &Row, timings: Sides<&Timing>) -> Self {
         let kind = SignalKind::Errors;
         let service = &row.service;
         let name = name_operation(row);
@@ -117,7 +117,7 @@ impl Measurement {
     }
 
     /// `shares` says how many of the caller's traces have the call.
-    pub fn of_stopped_call(row: &Row, caller: &str, shares: Sides<Share>) -> Self {
+    pub(crate) fn of_stopped_call(row: &Row, caller: &str, shares: Sides<Share>) -> Self {
         let texts = shares.map(|share| describe_counts(*share));
         let name = name_operation(row);
         let (title, action) = match row.target {
@@ -135,7 +135,7 @@ impl Measurement {
         }
     }
 
-    pub fn of_new_call(row: &Row, caller: &str, share: Share) -> Self {
+    pub(crate) fn of_new_call(row: &Row, caller: &str, share: Share) -> Self {
         let text = describe_counts(share);
         let name = name_operation(row);
         let callee =
@@ -163,7 +163,7 @@ impl Measurement {
     }
 
     /// `service` is the one under which "What changed" lists the signal.
-    pub fn into_signal(
+    pub(crate) fn into_signal(
         self,
         row: &Row,
         service: &str,

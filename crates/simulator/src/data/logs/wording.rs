@@ -35,14 +35,14 @@ impl BrokerEvent {
     }
 
     /// `role` is `leaders` or `followers`.
-    pub fn changed_role(broker: &'static Broker, partitions: u32, role: &str) -> Self {
+    pub(crate) fn changed_role(broker: &'static Broker, partitions: u32, role: &str) -> Self {
         let id = broker.id;
         let message =
             format!("[Broker id={id}] Transitioning {partitions} partition(s) to local {role}.");
         Self::info(broker, "state.change.logger", message)
     }
 
-    pub fn rolled_segment(
+    pub(crate) fn rolled_segment(
         broker: &'static Broker,
         partition: &str,
         offset: i64,
@@ -59,7 +59,7 @@ impl BrokerEvent {
         Self { level, ..self }
     }
 
-    pub fn with_count(self, count: i64) -> Self {
+    pub(crate) fn with_count(self, count: i64) -> Self {
         Self { count, ..self }
     }
 
@@ -144,7 +144,7 @@ pub struct Batches {
 }
 
 impl Batches {
-    pub fn log_timeout(&self, at_ms: i64) -> Document {
+    pub(crate) fn log_timeout(&self, at_ms: i64) -> Document {
         let Self { size, budget_ms, .. } = *self;
         let message = format!(
             "batch of {size} messages failed after {budget_ms} ms: the operation was canceled"
@@ -152,7 +152,7 @@ impl Batches {
         self.log(at_ms, "ERROR", "batch_failed", message, budget_ms)
     }
 
-    pub fn log_success(&self, at_ms: i64, duration_ms: i64) -> Document {
+    pub(crate) fn log_success(&self, at_ms: i64, duration_ms: i64) -> Document {
         let message =
             format!("published batches of {} messages, typically in {duration_ms} ms", self.size);
         self.log(at_ms, "INFO", "batch_published", message, duration_ms)
@@ -185,7 +185,7 @@ impl Batches {
 }
 
 /// Something that happens to the publisher as a whole.
-pub fn log_publisher_event(
+pub(crate) fn log_publisher_event(
     at_ms: i64,
     level: &'static str,
     event: &'static str,
@@ -204,7 +204,7 @@ pub fn log_publisher_event(
 }
 
 /// The day's count of delivered and unique messages. Resent batches cause duplicates.
-pub fn log_reconciliation(at_ms: i64, unique: i64, delivered: i64) -> Document {
+pub(crate) fn log_reconciliation(at_ms: i64, unique: i64, delivered: i64) -> Document {
     build_line(
         at_ms,
         [

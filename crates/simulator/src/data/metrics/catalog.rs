@@ -62,7 +62,7 @@ impl<M: Model> Catalog<M> {
     }
 
     /// Adds a series that exists only during `life`.
-    pub fn add_during(
+    pub(crate) fn add_during(
         &mut self,
         life: Range<i64>,
         metric: &Metadata,
@@ -84,7 +84,7 @@ impl<M: Model> Catalog<M> {
     }
 
     /// Adds a series to the metrics of each broker.
-    pub fn add_per_broker(
+    pub(crate) fn add_per_broker(
         &mut self,
         metric: &Metadata,
         labels: &[(&str, &str)],

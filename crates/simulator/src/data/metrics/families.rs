@@ -1,22 +1,22 @@
 //! The metrics of the cluster. Each is defined once, in terms of a [`Model`].
 
-pub mod brokers;
-pub mod consumers;
+pub(crate) mod brokers;
+pub(crate) mod consumers;
 mod kubernetes;
-pub mod machines;
-pub mod network;
+pub(crate) mod machines;
+pub(crate) mod network;
 pub mod requests;
 mod rules;
 
 use super::catalog::Catalog;
 use super::model::{ConvoyModel, DrillModel, Model};
 
-pub fn add_to_convoy(catalog: &mut Catalog<ConvoyModel>) {
+pub(crate) fn add_to_convoy(catalog: &mut Catalog<ConvoyModel>) {
     add_shared(catalog);
     rules::add_reported_figures(catalog);
 }
 
-pub fn add_to_drill(catalog: &mut Catalog<DrillModel>) {
+pub(crate) fn add_to_drill(catalog: &mut Catalog<DrillModel>) {
     add_shared(catalog);
     consumers::add_offsets(catalog);
     kubernetes::add(catalog);

@@ -7,8 +7,10 @@ mod totals;
 
 use std::ops::Range;
 
-pub use convoy::{ConvoyModel, FIRST, LAST, ONSET_SPAN, count_delay_secs};
-pub use drill::{DrillModel, Placement, publisher_per_sec};
+pub use convoy::{ConvoyModel, FIRST, LAST};
+pub(crate) use convoy::{ONSET_SPAN, count_delay_secs};
+pub(crate) use drill::publisher_per_sec;
+pub use drill::{DrillModel, Placement};
 
 use super::schedule::Schedule;
 use crate::data::cluster::{BROKERS, Broker, HOT_TOPIC, Partition};
@@ -79,9 +81,9 @@ pub enum Role {
 }
 
 /// How far the fastest of the delayed consumers is behind at the worst time.
-pub const LEAST_PEAK_DELAY_SECS: f64 = 2.0 * 3_600.0;
+pub(crate) const LEAST_PEAK_DELAY_SECS: f64 = 2.0 * 3_600.0;
 /// How far the slowest consumer is behind at the worst time.
-pub const GREATEST_PEAK_DELAY_SECS: f64 = 40.0 * 3_600.0;
+pub(crate) const GREATEST_PEAK_DELAY_SECS: f64 = 40.0 * 3_600.0;
 
 const GROUPS: [Group; 10] = [
     Group { name: "replicator-1", role: Role::Replicator(0) },
@@ -119,7 +121,7 @@ pub struct Placed<Placement> {
 }
 
 impl<Placement> Placed<Placement> {
-    pub fn is_read_by(&self, group: &Group) -> bool {
+    pub(crate) fn is_read_by(&self, group: &Group) -> bool {
         match group.role {
             Role::Replicator(_) => self.is_replicated,
             Role::Downstream { .. } => self.partition.topic == HOT_TOPIC,

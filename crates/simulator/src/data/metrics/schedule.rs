@@ -50,7 +50,7 @@ impl Schedule {
         iter::successors(first, |at| Some(self.find_next(*at))).take_while(move |at| *at <= end)
     }
 
-    pub fn find_latest(&self, window: RangeInclusive<i64>) -> Option<i64> {
+    pub(crate) fn find_latest(&self, window: RangeInclusive<i64>) -> Option<i64> {
         let (start, end) = self.clip(window);
         let mut latest = (start <= end).then(|| self.round_down(end))?;
         if self.outage.contains(&latest) {

@@ -16,7 +16,7 @@ struct One {
     children: Aggregations,
 }
 
-pub fn read_one(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
+pub(crate) fn read_one(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     let filter = Filter::new(Query::parse(definition.body, definition.context)?);
     Ok(Box::new(One { filter, children: definition.children }))
 }
@@ -36,7 +36,7 @@ struct Many {
     children: Aggregations,
 }
 
-pub fn read_many(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
+pub(crate) fn read_many(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     let options = definition.read_options(&["filters", "other_bucket", "other_bucket_key"])?;
     let named = options.require("filters")?.as_object();
     let mut clauses: Vec<(&str, &Value)> = match named {
@@ -87,7 +87,7 @@ struct Missing {
     children: Aggregations,
 }
 
-pub fn read_missing(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
+pub(crate) fn read_missing(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     let values = Values::read(&definition, definition.read_options(&["field"])?)?;
     Ok(Box::new(Missing { values, children: definition.children }))
 }

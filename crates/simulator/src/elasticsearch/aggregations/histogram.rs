@@ -60,7 +60,7 @@ struct Histogram {
     children: Aggregations,
 }
 
-pub fn read_dates(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
+pub(crate) fn read_dates(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     let options = definition.read_options(&[SHARED_OPTIONS.as_slice(), &DATE_OPTIONS].concat())?;
     let values = Values::read_numeric(&definition, options)?;
     if values.kind().is_some_and(|kind| kind != Kind::Date) {
@@ -92,7 +92,7 @@ pub fn read_dates(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     build(definition, options, values, grid, bounds)
 }
 
-pub fn read_numbers(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
+pub(crate) fn read_numbers(definition: Definition<'_>) -> Result<Box<dyn Aggregation>> {
     let options = definition.read_options(&[SHARED_OPTIONS.as_slice(), &["interval"]].concat())?;
     let values = Values::read_numeric(&definition, options)?;
     let interval = options.number("interval")?.filter(|interval| *interval > 0.0);

@@ -43,7 +43,7 @@ impl Order {
         Self(vec![Criterion { measure: Measure::Key, direction: Direction::Ascending }])
     }
 
-    pub fn by_count() -> Self {
+    pub(crate) fn by_count() -> Self {
         Self(vec![Criterion { measure: Measure::Count, direction: Direction::Descending }])
     }
 
@@ -63,11 +63,11 @@ impl Order {
         Ok((!criteria.is_empty()).then_some(Self(criteria)))
     }
 
-    pub fn is_by_key(&self) -> bool {
+    pub(crate) fn is_by_key(&self) -> bool {
         self.0.first().is_some_and(|first| first.measure == Measure::Key)
     }
 
-    pub fn is_by_count(&self) -> bool {
+    pub(crate) fn is_by_count(&self) -> bool {
         self.0.first() == Self::by_count().0.first()
     }
 

@@ -47,7 +47,7 @@ impl Values {
         Ok(Self { field, missing, dates })
     }
 
-    pub fn read_numeric(definition: &Definition<'_>, options: Options<'_>) -> Result<Self> {
+    pub(crate) fn read_numeric(definition: &Definition<'_>, options: Options<'_>) -> Result<Self> {
         let values = Self::read(definition, options)?;
         match values.field.as_deref().filter(|field| !field.kind.is_numeric()) {
             Some(Field { name, kind, .. }) => Err(Error::illegal_argument(format!(
@@ -69,12 +69,17 @@ impl Values {
         value.or_else(|| self.missing.as_ref().map(Key::from))
     }
 
-    pub fn get_number(&self, hit: &Hit<'_>) -> Option<f64> {
+    pub(crate) fn get_number(&self, hit: &Hit<'_>) -> Option<f64> {
         self.get(hit)?.to_number()
     }
 
     /// Adds a number to a result. A date is also written as text.
-    pub fn write_number(&self, result: &mut Map<String, Value>, key: &str, number: Option<f64>) {
+    pub(crate) fn write_number(
+        &self,
+        result: &mut Map<String, Value>,
+        key: &str,
+        number: Option<f64>,
+    ) {
         result.insert(key.to_owned(), number.into());
         if let Some(date) = number.and_then(|number| self.write_date(number)) {
             result.insert(format!("{key}_as_string"), date.into());
@@ -83,7 +88,7 @@ impl Values {
 
     /// The number as a date, if the field holds dates.
     #[expect(clippy::cast_possible_truncation, reason = "a date has no fraction of a millisecond")]
-    pub fn write_date(&self, number: f64) -> Option<String> {
+    pub(crate) fn write_date(&self, number: f64) -> Option<String> {
         (self.kind() == Some(Kind::Date)).then(|| self.dates.write(number as i64))
     }
 }

@@ -135,7 +135,7 @@ fn parse_local(text: &str, pattern: &str, rounding: Rounding) -> Option<i64> {
 }
 
 /// Reads `UTC`, or an offset such as `+02:00`, `+0200` or `+02`.
-pub fn parse_zone_ms(zone: &str) -> Option<i64> {
+pub(crate) fn parse_zone_ms(zone: &str) -> Option<i64> {
     let offset = match zone {
         "Z" | "UTC" | "GMT" | "Etc/UTC" => return Some(0),
         _ if zone.len() == "+02".len() => format!("{zone}:00"),

@@ -20,7 +20,7 @@ pub enum Unit {
 
 impl Unit {
     /// Reads a unit of date math.
-    pub fn of_symbol(symbol: &str) -> Option<Self> {
+    pub(crate) fn of_symbol(symbol: &str) -> Option<Self> {
         Some(match symbol {
             "s" => Self::Millis(SECOND_MS),
             "m" => Self::Millis(MINUTE_MS),
@@ -34,7 +34,7 @@ impl Unit {
     }
 
     /// Reads a `calendar_interval`.
-    pub fn of_calendar(interval: &str) -> Option<Self> {
+    pub(crate) fn of_calendar(interval: &str) -> Option<Self> {
         match interval {
             "second" | "1s" => Self::of_symbol("s"),
             "minute" | "1m" => Self::of_symbol("m"),
@@ -83,7 +83,7 @@ impl Unit {
 }
 
 /// Reads a length such as `30s` or `-6h`.
-pub fn parse_duration_ms(text: &str) -> Option<i64> {
+pub(crate) fn parse_duration_ms(text: &str) -> Option<i64> {
     let (count, symbol) = text.split_at(text.find(char::is_alphabetic)?);
     let unit_ms = match symbol {
         "ms" => 1,

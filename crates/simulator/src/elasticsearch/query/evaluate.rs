@@ -11,7 +11,11 @@ use crate::elasticsearch::shard::{Hit, Key, Shard};
 use crate::store::Document;
 
 impl Query {
-    pub fn find_hits<'a>(&self, shard: &'a Shard<'a>, budget: &Budget) -> Result<Vec<Hit<'a>>> {
+    pub(crate) fn find_hits<'a>(
+        &self,
+        shard: &'a Shard<'a>,
+        budget: &Budget,
+    ) -> Result<Vec<Hit<'a>>> {
         let scored = shard.lines().iter().zip(self.score(shard, budget)?).enumerate();
         Ok(scored
             .filter_map(|(position, (line, score))| {

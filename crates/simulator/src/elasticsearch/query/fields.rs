@@ -13,7 +13,7 @@ use crate::elasticsearch::mapping::{Field, Kind};
 use crate::elasticsearch::options::read_text;
 
 /// Matches a value as it is, without analysis.
-pub fn match_term(field: &Rc<Field>, value: &Value, dates: &Dates) -> Result<Query> {
+pub(crate) fn match_term(field: &Rc<Field>, value: &Value, dates: &Dates) -> Result<Query> {
     match field.kind {
         Kind::Text | Kind::Keyword | Kind::Ignored => {
             Ok(Query::Phrase { field: field.clone(), terms: vec![read_text("value", value)?] })
@@ -22,7 +22,7 @@ pub fn match_term(field: &Rc<Field>, value: &Value, dates: &Dates) -> Result<Que
     }
 }
 
-pub fn match_any_term(field: &Rc<Field>, values: &[Value], dates: &Dates) -> Result<Query> {
+pub(crate) fn match_any_term(field: &Rc<Field>, values: &[Value], dates: &Dates) -> Result<Query> {
     if field.kind.is_numeric() {
         // A date such as `2026-09-10` stands for the whole day.
         let intervals = values.iter().map(|value| {
@@ -65,7 +65,7 @@ pub fn match_pattern(field: &Rc<Field>, kind: &str, filter: TermFilter) -> Resul
 }
 
 /// Matches the lines with a value in a field, in any field of a pattern, or anywhere in an object.
-pub fn match_existing(pattern: &str, context: Context<'_>) -> Result<Query> {
+pub(crate) fn match_existing(pattern: &str, context: Context<'_>) -> Result<Query> {
     let mut fields = context.mapping.expand(pattern)?;
     if fields.is_empty() {
         fields = context.mapping.expand(&format!("{pattern}.*"))?;

@@ -71,14 +71,14 @@ impl<'a> TextSearch<'a> {
     }
 
     /// The same search in the fields of another pattern.
-    pub fn aim_at(&self, pattern: &str) -> Result<Self> {
+    pub(crate) fn aim_at(&self, pattern: &str) -> Result<Self> {
         let fields = self.context.mapping.expand(pattern)?.into_iter();
         let targets = fields.map(|field| Target { field, boost: None }).collect();
         Ok(Self { targets, ..self.clone() })
     }
 
     /// Builds a query for each field, and takes the best. `None` if none of them gives a query.
-    pub fn in_each_field(
+    pub(crate) fn in_each_field(
         &self,
         build: impl Fn(&Rc<Field>) -> Result<Option<Query>>,
     ) -> Result<Option<Query>> {
@@ -164,7 +164,7 @@ pub fn normalize(field: &Field, text: &str) -> String {
     if field.kind == Kind::Text { text.to_lowercase() } else { text.to_owned() }
 }
 
-pub fn parse_boost(text: &str) -> Result<f64> {
+pub(crate) fn parse_boost(text: &str) -> Result<f64> {
     let boost = text.parse().ok().filter(|boost: &f64| boost.is_finite() && *boost >= 0.0);
     boost.ok_or_else(|| Error::parsing(format!("[{text}] is not a boost")))
 }

@@ -64,7 +64,10 @@ impl Operator {
     }
 }
 
-pub fn plan_scalar(planner: &mut Planner<'_, '_>, operation: &BinaryExpr) -> Result<Node<f64>> {
+pub(crate) fn plan_scalar(
+    planner: &mut Planner<'_, '_>,
+    operation: &BinaryExpr,
+) -> Result<Node<f64>> {
     refuse_fill(operation)?;
     let operator = Operator::new(operation)?;
     let mut left = planner.plan_scalar(&operation.lhs)?;
@@ -76,7 +79,10 @@ pub fn plan_scalar(planner: &mut Planner<'_, '_>, operation: &BinaryExpr) -> Res
     }))
 }
 
-pub fn plan_vector(planner: &mut Planner<'_, '_>, operation: &BinaryExpr) -> Result<Node<Vector>> {
+pub(crate) fn plan_vector(
+    planner: &mut Planner<'_, '_>,
+    operation: &BinaryExpr,
+) -> Result<Node<Vector>> {
     refuse_fill(operation)?;
     if [&operation.lhs, &operation.rhs].iter().any(|side| side.value_type() == ValueType::Scalar) {
         return plan_with_scalar(planner, operation);

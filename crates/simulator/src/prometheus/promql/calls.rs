@@ -17,7 +17,7 @@ use super::{histogram, math, relabel, select};
 use crate::prometheus::error::{Error, Result};
 use crate::store::Labels;
 
-pub fn plan_scalar(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<f64>> {
+pub(crate) fn plan_scalar(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<f64>> {
     match call.func.name {
         "pi" => Ok(Node::new(|_, _| Ok(PI))),
         "time" => Ok(read_time()),
@@ -32,7 +32,7 @@ pub fn plan_scalar(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<f6
     }
 }
 
-pub fn plan_vector(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<Vector>> {
+pub(crate) fn plan_vector(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<Vector>> {
     let name = call.func.name;
     if let Some(function) = over_time::find(name) {
         return plan_over_time(planner, call, function);
@@ -91,7 +91,7 @@ fn read_time() -> Node<f64> {
     Node::new(|_, at_ms| Ok(to_secs(at_ms)))
 }
 
-pub fn to_vector(mut scalar: Node<f64>) -> Node<Vector> {
+pub(crate) fn to_vector(mut scalar: Node<f64>) -> Node<Vector> {
     Node::new(move |context, at_ms| {
         Ok(vec![Element { labels: LabelsId::EMPTY, value: scalar.evaluate(context, at_ms)? }])
     })

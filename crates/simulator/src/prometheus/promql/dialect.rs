@@ -20,7 +20,7 @@ const MAX_DEPTH: usize = 256;
 const MAX_PATTERN_BYTES: usize = 8 << 20;
 
 /// The name that Prometheus 3, and so the parser, has for `holt_winters`.
-pub const HOLT_WINTERS: &str = "double_exponential_smoothing";
+pub(crate) const HOLT_WINTERS: &str = "double_exponential_smoothing";
 
 const GROUPING_WORDS: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
 const MATCH_OPERATORS: [&str; 4] = ["=", "!=", "=~", "!~"];
@@ -233,6 +233,6 @@ fn is_in_grouping(before: &[Token<'_>]) -> bool {
         && outside.next().is_some_and(|token| token.is_any(&GROUPING_WORDS))
 }
 
-pub fn refuse_function(name: &str) -> Error {
+pub(crate) fn refuse_function(name: &str) -> Error {
     Error::in_syntax(format!("unknown function with name {name:?}"))
 }

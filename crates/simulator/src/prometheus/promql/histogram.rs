@@ -14,7 +14,7 @@ struct Bucket {
     count: f64,
 }
 
-pub fn plan_quantile(mut share: Node<f64>, mut input: Node<Vector>) -> Node<Vector> {
+pub(crate) fn plan_quantile(mut share: Node<f64>, mut input: Node<Vector>) -> Node<Vector> {
     let (mut histograms, mut unnamed) = (Derived::default(), Derived::default());
     Node::new(move |context, at_ms| {
         let (share, vector) = (share.evaluate(context, at_ms)?, input.evaluate(context, at_ms)?);

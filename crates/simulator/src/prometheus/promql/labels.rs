@@ -14,7 +14,7 @@ use crate::prometheus::error::Result;
 use crate::store::{Label, Labels};
 
 /// About what an entry costs in a hash table that has just doubled.
-pub const ENTRY_BYTES: usize = 48;
+pub(crate) const ENTRY_BYTES: usize = 48;
 
 /// The labels of a stored series are borrowed, and those that a query derives are owned.
 pub type LabelSet<'store> = Rc<Cow<'store, [Label]>>;
@@ -34,12 +34,12 @@ pub fn keep(labels: &[Label], is_kept: impl Fn(&str) -> bool) -> Labels {
     kept
 }
 
-pub fn drop_name(labels: &[Label]) -> Labels {
+pub(crate) fn drop_name(labels: &[Label]) -> Labels {
     keep(labels, |name| name != METRIC_NAME)
 }
 
 /// The labels that decide a series' group, under `by` or `on`, or under `without` or `ignoring`.
-pub fn keep_grouping(labels: &[Label], grouping: &LabelModifier) -> Labels {
+pub(crate) fn keep_grouping(labels: &[Label], grouping: &LabelModifier) -> Labels {
     let is_listed = |name: &str| grouping.labels().labels.iter().any(|listed| listed == name);
     match grouping {
         LabelModifier::Include(_) => keep(labels, is_listed),
@@ -47,7 +47,7 @@ pub fn keep_grouping(labels: &[Label], grouping: &LabelModifier) -> Labels {
     }
 }
 
-pub fn is_label_name(name: &str) -> bool {
+pub(crate) fn is_label_name(name: &str) -> bool {
     name.starts_with(|first: char| !first.is_ascii_digit())
         && name.chars().all(|next| next.is_ascii_alphanumeric() || next == '_')
 }

@@ -8,7 +8,7 @@ use super::time::truncate;
 use crate::prometheus::error::{Error, Result};
 use crate::prometheus::format::format_value;
 
-pub fn find_unary(name: &str) -> Option<fn(f64) -> f64> {
+pub(crate) fn find_unary(name: &str) -> Option<fn(f64) -> f64> {
     Some(match name {
         "abs" => f64::abs,
         "ceil" => f64::ceil,
@@ -41,7 +41,7 @@ pub fn find_unary(name: &str) -> Option<fn(f64) -> f64> {
 /// Takes a value and the scalar arguments. It yields nothing to drop the element.
 pub type WithParameters = fn(f64, &[f64]) -> Option<f64>;
 
-pub fn find_with_parameters(name: &str) -> Option<WithParameters> {
+pub(crate) fn find_with_parameters(name: &str) -> Option<WithParameters> {
     Some(match name {
         "clamp_min" => |value, bounds| Some(limit(value, *bounds.first()?, f64::max)),
         "clamp_max" => |value, bounds| Some(limit(value, *bounds.first()?, f64::min)),
@@ -67,7 +67,7 @@ fn limit(value: f64, bound: f64, choose: fn(f64, f64) -> f64) -> f64 {
 
 pub type DatePart = fn(DateTime<Utc>) -> f64;
 
-pub fn find_date_part(name: &str) -> Option<DatePart> {
+pub(crate) fn find_date_part(name: &str) -> Option<DatePart> {
     Some(match name {
         "minute" => |time| time.minute().into(),
         "hour" => |time| time.hour().into(),
@@ -82,7 +82,7 @@ pub fn find_date_part(name: &str) -> Option<DatePart> {
 }
 
 /// Reads seconds since 1970.
-pub fn to_date(secs: f64) -> Result<DateTime<Utc>> {
+pub(crate) fn to_date(secs: f64) -> Result<DateTime<Utc>> {
     truncate(secs)
         .and_then(|secs| DateTime::from_timestamp(secs, 0))
         .ok_or_else(|| Error::Unsupported(format!("{} as a date", format_value(secs))))

@@ -40,7 +40,7 @@ impl<Output> Node<Output> {
     }
 }
 
-pub fn evaluate_all(
+pub(crate) fn evaluate_all(
     scalars: &mut [Node<f64>],
     context: &mut Context<'_>,
     at_ms: i64,
@@ -146,11 +146,11 @@ impl<Member> Groups<Member> {
 }
 
 /// Fails if changing their labels has made two series alike.
-pub fn require_distinct(vector: Vector) -> Result<Vector> {
+pub(crate) fn require_distinct(vector: Vector) -> Result<Vector> {
     let distinct: IdSet<LabelsId> = vector.iter().map(|element| element.labels).collect();
     if distinct.len() == vector.len() { Ok(vector) } else { Err(refuse_duplicates()) }
 }
 
-pub fn refuse_duplicates() -> Error {
+pub(crate) fn refuse_duplicates() -> Error {
     Error::Execution("vector cannot contain metrics with the same labelset".to_owned())
 }

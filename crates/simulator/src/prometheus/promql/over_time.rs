@@ -80,7 +80,7 @@ pub fn find(name: &str) -> Option<Function> {
 }
 
 /// Fails if a function cannot be applied with these scalar arguments.
-pub fn check_parameters(name: &str, parameters: &[f64]) -> Result<()> {
+pub(crate) fn check_parameters(name: &str, parameters: &[f64]) -> Result<()> {
     if name != HOLT_WINTERS {
         return Ok(());
     }

@@ -17,7 +17,7 @@ pub struct Planner<'plan, 'store> {
 }
 
 impl Planner<'_, '_> {
-    pub fn plan_scalar(&mut self, expr: &Expr) -> Result<Node<f64>> {
+    pub(crate) fn plan_scalar(&mut self, expr: &Expr) -> Result<Node<f64>> {
         match strip_parens(expr) {
             Expr::NumberLiteral(number) => {
                 let value = number.val;
@@ -33,7 +33,7 @@ impl Planner<'_, '_> {
         }
     }
 
-    pub fn plan_vector(&mut self, expr: &Expr) -> Result<Node<Vector>> {
+    pub(crate) fn plan_vector(&mut self, expr: &Expr) -> Result<Node<Vector>> {
         match strip_parens(expr) {
             Expr::VectorSelector(selector) => {
                 select::plan_instant(self, selector, |sample| sample.value)
@@ -46,7 +46,7 @@ impl Planner<'_, '_> {
         }
     }
 
-    pub fn plan_range(&mut self, expr: &Expr) -> Result<Box<dyn RangeNode>> {
+    pub(crate) fn plan_range(&mut self, expr: &Expr) -> Result<Box<dyn RangeNode>> {
         match strip_parens(expr) {
             Expr::MatrixSelector(selector) => select::plan_range(self, selector),
             Expr::Subquery(subquery) => select::plan_subquery(self, subquery),
@@ -55,14 +55,14 @@ impl Planner<'_, '_> {
     }
 }
 
-pub fn read_string(expr: &Expr) -> Result<&str> {
+pub(crate) fn read_string(expr: &Expr) -> Result<&str> {
     match strip_parens(expr) {
         Expr::StringLiteral(literal) => Ok(&literal.val),
         other => Err(refuse_type("string", other)),
     }
 }
 
-pub fn strip_parens(mut expr: &Expr) -> &Expr {
+pub(crate) fn strip_parens(mut expr: &Expr) -> &Expr {
     while let Expr::Paren(parens) = expr {
         expr = &parens.expr;
     }

@@ -34,7 +34,7 @@ pub fn sort(mut vector: Vector, order: Order) -> Vector {
 ///
 /// Sorting would be simpler. But many series have equal values, and only a heap that works like
 /// Go's keeps the same ones among them as Prometheus.
-pub fn keep_first(elements: &[Element], count: usize, order: Order) -> Vector {
+pub(crate) fn keep_first(elements: &[Element], count: usize, order: Order) -> Vector {
     let mut heap = Heap { elements: Vec::new(), order };
     for &element in elements {
         if heap.elements.len() < count {

@@ -12,7 +12,7 @@ const MAX_VALUE_BYTES: usize = 16 << 10;
 /// The compiled size of one pattern. A usual one takes a hundredth of it.
 const MAX_PATTERN_BYTES: usize = 256 << 10;
 
-pub fn plan_replace(
+pub(crate) fn plan_replace(
     input: Node<Vector>,
     strings: &[&str],
     budget: &Budget,
@@ -40,7 +40,7 @@ pub fn plan_replace(
     }))
 }
 
-pub fn plan_join(input: Node<Vector>, strings: &[&str]) -> Result<Node<Vector>> {
+pub(crate) fn plan_join(input: Node<Vector>, strings: &[&str]) -> Result<Node<Vector>> {
     let [target, separator, sources @ ..] = strings else { return Err(Error::Internal) };
     sources.iter().try_for_each(|source| check_name(source, "source", "label_join"))?;
     check_name(target, "destination", "label_join")?;

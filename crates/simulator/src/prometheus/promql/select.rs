@@ -78,7 +78,7 @@ fn select(context: &mut Context<'_>, selector: &VectorSelector) -> Result<Vec<Se
 }
 
 /// Plans an instant selector, which yields what `pick` takes from the newest sample of each series.
-pub fn plan_instant(
+pub(crate) fn plan_instant(
     planner: &mut Planner<'_, '_>,
     selector: &VectorSelector,
     pick: fn(Sample) -> f64,
@@ -96,7 +96,7 @@ pub fn plan_instant(
     }))
 }
 
-pub fn plan_range(
+pub(crate) fn plan_range(
     planner: &mut Planner<'_, '_>,
     MatrixSelector { vs: selector, range }: &MatrixSelector,
 ) -> Result<Box<dyn RangeNode>> {
@@ -144,7 +144,7 @@ impl RangeNode for RangeSelector {
     }
 }
 
-pub fn plan_subquery(
+pub(crate) fn plan_subquery(
     planner: &mut Planner<'_, '_>,
     subquery: &SubqueryExpr,
 ) -> Result<Box<dyn RangeNode>> {

@@ -36,7 +36,7 @@ impl CompensatedSum {
     }
 }
 
-pub fn sum_precisely(values: impl Iterator<Item = f64>) -> f64 {
+pub(crate) fn sum_precisely(values: impl Iterator<Item = f64>) -> f64 {
     values.fold(CompensatedSum::default(), CompensatedSum::add).total()
 }
 
@@ -58,12 +58,12 @@ pub fn average(values: &[f64]) -> f64 {
     run_mean(values.iter().copied()).rounded
 }
 
-pub fn average_precisely(values: impl Iterator<Item = f64>) -> f64 {
+pub(crate) fn average_precisely(values: impl Iterator<Item = f64>) -> f64 {
     run_mean(values).total()
 }
 
 /// The variance of a whole population, by Welford's method.
-pub fn variance(values: &[f64]) -> f64 {
+pub(crate) fn variance(values: &[f64]) -> f64 {
     let mut counted = count_along(values.iter().copied());
     let Some((mut mean, _)) = counted.next() else { return f64::NAN };
     let mut squares = 0.0;
@@ -75,7 +75,7 @@ pub fn variance(values: &[f64]) -> f64 {
     squares / values.len() as f64
 }
 
-pub fn variance_precisely(values: impl ExactSizeIterator<Item = f64>) -> f64 {
+pub(crate) fn variance_precisely(values: impl ExactSizeIterator<Item = f64>) -> f64 {
     let len = values.len() as f64;
     let (mut mean, mut squares) = (CompensatedSum::default(), CompensatedSum::default());
     for (value, count) in count_along(values) {
@@ -87,7 +87,7 @@ pub fn variance_precisely(values: impl ExactSizeIterator<Item = f64>) -> f64 {
 }
 
 /// The result of any quantile whose share is not between 0 and 1.
-pub fn answer_invalid_share(share: f64) -> Option<f64> {
+pub(crate) fn answer_invalid_share(share: f64) -> Option<f64> {
     (!(0.0..=1.0).contains(&share)).then_some(share * f64::INFINITY)
 }
 
@@ -112,7 +112,7 @@ pub struct Line {
 }
 
 /// Fits a line by least squares. It needs two samples.
-pub fn fit_line(samples: &[Sample], origin_ms: i64) -> Option<Line> {
+pub(crate) fn fit_line(samples: &[Sample], origin_ms: i64) -> Option<Line> {
     let [first, _, ..] = samples else { return None };
     if samples.iter().all(|sample| sample.value == first.value) {
         let (per_sec, at_origin) =

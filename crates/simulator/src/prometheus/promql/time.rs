@@ -1,13 +1,13 @@
 //! Times and durations, in milliseconds.
 
 /// How old the sample of an instant selector may be. This is Prometheus's default.
-pub const LOOKBACK_MS: i64 = 5 * 60_000;
+pub(crate) const LOOKBACK_MS: i64 = 5 * 60_000;
 /// Prometheus's default, which is also the step of a subquery that names none.
-pub const EVALUATION_INTERVAL_MS: i64 = 60_000;
+pub(crate) const EVALUATION_INTERVAL_MS: i64 = 60_000;
 /// Prometheus keeps a duration as nanoseconds in 64 bits.
-pub const MAX_DURATION_MS: i64 = i64::MAX / 1_000_000;
+pub(crate) const MAX_DURATION_MS: i64 = i64::MAX / 1_000_000;
 /// The largest whole number that a float holds exactly. No sum of durations makes it overflow.
-pub const MAX_TIME_MS: i64 = 1 << f64::MANTISSA_DIGITS;
+pub(crate) const MAX_TIME_MS: i64 = 1 << f64::MANTISSA_DIGITS;
 
 const DAY_MS: i64 = 86_400_000;
 /// In the order in which a duration must name them.
@@ -22,7 +22,7 @@ const UNITS: [(&str, i64); 7] = [
 ];
 
 /// Reads a duration such as `1h30m`.
-pub fn parse_duration_ms(text: &str) -> Option<i64> {
+pub(crate) fn parse_duration_ms(text: &str) -> Option<i64> {
     let mut units = UNITS.iter();
     let (mut rest, mut total_ms) = (text, 0_i64);
     loop {

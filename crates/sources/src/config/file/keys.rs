@@ -47,13 +47,13 @@ impl SourceKeys<'_> {
     }
 
     /// Makes a path absolute. It is relative to the configuration file.
-    pub fn resolve_path(&self, path: &str) -> PathBuf {
+    pub(crate) fn resolve_path(&self, path: &str) -> PathBuf {
         let path = self.location.folder.join(path);
         std::path::absolute(&path).unwrap_or(path)
     }
 
     /// Reads the path of a file, which must be readable.
-    pub fn get_file(&self, key: &'static str) -> Result<Option<PathBuf>, ConfigError> {
+    pub(crate) fn get_file(&self, key: &'static str) -> Result<Option<PathBuf>, ConfigError> {
         let check = |name: String| self.location.read(&name).map(|_| self.resolve_path(&name));
         self.get(key)?.map(check).transpose()
     }

@@ -67,11 +67,11 @@ impl Site {
             .then(|| Self { style, base: base.to_owned() })
     }
 
-    pub fn link_commit(&self, commit: &str) -> String {
+    pub(crate) fn link_commit(&self, commit: &str) -> String {
         format!("{}/{}/{commit}", self.base, self.style.commit)
     }
 
-    pub fn link_file(&self, commit: &str, path: &str) -> String {
+    pub(crate) fn link_file(&self, commit: &str, path: &str) -> String {
         format!("{}/{}/{commit}/{}", self.base, self.style.file, utf8_percent_encode(path, PATH))
     }
 }

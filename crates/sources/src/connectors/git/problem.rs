@@ -175,7 +175,7 @@ impl Cause {
 
 impl Problem {
     /// Classifies the message of a command that contacted the remote.
-    pub fn from_remote(message: &str, address: &str) -> Self {
+    pub(crate) fn from_remote(message: &str, address: &str) -> Self {
         let wording = remove_names(message, address);
         let mentions = |phrases: &[&str]| phrases.iter().any(|phrase| wording.contains(phrase));
         let found = REMOTE_MESSAGES.iter().find(|(_, phrases)| mentions(phrases));

@@ -119,7 +119,10 @@ impl Repository {
     }
 
     /// Like [`read`](Self::read), for a command that is expected to need much memory.
-    pub async fn read_large(&self, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, Problem> {
+    pub(crate) async fn read_large(
+        &self,
+        arguments: &[impl AsRef<OsStr>],
+    ) -> Result<Vec<u8>, Problem> {
         self.read_within(&memory::LARGE, arguments, "").await
     }
 
@@ -145,7 +148,10 @@ impl Repository {
     }
 
     /// Looks up each name. They are sent as input, so none can be taken for an option.
-    pub async fn find_objects(&self, names: &[String]) -> Result<Vec<Option<Object>>, Problem> {
+    pub(crate) async fn find_objects(
+        &self,
+        names: &[String],
+    ) -> Result<Vec<Option<Object>>, Problem> {
         let format = "--batch-check=%(objectname) %(objectsize) %(objecttype)";
         let input = names.join("\n") + "\n";
         let output = self.read_with_input(&["cat-file", "--buffer", format], &input).await?;
@@ -160,7 +166,7 @@ impl Repository {
     }
 
     /// The commits whose parents are missing, because the remote is a shallow clone.
-    pub async fn list_shallow_commits(&self) -> Result<Vec<String>, Problem> {
+    pub(crate) async fn list_shallow_commits(&self) -> Result<Vec<String>, Problem> {
         match tokio::fs::read_to_string(self.path.join("shallow")).await {
             Ok(text) => Ok(text.lines().map(str::to_owned).collect()),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),

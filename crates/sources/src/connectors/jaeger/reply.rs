@@ -65,15 +65,15 @@ impl Reply {
         Self { page, body, traces, error }
     }
 
-    pub fn count_matching_spans(&self) -> usize {
+    pub(crate) fn count_matching_spans(&self) -> usize {
         self.traces.iter().map(|trace| trace.matching_spans).sum()
     }
 
-    pub fn has_reached_limit(&self) -> bool {
+    pub(crate) fn has_reached_limit(&self) -> bool {
         self.traces.len() >= self.page.limit
     }
 
-    pub fn may_have_more(&self) -> bool {
+    pub(crate) fn may_have_more(&self) -> bool {
         self.has_reached_limit()
             || self.count_matching_spans() >= self.page.limit * INDEX_ROWS_PER_TRACE
     }

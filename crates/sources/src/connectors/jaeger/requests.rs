@@ -30,20 +30,20 @@ impl Api {
         self.get(source, "services", Vec::new())
     }
 
-    pub fn list_operations(self, source: &Source, service: &str) -> Request {
+    pub(crate) fn list_operations(self, source: &Source, service: &str) -> Request {
         let kind = if self == Self::V1 { "spanKind" } else { "span_kind" };
         let params = [("service", service), (kind, "server")];
         self.get(source, "operations", params.map(|(name, it)| (name.into(), it.into())).into())
     }
 
     /// It lists operations of every kind, and exists only in the older API.
-    pub fn list_operations_by_path(source: &Source, service: &str) -> Request {
+    pub(crate) fn list_operations_by_path(source: &Source, service: &str) -> Request {
         let service = utf8_percent_encode(service, ESCAPED_IN_PATH);
         Self::V1.get(source, &format!("services/{service}/operations"), Vec::new())
     }
 
     /// Like a search, it asks for spans that are not adjusted for clock skew.
-    pub fn get_trace(self, source: &Source, id: u128) -> Request {
+    pub(crate) fn get_trace(self, source: &Source, id: u128) -> Request {
         let raw = if self == Self::V1 { "raw" } else { "raw_traces" };
         self.get(source, &format!("traces/{id:032x}"), vec![(raw.to_owned(), "true".to_owned())])
     }

@@ -270,9 +270,11 @@ impl SearchRun<'_> {
                 if !tally.lacks(operation) {
                     continue;
                 }
-                let mut search = Search::default();
-                search.service = Some(operation.service.clone());
-                search.operation = Some(operation.name.clone());
+                let search = Search {
+                    service: Some(operation.service.clone()),
+                    operation: Some(operation.name.clone()),
+                    ..Search::default()
+                };
                 let page = Page { search, window: tally.window, limit: RARE_OPERATION_TRACES };
                 if let Some(reply) = self.request(&page).await? {
                     self.keep(&reply)?;
@@ -389,8 +391,7 @@ impl SearchRun<'_> {
         let plan = self.plan;
         for service in services {
             for &window in &plan.windows {
-                let mut search = Search::default();
-                search.service = Some(service.clone());
+                let mut search = Search { service: Some(service.clone()), ..Search::default() };
                 search.attributes.push((format!("{RESOURCE_PREFIX}{key}"), value.to_owned()));
                 match self
                     .session

@@ -61,7 +61,7 @@ impl<'a> Session<'a> {
     }
 
     /// `None` if the server cannot list them.
-    pub async fn list_operations(
+    pub(crate) async fn list_operations(
         &mut self,
         service: &str,
     ) -> Result<Option<BTreeSet<String>>, Stop> {
@@ -80,7 +80,7 @@ impl<'a> Session<'a> {
 
     /// Sends as many of the first `pages` concurrently as the source's spare permits allow. Sends
     /// nothing until the server has shown which form of request it accepts.
-    pub async fn search_together(
+    pub(crate) async fn search_together(
         &self,
         pages: &[Page],
         searches: &Arc<[Search]>,

@@ -122,7 +122,7 @@ impl<'a> Session<'a> {
     }
 
     /// The server's name and version, as one short line.
-    pub fn describe_server(&self) -> Option<String> {
+    pub(crate) fn describe_server(&self) -> Option<String> {
         let info = self.service.peer_info()?;
         let server = info.server_info.as_ref()?;
         let build = format!("{} {}", server.name, server.version);

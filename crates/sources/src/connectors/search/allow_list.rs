@@ -27,22 +27,22 @@ impl AllowList {
     }
 
     /// Allows what a source's `index` selects.
-    pub fn of_index(expression: &str) -> Self {
+    pub(crate) fn of_index(expression: &str) -> Self {
         let parts = expression.split(',').map(str::trim).filter(|part| !part.is_empty());
         Self(parts.map(|part| resolve_all(part).to_owned()).collect())
     }
 
     /// A lone `*` stands for everything, including other clusters and queries that hide their indices.
-    pub fn is_restrictive(&self) -> bool {
+    pub(crate) fn is_restrictive(&self) -> bool {
         !self.0.is_empty() && self.0 != ["*"]
     }
 
     /// An index expression that selects everything on the list.
-    pub fn to_expression(&self) -> String {
+    pub(crate) fn to_expression(&self) -> String {
         self.0.join(",")
     }
 
-    pub fn check_query(&self, spec: &QuerySpec) -> Result<(), QueryRejection> {
+    pub(crate) fn check_query(&self, spec: &QuerySpec) -> Result<(), QueryRejection> {
         let named_in_text = match spec {
             QuerySpec::QueryDsl { text, .. } => lookups::list_indices(text),
             QuerySpec::Esql { text, .. } => esql::list_indices(text),
@@ -61,7 +61,7 @@ impl AllowList {
     }
 
     /// Checks a comma-separated index expression.
-    pub fn check_index(&self, expression: &str) -> Result<(), QueryRejection> {
+    pub(crate) fn check_index(&self, expression: &str) -> Result<(), QueryRejection> {
         // The source does not trim the parts, so one that begins with a space excludes nothing.
         let parts: Vec<_> = expression.trim().split(',').collect();
         if parts == self.0 {

@@ -83,7 +83,7 @@ impl VerifiedFields {
     }
 
     /// Explains why no search with the source's default index and time field can match.
-    pub async fn check_defaults(&self, target: &Source) -> Option<Reason> {
+    pub(crate) async fn check_defaults(&self, target: &Source) -> Option<Reason> {
         let (index, field) = (&target.config.index, &target.config.time_field);
         let caps = self.find_incomplete_mapping(target, index, field).await?;
         let (code, what, key) = if caps.indices.is_empty() {

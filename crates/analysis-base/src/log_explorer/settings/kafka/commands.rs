@@ -195,7 +195,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    pub fn to_setting(&self) -> ChangedSetting {
+    pub(crate) fn to_setting(&self) -> ChangedSetting {
         let mut setting = ChangedSetting::default();
         if self.others.is_empty() {
             self.first.subject().name().clone_into(&mut setting.object);

@@ -58,7 +58,7 @@ impl ScanRows {
     }
 
     /// Cites a running scan as a whole, because a citation of its row would move.
-    pub fn keep_stable(&self, citation: Option<String>) -> Option<String> {
+    pub(crate) fn keep_stable(&self, citation: Option<String>) -> Option<String> {
         let citation = citation?;
         match citation.split_once(':') {
             Some((id, _)) if id.parse().is_ok_and(|id| self.running.contains(&id)) => {
@@ -68,13 +68,16 @@ impl ScanRows {
         }
     }
 
-    pub fn cite_sentence(&self, view: &ChangesView, sentence: &Sentence) -> Option<String> {
+    pub(crate) fn cite_sentence(&self, view: &ChangesView, sentence: &Sentence) -> Option<String> {
         let lead = view.patterns.iter().find(|lead| lead.key == sentence.key);
         let of_pattern = lead.and_then(|lead| self.cite_pattern(lead));
         of_pattern.or_else(|| self.keep_stable(sentence.citation.clone()))
     }
 
-    pub fn cite_metric(&self, MetricLead { evidence, shift, .. }: &MetricLead) -> Option<String> {
+    pub(crate) fn cite_metric(
+        &self,
+        MetricLead { evidence, shift, .. }: &MetricLead,
+    ) -> Option<String> {
         self.cite_scan_row(*evidence, |row| {
             row.find_field("query") == Some(shift.query.as_str())
                 && row.message.starts_with(&shift.title)
@@ -82,7 +85,7 @@ impl ScanRows {
     }
 
     /// An event that was made from one of the view's `changes` has no row.
-    pub fn cite_event(&self, event: &Event) -> Option<String> {
+    pub(crate) fn cite_event(&self, event: &Event) -> Option<String> {
         if event.row.is_some() {
             return self.keep_stable(event.cite());
         }
@@ -96,7 +99,7 @@ impl ScanRows {
         Some(format!("{id}:{}", row.index))
     }
 
-    pub fn cite_pattern(&self, lead: &PatternLead) -> Option<String> {
+    pub(crate) fn cite_pattern(&self, lead: &PatternLead) -> Option<String> {
         let LogResult { content, citer, .. } = self.logs.get(&lead.evidence)?;
         let Content::Patterns(view) = content else { return None };
         let (number, _) =
@@ -104,13 +107,13 @@ impl ScanRows {
         citer.cite(number)
     }
 
-    pub fn describe_pattern(&self, lead: PatternLead) -> Option<LogPattern> {
+    pub(crate) fn describe_pattern(&self, lead: PatternLead) -> Option<LogPattern> {
         let writer = &self.logs.get(&lead.evidence)?.writer;
         let cite = self.cite_pattern(&lead);
         Some(LogPattern::brief(lead.pattern, writer, cite))
     }
 
-    pub fn cite_field(&self, lead: &FieldLead) -> Option<String> {
+    pub(crate) fn cite_field(&self, lead: &FieldLead) -> Option<String> {
         let LogResult { content, citer, .. } = self.logs.get(&lead.evidence)?;
         let Content::Fields(view) = content else { return None };
         let filter = &lead.difference.value.filter;

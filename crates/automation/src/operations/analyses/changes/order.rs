@@ -68,7 +68,7 @@ impl EventOrder {
     }
 
     /// Keeps only the time, service, title and citation of each event. Returns whether any had more.
-    pub fn drop_facts(&mut self) -> bool {
+    pub(crate) fn drop_facts(&mut self) -> bool {
         let lists = [&mut self.changed, &mut self.moved, &mut self.failing];
         let mut had_facts = false;
         for event in lists.into_iter().flatten().flatten() {

@@ -26,7 +26,7 @@ impl LatestScans {
     }
 
     /// Waits for running scans, until the call's deadline.
-    pub async fn wait_for_end(context: &mut Context) -> Result<Self, Problem> {
+    pub(crate) async fn wait_for_end(context: &mut Context) -> Result<Self, Problem> {
         // An event marks the end of a first look, so that wait needs no analysis.
         if context.state.is_first_look_running() {
             context.wait_until(u64::MAX, &|state| !state.is_first_look_running()).await?;
@@ -66,7 +66,7 @@ impl LatestScans {
         Some(self.by_service.summarize(&self.view, &is_shown))
     }
 
-    pub fn find_second_line(&self, state: &State) -> Option<String> {
+    pub(crate) fn find_second_line(&self, state: &State) -> Option<String> {
         if self.result.is_pending {
             return None;
         }

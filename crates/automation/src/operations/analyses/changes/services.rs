@@ -122,19 +122,19 @@ impl ChangedService {
     }
 
     /// Leaves the room of the signals that are also sentences to those that are not.
-    pub fn remove_repeated_signals(&mut self) {
+    pub(crate) fn remove_repeated_signals(&mut self) {
         let Self { sentences, signals, .. } = self;
         signals.retain(|signal| sentences.iter().all(|sentence| sentence.text != signal.text));
     }
 
     /// The size of what it has beside its sentences.
-    pub fn measure_details(&self) -> usize {
+    pub(crate) fn measure_details(&self) -> usize {
         measure(&self.signals) + measure(&self.changes) + measure(&self.log)
     }
 
     /// Drops the last signal or the least important change, unless that would leave fewer than `kept`
     /// of them. With none kept, the log line goes too. Returns whether it dropped something.
-    pub fn drop_detail(&mut self, kept: usize) -> bool {
+    pub(crate) fn drop_detail(&mut self, kept: usize) -> bool {
         if self.signals.len().max(self.changes.len()) <= kept {
             return kept == 0 && self.log.take().is_some();
         }

@@ -41,11 +41,11 @@ impl Literal {
         self.segments.join("*")
     }
 
-    pub fn has_wildcard(&self) -> bool {
+    pub(crate) fn has_wildcard(&self) -> bool {
         self.segments.len() > 1
     }
 
-    pub fn is_only_wildcard(&self) -> bool {
+    pub(crate) fn is_only_wildcard(&self) -> bool {
         self.has_wildcard() && self.segments.iter().all(String::is_empty)
     }
 }

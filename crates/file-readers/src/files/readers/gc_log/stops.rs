@@ -41,7 +41,7 @@ pub(super) struct Tracker {
 }
 
 impl Tracker {
-    pub fn add_pause(&mut self, time: Micros, duration_ms: f64) {
+    pub(crate) fn add_pause(&mut self, time: Micros, duration_ms: f64) {
         let secs = time.secs();
         let (first, last) = self.span.unwrap_or((secs, secs));
         self.span = Some((first.min(secs), last.max(secs)));

@@ -85,7 +85,7 @@ impl Frame {
         format!("{}:{}", self.file, self.line)
     }
 
-    pub fn is_standard(&self) -> bool {
+    pub(crate) fn is_standard(&self) -> bool {
         let top = before(&self.function, "/");
         let has_folders = top.len() < self.function.len();
         STANDARD_PACKAGES.contains(&if has_folders { top } else { before(top, ".") })
@@ -127,17 +127,17 @@ pub(super) struct StackGroup {
 
 impl StackGroup {
     /// The innermost frame outside the standard library, or else the innermost of all.
-    pub fn find_application_frame(&self) -> Option<&Frame> {
+    pub(crate) fn find_application_frame(&self) -> Option<&Frame> {
         let is_running = self.state == "running";
         find_application_frame(if is_running { skip_panics(&self.frames) } else { &self.frames })
     }
 
-    pub fn name_function(&self) -> &str {
+    pub(crate) fn name_function(&self) -> &str {
         self.find_application_frame().map_or("an unknown function", Frame::shorten)
     }
 
     /// Such as `9 minutes` or `up to 9 minutes`.
-    pub fn describe_duration(&self) -> Option<String> {
+    pub(crate) fn describe_duration(&self) -> Option<String> {
         let bound = if self.shortest_minutes == self.longest_minutes { "" } else { "up to " };
         Some(format!("{bound}{}", format_count(self.longest_minutes?, "minute")))
     }

@@ -102,7 +102,7 @@ impl Row<'_> {
     }
 
     /// Whether a column that the table has holds neither a number nor a placeholder.
-    pub fn lacks_number(&self, name: &str) -> bool {
+    pub(crate) fn lacks_number(&self, name: &str) -> bool {
         self.header.has(name)
             && self.number::<i64>(name).is_none()
             && !matches!(self.get(name), Some("-" | "unknown"))

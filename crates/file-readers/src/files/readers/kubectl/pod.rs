@@ -107,7 +107,7 @@ fn is_normal(status: &str) -> bool {
 
 impl Pod {
     /// Derives what a table would show from the containers and conditions.
-    pub fn add_up_containers(&mut self) {
+    pub(crate) fn add_up_containers(&mut self) {
         self.add_up_readiness();
         let own = || self.containers.iter().filter(|it| it.role != Role::Ephemeral);
         let restarts = own().filter_map(|it| it.restarts).reduce(u32::saturating_add);
@@ -149,12 +149,12 @@ impl Pod {
         };
     }
 
-    pub fn is_stopped(&self) -> bool {
+    pub(crate) fn is_stopped(&self) -> bool {
         self.status.as_deref().is_some_and(|status| !is_normal(status))
     }
 
     /// Whether it gets no traffic although its status shows no problem.
-    pub fn is_unready(&self) -> bool {
+    pub(crate) fn is_unready(&self) -> bool {
         self.ready == Some(false) && matches!(self.status.as_deref(), None | Some("Running"))
     }
 
@@ -177,17 +177,17 @@ impl Pod {
     }
 
     /// The containers that have failed, and how.
-    pub fn list_failures(&self) -> impl Iterator<Item = (&Container, &Termination)> {
+    pub(crate) fn list_failures(&self) -> impl Iterator<Item = (&Container, &Termination)> {
         let ended =
             self.containers.iter().filter_map(|it| Some((it, it.last_termination.as_ref()?)));
         ended.filter(|(container, end)| container.restarts > Some(0) || !end.is_success())
     }
 
-    pub fn find_last_failure(&self) -> Option<&Termination> {
+    pub(crate) fn find_last_failure(&self) -> Option<&Termination> {
         self.list_failures().map(|(_, end)| end).max_by_key(|end| end.finished.map(|it| it.at))
     }
 
-    pub fn format_readiness(&self) -> Option<String> {
+    pub(crate) fn format_readiness(&self) -> Option<String> {
         let ready = self.ready?;
         Some(match self.ready_containers {
             Some(it) if it.is_complete() == ready => format!("{}/{}", it.ready, it.total),

@@ -25,9 +25,11 @@ pub fn read_kubernetes_reply(text: &str, called_at: Micros) -> Option<Kubernetes
     }
     let found = read_objects(&mut input).ok().filter(|found| found.count() > 0)?;
     let (_, warnings) = input.finish();
-    let mut output = KubernetesOutput::default();
-    output.summary = found.list_summaries();
-    output.has_more = found.has_more;
+    let mut output = KubernetesOutput {
+        summary: found.list_summaries(),
+        has_more: found.has_more,
+        ..KubernetesOutput::default()
+    };
     if !warnings.is_empty() {
         let explain =
             |warning| Remark::warning(format!("The summary may be incomplete. {warning}"));

@@ -64,7 +64,7 @@ impl Resource {
         self.count_missing_replicas().is_some() || !self.conditions.is_empty()
     }
 
-    pub fn is_broken(&self) -> bool {
+    pub(crate) fn is_broken(&self) -> bool {
         self.count_missing_replicas() > Some(0) || self.has_bad_condition()
     }
 

@@ -67,7 +67,7 @@ impl Row<'_> {
         Some(Seen { at, approximate, position: self.line.number })
     }
 
-    pub fn parse_pod(&self) -> Option<Pod> {
+    pub(crate) fn parse_pod(&self) -> Option<Pod> {
         // Without a header, the first column looks like a prefix that stern has added.
         [self.line.text, self.line.content()].into_iter().find_map(|text| self.read_pod(text))
     }
@@ -109,7 +109,7 @@ impl Row<'_> {
     }
 
     /// Reads the `TYPE STATUS [DATE ...] [REASON] [MESSAGE]` of a description.
-    pub fn parse_condition(&self) -> Option<Condition> {
+    pub(crate) fn parse_condition(&self) -> Option<Condition> {
         let (kind, rest) = split_word(self.line.content());
         let (status, mut rest) = split_word(rest);
         if !matches!(status, "True" | "False" | "Unknown") || !is_reason(kind) || kind.contains(':')
@@ -130,7 +130,7 @@ impl Row<'_> {
     }
 
     /// `subject` is the object that is being described, if any.
-    pub fn parse_event(&self, subject: &str) -> Option<Event> {
+    pub(crate) fn parse_event(&self, subject: &str) -> Option<Event> {
         let texts = [self.line.content(), self.line.text];
         texts.into_iter().find_map(|text| self.read_event(text.trim(), subject))
     }

@@ -44,7 +44,7 @@ impl Collector {
         self.kept_bytes + self.current.bytes > MAX_BYTES
     }
 
-    pub fn add_thread(&mut self, mut thread: Thread, frames: &Frames) {
+    pub(crate) fn add_thread(&mut self, mut thread: Thread, frames: &Frames) {
         if self.is_full() {
             self.dropped_threads += 1;
             self.current.dump.truncated = true;
@@ -80,7 +80,7 @@ impl Collector {
         shared
     }
 
-    pub fn finish_dump(&mut self) {
+    pub(crate) fn finish_dump(&mut self) {
         let draft = std::mem::take(&mut self.current);
         let is_reportable = draft.dump.truncated || !draft.dump.deadlocks.is_empty();
         if draft.threads.is_empty() && (!is_reportable || self.is_full()) {

@@ -53,7 +53,7 @@ pub struct Deadlock {
 
 impl ContendedLock {
     /// What to call the threads of its pool in a sentence.
-    pub fn name_waiters(&self) -> String {
+    pub(crate) fn name_waiters(&self) -> String {
         name_members(&self.pool)
     }
 

@@ -24,7 +24,7 @@ pub(super) struct Sources {
 }
 
 impl Sources {
-    pub fn of_worst_lock(dump: &Dump, threads: &[Thread]) -> Self {
+    pub(crate) fn of_worst_lock(dump: &Dump, threads: &[Thread]) -> Self {
         let Some(lock) = dump.contended_locks.first() else { return Self::default() };
         // In JSON, all threads may be on one line.
         let waiter = threads.iter().find(|thread| {

@@ -46,7 +46,7 @@ impl Pools {
         self.pools.get(*self.by_thread.get(thread)?)
     }
 
-    pub fn into_sorted(mut self) -> Vec<Pool> {
+    pub(crate) fn into_sorted(mut self) -> Vec<Pool> {
         self.pools.sort_by_key(|pool| {
             Reverse((pool.waiting, pool.name == HANDLERS, pool.running, pool.threads))
         });

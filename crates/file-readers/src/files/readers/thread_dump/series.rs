@@ -72,7 +72,7 @@ impl Series<'_> {
     }
 
     /// Whether the worst lock stays the same, if every dump has one.
-    pub fn describe_lock_change(&self) -> Option<&'static str> {
+    pub(crate) fn describe_lock_change(&self) -> Option<&'static str> {
         let ids: Option<BTreeSet<_>> =
             self.0.iter().map(|dump| Some(&dump.contended_locks.first()?.id)).collect();
         match (ids?.len(), self.0.len()) {
@@ -95,7 +95,7 @@ impl Series<'_> {
     }
 
     /// One row for each pool that has waiting threads or that differs between the dumps.
-    pub fn compare_pools(&self) -> Table {
+    pub(crate) fn compare_pools(&self) -> Table {
         let mut seen = HashSet::new();
         let pools = self.0.iter().flat_map(|dump| dump.pools.iter().take(MAX_ROWS));
         let rows = pools.filter(|pool| seen.insert(pool.name.as_str())).filter_map(|pool| {
@@ -116,7 +116,7 @@ impl Series<'_> {
     }
 
     /// The waiting and running threads whose stack is the same in every dump.
-    pub fn list_unchanged_threads(&self) -> Table {
+    pub(crate) fn list_unchanged_threads(&self) -> Table {
         let all: Vec<HashSet<(&String, &Stack)>> = self
             .0
             .iter()

@@ -19,7 +19,7 @@ impl Stack {
     }
 
     /// The innermost frame outside the JDK and locking helpers, or else the innermost of all.
-    pub fn find_application_frame(&self) -> Option<&str> {
+    pub(crate) fn find_application_frame(&self) -> Option<&str> {
         self.frames().find(|frame| is_application_frame(frame)).or(self.frames().next())
     }
 
@@ -56,7 +56,7 @@ pub(in crate::files::readers) fn is_application_frame(frame: &str) -> bool {
 }
 
 /// Drops the package: `kafka.log.UnifiedLog.append` becomes `UnifiedLog.append`.
-pub fn shorten_frame(frame: &str) -> &str {
+pub(crate) fn shorten_frame(frame: &str) -> &str {
     frame.rmatch_indices('.').nth(1).and_then(|(dot, _)| frame.get(dot + 1..)).unwrap_or(frame)
 }
 

@@ -38,12 +38,12 @@ impl<'a> Header<'a> {
     }
 
     /// Whether `jstack -F` printed it. There, `BLOCKED` means only that the thread is not running.
-    pub fn is_forced(&self) -> bool {
+    pub(crate) fn is_forced(&self) -> bool {
         self.details.starts_with(FORCED_STATE)
     }
 
     /// Whether it cannot be a row of a log or table that starts with a quoted column.
-    pub fn is_unmistakable(&self) -> bool {
+    pub(crate) fn is_unmistakable(&self) -> bool {
         let has = |key| self.details.contains(key);
         self.is_forced()
             || has("tid=0x") && (has("prio=") || has("nid="))
@@ -53,7 +53,7 @@ impl<'a> Header<'a> {
     }
 
     /// JVM-internal threads have no Java priority.
-    pub fn is_vm_thread(&self) -> bool {
+    pub(crate) fn is_vm_thread(&self) -> bool {
         self.details.trim_ascii_start().starts_with("os_prio=")
     }
 
@@ -63,7 +63,7 @@ impl<'a> Header<'a> {
     }
 
     /// The state, for formats and excerpts without a line of its own for it.
-    pub fn find_state(&self) -> ThreadState {
+    pub(crate) fn find_state(&self) -> ThreadState {
         const PHRASES: [(&str, ThreadState); 4] = [
             ("waiting on condition", ThreadState::Waiting),
             ("runnable", ThreadState::Runnable),
@@ -85,7 +85,7 @@ impl<'a> Header<'a> {
     }
 
     /// Reads the JMX form `BLOCKED on a.B@2a owned by "other"`.
-    pub fn find_wait(&self) -> Option<Box<Wait>> {
+    pub(crate) fn find_wait(&self) -> Option<Box<Wait>> {
         self.details.contains('@').then(|| parse_wait(after(self.details, " on ")?, false))?
     }
 }

@@ -327,7 +327,7 @@ impl<'a> Parser<'a> {
         (dump.line, dump.taken_at) = (line.number, prefix.or(above.map(|(_, at)| at)));
     }
 
-    pub fn finish_dump(&mut self) {
+    pub(crate) fn finish_dump(&mut self) {
         self.finish_thread();
         let Progress {
             has_title, has_trailer, is_native, is_from_debugger, ends_mid_frame, ..

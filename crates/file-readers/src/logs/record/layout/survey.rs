@@ -127,7 +127,7 @@ impl Survey {
         }
     }
 
-    pub fn choose_form(&self) -> Form {
+    pub(crate) fn choose_form(&self) -> Form {
         let entries = self.json_lines + self.loki_lines + self.timed_lines;
         let headers = self.json_lines + self.loki_lines + self.header_lines;
         let has_times = entries >= self.plain_lines
@@ -146,18 +146,18 @@ impl Survey {
 
     /// Whether the entries have headers without a time. The message below each header may have a
     /// time, so the headers need to number only half as many as the timed lines.
-    pub fn has_untimed_headers(&self) -> bool {
+    pub(crate) fn has_untimed_headers(&self) -> bool {
         self.untimed_headers > 0 && 2 * self.untimed_headers >= self.timed_lines
     }
 
     /// Whether the first word of most lines is a level.
-    pub fn has_leading_levels(&self) -> bool {
+    pub(crate) fn has_leading_levels(&self) -> bool {
         2 * self.level_lines > self.lines
     }
 
     /// Whether the first words of lines without a time are a prefix, and not the start of a
     /// sentence such as `no such user ada`. Half of the lines must show it.
-    pub fn confirms_prefix(&self) -> bool {
+    pub(crate) fn confirms_prefix(&self) -> bool {
         self.prefixed_lines > 0 && 2 * self.prefixed_lines >= self.lines
     }
 }
@@ -278,7 +278,7 @@ impl Order {
     }
 
     /// `None` if the times do not show it. One step does not, since threads may log out of turn.
-    pub fn runs_backward(&self) -> Option<bool> {
+    pub(crate) fn runs_backward(&self) -> Option<bool> {
         match self.steps {
             -1..=1 => None,
             steps => Some(steps < 0),

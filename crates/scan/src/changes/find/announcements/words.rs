@@ -31,11 +31,11 @@ impl<'a> Words<'a> {
         Self(words.map(|word| word.trim_matches('.')).filter(|word| !word.is_empty()).collect())
     }
 
-    pub fn announce_deploy(&self) -> bool {
+    pub(crate) fn announce_deploy(&self) -> bool {
         self.have_any(&DEPLOY_PHRASES) && !self.have_any(&DENIALS)
     }
 
-    pub fn report_exit(&self) -> bool {
+    pub(crate) fn report_exit(&self) -> bool {
         self.have_any(&EXIT_PHRASES) && !self.have_any(&CLEAN_EXITS)
     }
 
@@ -51,13 +51,13 @@ impl<'a> Words<'a> {
     }
 
     /// The words that are no values.
-    pub fn to_wording(&self) -> String {
+    pub(crate) fn to_wording(&self) -> String {
         self.0.iter().copied().filter(|word| !word.contains(char::is_numeric)).collect()
     }
 
     /// The commit, or else the version or tag. Of several, the last one is taken for the new one,
     /// unless the line calls it the old one.
-    pub fn find_revision(&self) -> Option<&'a str> {
+    pub(crate) fn find_revision(&self) -> Option<&'a str> {
         let (mut commit, mut version) = (None, None);
         for (previous, &word) in std::iter::once(&"").chain(&self.0).zip(&self.0) {
             let previous = previous.to_lowercase();

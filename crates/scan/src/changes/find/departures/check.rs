@@ -40,12 +40,12 @@ impl<'a> Check<'a> {
     }
 
     /// Whether the response may lack some of its series.
-    pub fn is_cut_off(&self, series: &[Series]) -> bool {
+    pub(crate) fn is_cut_off(&self, series: &[Series]) -> bool {
         self.pick(series).count() >= MAX_SERIES
     }
 
     /// Whether the other metric's name starts with the same word.
-    pub fn is_of_same_software(&self, metric: &str) -> bool {
+    pub(crate) fn is_of_same_software(&self, metric: &str) -> bool {
         metric.split(['_', '.']).next() == self.form.metric.split(['_', '.']).next()
     }
 
@@ -56,7 +56,7 @@ impl<'a> Check<'a> {
     }
 
     /// Selects the figure of each cluster while it is abnormal. `examples` show which labels the series have.
-    pub fn write_totals(&self, filter: &str, examples: &[&History], grid: Grid) -> String {
+    pub(crate) fn write_totals(&self, filter: &str, examples: &[&History], grid: Grid) -> String {
         let clusters = examples.iter().flat_map(|history| history.cluster.keys());
         let clusters: BTreeSet<&str> = clusters.map(String::as_str).collect();
         let subject = self.list_subject_labels(examples);
@@ -65,7 +65,7 @@ impl<'a> Check<'a> {
 
     /// The query that returns the figure of the `counted` histories, or with `is_of_all` that of all
     /// series that have such labels.
-    pub fn write_figure(
+    pub(crate) fn write_figure(
         &self,
         filter: &str,
         cluster: &Labels,

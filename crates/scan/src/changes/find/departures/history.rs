@@ -50,12 +50,12 @@ impl History {
         }
     }
 
-    pub fn find_last(&self) -> Option<i64> {
+    pub(crate) fn find_last(&self) -> Option<i64> {
         self.values.keys().next_back().copied()
     }
 
     /// Whether it was abnormal for half of the baseline, or again and again.
-    pub fn is_routine(&self, grid: Grid) -> bool {
+    pub(crate) fn is_routine(&self, grid: Grid) -> bool {
         let baseline = grid.baseline.start..=grid.baseline.end;
         let times: Vec<_> =
             self.values.keys().copied().filter(|at| baseline.contains(at)).collect();
@@ -69,7 +69,7 @@ impl History {
     /// The value up to which a routine history is as usual: its highest in the baseline, plus as much
     /// as it varied there. So a count that stood still is news as soon as it rises, while a rate or a
     /// delay, which drifts, must double.
-    pub fn find_usual_limit(&self, is_count: bool, grid: Grid) -> f64 {
+    pub(crate) fn find_usual_limit(&self, is_count: bool, grid: Grid) -> f64 {
         let baseline = self.values.range(grid.baseline.start..=grid.baseline.end);
         let values: Vec<f64> = baseline.map(|(_, value)| *value).collect();
         let highest = values.iter().copied().fold(0.0, f64::max);
@@ -80,7 +80,7 @@ impl History {
 
     /// `None` if it has no interval above the `limit` that counts. A single sample does not, unless the
     /// steps are long.
-    pub fn find_interval<'a>(
+    pub(crate) fn find_interval<'a>(
         &'a self,
         subject: &'a Subject,
         limit: Option<f64>,
@@ -103,7 +103,7 @@ impl History {
     }
 
     /// The time from its last sample to `seen`, unless one missed scrape accounts for that.
-    pub fn find_absence<'a>(
+    pub(crate) fn find_absence<'a>(
         &'a self,
         subject: &'a Subject,
         seen: i64,

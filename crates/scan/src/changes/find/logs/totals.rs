@@ -37,7 +37,7 @@ impl Counted {
     }
 
     /// The lead with its own lines, and those of the same error among `others`.
-    pub fn add_up(&self, others: &[Self]) -> PatternLead {
+    pub(crate) fn add_up(&self, others: &[Self]) -> PatternLead {
         let mut lead = self.lead.clone();
         let total = &mut lead.pattern.current;
         *total = self.since_onset;

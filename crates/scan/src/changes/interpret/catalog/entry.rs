@@ -131,7 +131,7 @@ pub(in crate::changes) enum Meaning {
 impl Meaning {
     /// Whether metrics with this meaning have first priority to be fetched in full, when a source
     /// is too large to fetch everything.
-    pub fn is_symptom_or_traffic(self) -> bool {
+    pub(crate) fn is_symptom_or_traffic(self) -> bool {
         use Meaning::{Cpu, Errors, Lag, Latency, Memory, Ready, Restarts, Success};
         self.is_traffic()
             || matches!(self, Latency | Errors | Success | Cpu | Memory | Restarts | Ready | Lag)
@@ -139,13 +139,13 @@ impl Meaning {
 
     /// Whether metrics with this meaning have second priority to be fetched in full, because one of
     /// their series says little without the others.
-    pub fn needs_all_series(self) -> bool {
+    pub(crate) fn needs_all_series(self) -> bool {
         use Meaning::{Alarm, Busy, Finished, Remaining, Saturation, Waiting, Work};
         matches!(self, Saturation | Remaining | Waiting | Busy | Alarm | Finished | Work)
     }
 
     /// Whether it gives traffic, errors and mean latency.
-    pub fn is_traffic(self) -> bool {
+    pub(crate) fn is_traffic(self) -> bool {
         matches!(self, Self::Requests | Self::Messages | Self::Calls)
     }
 }
@@ -161,7 +161,7 @@ pub(in crate::changes) enum MetricType {
 
 impl MetricType {
     /// Reads a type in a source's metadata; `None` for one that says nothing, such as `unknown`.
-    pub fn parse_declared(word: &str) -> Option<Self> {
+    pub(crate) fn parse_declared(word: &str) -> Option<Self> {
         match word {
             "counter" => Some(Self::Counter),
             "gauge" => Some(Self::Gauge),
@@ -171,7 +171,7 @@ impl MetricType {
     }
 
     /// Whether the series with this name only grows. A summary's quantiles do not.
-    pub fn only_grows(self, name: &str) -> bool {
+    pub(crate) fn only_grows(self, name: &str) -> bool {
         match self {
             Self::Counter => true,
             Self::Gauge => false,
@@ -196,7 +196,7 @@ pub(in crate::changes) enum Unit {
 
 impl Unit {
     /// The unit's symbol, in the form that `format_value` accepts.
-    pub fn symbol(self) -> &'static str {
+    pub(crate) fn symbol(self) -> &'static str {
         match self {
             Self::Seconds => "s",
             Self::Milliseconds => "ms",
@@ -211,7 +211,7 @@ impl Unit {
     }
 
     /// The number of these units in one second; `None` unless this is a unit of time.
-    pub fn units_in_one_second(self) -> Option<f64> {
+    pub(crate) fn units_in_one_second(self) -> Option<f64> {
         match self {
             Self::Seconds => Some(1.0),
             Self::Milliseconds => Some(1e3),
@@ -290,14 +290,14 @@ pub(in crate::changes) struct Peer<'a> {
 impl Peer<'_> {
     /// A pattern cannot tell where a namespace with a hyphen ends, as in `my-team-mail-80`. So if it
     /// cut off the start of the value, the longest of these namespaces that fits is cut off instead.
-    pub fn strip_namespace(&self, namespaces: &BTreeSet<String>) -> String {
+    pub(crate) fn strip_namespace(&self, namespaces: &BTreeSet<String>) -> String {
         let name = (self.find_namespace(namespaces))
             .and_then(|namespace| self.value.get(namespace.len() + 1..self.position.end));
         name.map_or_else(|| self.service.clone(), normalize_service)
     }
 
     /// The longest of the namespaces with which the value starts, if a pattern cut off that start.
-    pub fn find_namespace<'n>(
+    pub(crate) fn find_namespace<'n>(
         &self,
         namespaces: impl IntoIterator<Item = &'n String>,
     ) -> Option<&'n str> {
@@ -313,60 +313,60 @@ impl Peer<'_> {
 
 impl Entry {
     /// Whether its series are about a callee, rather than their own service.
-    pub fn describes_calls(&self) -> bool {
+    pub(crate) fn describes_calls(&self) -> bool {
         self.meaning == Meaning::Calls || !self.callee.is_empty()
     }
 
-    pub fn is_histogram_count(&self, name: &str) -> bool {
+    pub(crate) fn is_histogram_count(&self, name: &str) -> bool {
         self.metric_type == Some(MetricType::Histogram) && name.ends_with("_count")
     }
 
     /// Whether the series with this name holds the time that an instance was busy.
-    pub fn is_busy_time(&self, name: &str) -> bool {
+    pub(crate) fn is_busy_time(&self, name: &str) -> bool {
         self.meaning == Meaning::Busy && !self.is_histogram_count(name)
     }
 
     /// Whether the metric is a counter whose increase is read as a share, either of the elapsed
     /// time or of another counter's increase.
-    pub fn is_counted_share(&self) -> bool {
+    pub(crate) fn is_counted_share(&self) -> bool {
         self.metric_type == Some(MetricType::Counter)
             && (self.share_of_time || !self.limit.is_empty())
     }
 
     /// Whether the share replaces the metric's raw value, so that the entry's sentence describes
     /// the share.
-    pub fn describes_share(&self) -> bool {
+    pub(crate) fn describes_share(&self) -> bool {
         self.meaning == Meaning::Remaining || self.is_counted_share()
     }
 
     /// The labels over which a share of the time is averaged, such as a CPU's number.
-    pub fn list_averaged(&self) -> &[String] {
+    pub(crate) fn list_averaged(&self) -> &[String] {
         if self.share_of_time { &self.merge } else { &[] }
     }
 
     /// The number of the entry's units in one second. An entry without a unit of time is assumed to
     /// use seconds.
-    pub fn units_in_one_second(&self) -> f64 {
+    pub(crate) fn units_in_one_second(&self) -> f64 {
         self.unit.and_then(Unit::units_in_one_second).unwrap_or(1.0)
     }
 
     /// Whether the entry belongs to no family of the catalog. That is true of a guess, and of a
     /// configured entry copied from a guess.
-    pub fn is_unlisted(&self) -> bool {
+    pub(crate) fn is_unlisted(&self) -> bool {
         self.family.is_empty()
     }
 
-    pub fn find_topic<'a>(&self, labels: &'a Labels) -> Option<Label<'a>> {
+    pub(crate) fn find_topic<'a>(&self, labels: &'a Labels) -> Option<Label<'a>> {
         let names = self.consumes.iter().chain(&self.publishes).map(String::as_str);
         find_first(labels, names).map(Label::from)
     }
 
-    pub fn find_alias<'a>(&self, labels: &'a Labels) -> Option<&'a str> {
+    pub(crate) fn find_alias<'a>(&self, labels: &'a Labels) -> Option<&'a str> {
         find_first(labels, self.alias.iter().map(String::as_str)).map(|(_, value)| value)
     }
 
     /// Whether it is a histogram of requests, calls or messages.
-    pub fn is_traffic_histogram(&self) -> bool {
+    pub(crate) fn is_traffic_histogram(&self) -> bool {
         self.meaning.is_traffic() && self.metric_type == Some(MetricType::Histogram)
     }
 
@@ -376,26 +376,26 @@ impl Entry {
     }
 
     /// The labels that can tell a failure from a success.
-    pub fn list_failure_labels(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn list_failure_labels(&self) -> impl Iterator<Item = &str> {
         self.failure.iter().flat_map(Condition::list_labels)
     }
 
     /// The labels that say how a request ended.
-    pub fn list_status_labels(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn list_status_labels(&self) -> impl Iterator<Item = &str> {
         self.list_failure_labels().chain(self.status.iter().map(String::as_str))
     }
 
-    pub fn is_status(&self, label: &str) -> bool {
+    pub(crate) fn is_status(&self, label: &str) -> bool {
         self.list_status_labels().any(|name| is_named(label, name))
     }
 
-    pub fn is_route(&self, label: &str) -> bool {
+    pub(crate) fn is_route(&self, label: &str) -> bool {
         self.route.iter().any(|name| is_named(label, name))
     }
 
     /// The services that these labels name. A mesh writes `unknown` for a peer outside of it, and a
     /// proxy `-` for none.
-    pub fn list_peers<'a>(&self, names: &[String], labels: &'a Labels) -> Vec<Peer<'a>> {
+    pub(crate) fn list_peers<'a>(&self, names: &[String], labels: &'a Labels) -> Vec<Peer<'a>> {
         let mut peers = Vec::new();
         for (label, value) in names.iter().filter_map(|name| find_first(labels, [name.as_str()])) {
             let captured =

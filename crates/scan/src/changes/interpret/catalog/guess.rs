@@ -125,7 +125,7 @@ impl Guesser {
 
     /// Adds the other status labels of a source. Only a word counts in them, since a number may be
     /// any code, such as an area's.
-    pub fn with_labels(&self, labels: &[String]) -> Self {
+    pub(crate) fn with_labels(&self, labels: &[String]) -> Self {
         let mut guesser = self.clone();
         for label in list_other_status_labels(labels) {
             guesser.failure.push(self.failure_word.fill_placeholder(&label));
@@ -171,7 +171,7 @@ impl Guesser {
 
     /// Programs often use a well-known name with labels of their own. So an entry for requests also
     /// gets the guessed labels for a callee and a failure, unless it has its own use for them.
-    pub fn add_common_labels(&self, entry: &mut Entry) {
+    pub(crate) fn add_common_labels(&self, entry: &mut Entry) {
         if entry.meaning == Meaning::Calls {
             entry.callee.extend(to_strings(CALLEE_LABELS));
         }
@@ -185,7 +185,7 @@ impl Guesser {
     }
 
     /// Some counters of errors also count what went well, under `error="none"`.
-    pub fn guess_exception(&self, guessed: &Entry) -> Option<Entry> {
+    pub(crate) fn guess_exception(&self, guessed: &Entry) -> Option<Entry> {
         if guessed.meaning != Meaning::Errors {
             return None;
         }

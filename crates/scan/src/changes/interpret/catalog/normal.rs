@@ -93,7 +93,7 @@ impl<'a> MetricNames<'a> {
 
 impl Normal {
     /// The best form that the source has.
-    pub fn find_form<'a>(&self, available: &MetricNames<'a>) -> Option<Form<'a>> {
+    pub(crate) fn find_form<'a>(&self, available: &MetricNames<'a>) -> Option<Form<'a>> {
         if let Some(derivation) = self.derived {
             let derived = derivation.choose_metric(available.0.values().copied())?;
             let metric = available.find(derived.name())?;
@@ -119,7 +119,7 @@ impl Normal {
     }
 
     /// Whether every member that reports the signal gives the figure of the whole cluster.
-    pub fn is_cluster_wide(&self) -> bool {
+    pub(crate) fn is_cluster_wide(&self) -> bool {
         self.figure == Figure::Highest && self.object.is_empty()
     }
 
@@ -129,7 +129,7 @@ impl Normal {
     }
 
     /// Empty if the series has none of the labels. JMX puts a path in quotation marks.
-    pub fn name_object(&self, labels: &Labels) -> String {
+    pub(crate) fn name_object(&self, labels: &Labels) -> String {
         let values = self.object.iter().filter_map(|label| labels.get(label));
         values.map(|value| value.trim_matches('"')).collect::<Vec<_>>().join("-")
     }
@@ -140,7 +140,7 @@ impl Normal {
     }
 
     /// The normal value of the figure, such as `0` or `at least 30%`.
-    pub fn format_expectation(&self) -> String {
+    pub(crate) fn format_expectation(&self) -> String {
         match self.expect {
             Expectation::AtLeast(least) if self.figure != Figure::Count => {
                 format!("at least {}", self.format_figure(least))

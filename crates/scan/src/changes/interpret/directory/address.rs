@@ -93,11 +93,10 @@ mod tests {
             ("web-1.us.example:80", "web-1.us.example"),
             ("mail-0", "10.0.0.7"),
         ]
-        .map(|(name, address)| {
-            let mut instance = Instance::default();
-            instance.name = name.to_owned();
-            instance.addresses = vec![address.to_owned()];
-            instance
+        .map(|(name, address)| Instance {
+            name: name.to_owned(),
+            addresses: vec![address.to_owned()],
+            ..Instance::default()
         });
         for (written, name) in [
             ("10.0.0.5:8082", "10.0.0.5:8082"),

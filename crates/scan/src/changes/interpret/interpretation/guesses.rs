@@ -251,8 +251,7 @@ impl Guess<'_> {
             table.insert("names".to_owned(), Value::from(vec![escape_name(self.name)]));
             write_table(&table)
         };
-        let mut written = GuessedMetric::default();
-        written.name = self.name.to_owned();
+        let mut written = GuessedMetric { name: self.name.to_owned(), ..GuessedMetric::default() };
         written.description.clone_from(&self.description);
         written.entry = self.tables.iter().map(write_entry).collect::<Vec<_>>().join("\n");
         written

@@ -177,8 +177,7 @@ fn is_deliberate(event: &Event) -> bool {
 impl Candidate<'_> {
     fn to_answer(&self, changes: &[&Event], scanned: Window) -> Answer {
         let Event { subject, title, at, .. } = self.event;
-        let mut answer = Answer::default();
-        answer.key = self.event.to_key();
+        let mut answer = Answer { key: self.event.to_key(), ..Answer::default() };
         answer.service.clone_from(subject);
         answer.at = Some(*at);
         answer.title =
@@ -194,8 +193,9 @@ impl Candidate<'_> {
 
 fn describe_rollback(rollback: &Event, scanned: Window) -> Sentence {
     let preposition = if rollback.uncertainty_secs > 0 { "by" } else { "at" };
-    let mut sentence = Sentence::default();
-    sentence.text = format!("Rolled back {preposition} {}", scanned.format_time(rollback.at));
-    sentence.citation = rollback.cite();
-    sentence
+    Sentence {
+        text: format!("Rolled back {preposition} {}", scanned.format_time(rollback.at)),
+        citation: rollback.cite(),
+        ..Sentence::default()
+    }
 }

@@ -104,11 +104,13 @@ fn list_topic_edges(signals: &[Signal]) -> Vec<Edge> {
         }
         for publisher in &topic.publishers {
             for (consumer, signals) in &topic.consumers {
-                let mut edge = Edge::default();
-                edge.from = (*publisher).to_owned();
-                edge.to = (*consumer).to_owned();
-                edge.topic = Some(name.to_owned());
-                edge.text = describe_topic(signals);
+                let mut edge = Edge {
+                    from: (*publisher).to_owned(),
+                    to: (*consumer).to_owned(),
+                    topic: Some(name.to_owned()),
+                    text: describe_topic(signals),
+                    ..Edge::default()
+                };
                 mark_edge(&mut edge, signals, Signal::stands_out);
                 edges.push(edge);
             }

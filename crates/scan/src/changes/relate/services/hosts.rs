@@ -37,7 +37,7 @@ impl Hosts {
         }
     }
 
-    pub fn resolve_signal(&self, signal: &mut Signal) {
+    pub(crate) fn resolve_signal(&self, signal: &mut Signal) {
         self.resolve(&mut signal.service);
         if let Some(callee) = &mut signal.callee {
             self.resolve(callee);
@@ -49,11 +49,11 @@ impl Hosts {
         }
     }
 
-    pub fn resolve_event(&self, event: &mut Event) {
+    pub(crate) fn resolve_event(&self, event: &mut Event) {
         self.resolve(&mut event.subject);
     }
 
-    pub fn resolve_instance(&self, instance: &mut Instance) {
+    pub(crate) fn resolve_instance(&self, instance: &mut Instance) {
         self.resolve(&mut instance.service);
     }
 }

@@ -209,7 +209,7 @@ impl<'a> Row<'a> {
     }
 
     /// Whether it would stand out without what began after the alert.
-    pub fn stood_out_in_time(&self) -> bool {
+    pub(crate) fn stood_out_in_time(&self) -> bool {
         self.list_leading_evidence()
             .any(|evidence| evidence.score >= STANDS_OUT && !evidence.is_late)
     }
@@ -226,7 +226,7 @@ impl<'a> Row<'a> {
 
     /// The service's own measurement of all requests. A caller's measurement takes its place if
     /// there is none, or if only the caller sees trouble: a service that is down counts no errors.
-    pub fn find_request_total(&self, kind: SignalKind) -> Option<&'a Signal> {
+    pub(crate) fn find_request_total(&self, kind: SignalKind) -> Option<&'a Signal> {
         let is_total =
             |signal: &&Signal| signal.is_total && signal.kind == kind && signal.messages.is_none();
         let own = self.own.iter().copied().filter(is_total).find(|signal| signal.callee.is_none());
@@ -236,7 +236,7 @@ impl<'a> Row<'a> {
     }
 
     /// Its measurement of the messages of all topics, or else of the topic that moved most.
-    pub fn find_message_total(&self, kind: SignalKind) -> Option<&'a Signal> {
+    pub(crate) fn find_message_total(&self, kind: SignalKind) -> Option<&'a Signal> {
         let totals = self.own.iter().copied().filter(|signal| {
             signal.is_total && signal.kind == kind && find_consumed_topic(signal).is_some()
         });
@@ -245,7 +245,7 @@ impl<'a> Row<'a> {
 
     /// The one instance that went down no later than the service's other symptoms began, and stayed
     /// down. Its peers then fail or fall behind for lack of it.
-    pub fn find_lost_instance(&self) -> Option<&'a str> {
+    pub(crate) fn find_lost_instance(&self) -> Option<&'a str> {
         let symptoms = self.own.iter().copied().filter(|signal| signal.kind.is_symptom());
         let leads = symptoms.filter(|signal| signal.stands_out());
         let first = leads.clone().filter_map(|signal| signal.shift.began).min()?;
@@ -260,14 +260,14 @@ impl<'a> Row<'a> {
     }
 
     /// The named topics that `find_topic` gives for its signals.
-    pub fn list_topics(&self, find_topic: fn(&Signal) -> Option<&str>) -> BTreeSet<&'a str> {
+    pub(crate) fn list_topics(&self, find_topic: fn(&Signal) -> Option<&str>) -> BTreeSet<&'a str> {
         let topics = self.own.iter().copied().filter_map(find_topic);
         topics.filter(|topic| !topic.is_empty()).collect()
     }
 
     /// The last change that may have preceded the impact. One that somebody made says more than a
     /// restart, which may be an effect.
-    pub fn find_preceding_change(&self) -> Option<&'a Event> {
+    pub(crate) fn find_preceding_change(&self) -> Option<&'a Event> {
         use EventKind::{
             Announcement, Drain, Eviction, NodeFailure, ProcessExit, Scaling, Setting,
         };
@@ -293,7 +293,7 @@ impl<'a> Row<'a> {
     }
 
     /// Each instance once, although metrics and traces may both know it.
-    pub fn list_instances(&self, differing: Option<&str>) -> Vec<Instance> {
+    pub(crate) fn list_instances(&self, differing: Option<&str>) -> Vec<Instance> {
         let mut merged: BTreeMap<&str, Instance> = BTreeMap::new();
         for instance in self.instances.iter().copied() {
             let kept = merged.entry(&instance.name).or_insert_with(|| instance.clone());

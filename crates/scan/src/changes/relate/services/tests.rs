@@ -65,12 +65,13 @@ fn deploy(service: &str, secs: i64) -> Event {
 }
 
 fn instance(name: &str, version: &str) -> Instance {
-    let mut instance = Instance::default();
-    instance.service = "mail".to_owned();
-    instance.name = name.to_owned();
-    instance.addresses = vec![format!("{name}.prod")];
-    instance.version = version.to_owned();
-    instance
+    Instance {
+        service: "mail".to_owned(),
+        name: name.to_owned(),
+        addresses: vec![format!("{name}.prod")],
+        version: version.to_owned(),
+        ..Instance::default()
+    }
 }
 
 fn find(signals: Vec<Signal>) -> Findings {

@@ -9,39 +9,39 @@ use crate::data::noise::{noise, wobble};
 use crate::store::Metadata;
 
 pub const UP: Metadata = gauge("up", "1 when the scrape of a target worked, 0 when it did not.");
-pub const START_TIME: Metadata =
+pub(crate) const START_TIME: Metadata =
     gauge("process_start_time_seconds", "When the process started, in seconds since 1970.");
-pub const LEADER_COUNT: Metadata =
+pub(crate) const LEADER_COUNT: Metadata =
     gauge("kafka_server_replicamanager_leadercount", "Partitions that the broker leads.");
-pub const UNDER_MIN_ISR: Metadata = gauge(
+pub(crate) const UNDER_MIN_ISR: Metadata = gauge(
     "kafka_server_replicamanager_underminisrpartitioncount",
     "Partitions that the broker leads and that have fewer in-sync replicas than their minimum.",
 );
-pub const UNDER_REPLICATED: Metadata = gauge(
+pub(crate) const UNDER_REPLICATED: Metadata = gauge(
     "kafka_server_replicamanager_underreplicatedpartitions",
     "Partitions that the broker leads and that lack a replica.",
 );
-pub const REQUEST_QUEUE: Metadata = gauge(
+pub(crate) const REQUEST_QUEUE: Metadata = gauge(
     "kafka_network_requestchannel_requestqueuesize",
     "Requests in the queue. It reads zero on a broker that is also a controller.",
 );
-pub const PURGATORY: Metadata = gauge(
+pub(crate) const PURGATORY: Metadata = gauge(
     "kafka_server_delayedoperationpurgatory_purgatorysize",
     "Entries of the purgatory's watchers. An operation has one for each of its partitions.",
 );
-pub const HANDLER_IDLE: Metadata = gauge(
+pub(crate) const HANDLER_IDLE: Metadata = gauge(
     "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
     "The handlers' mean idle share since the start. A controller adds that of its second pool.",
 );
-pub const IMBALANCE: Metadata = gauge(
+pub(crate) const IMBALANCE: Metadata = gauge(
     "kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
     "Partitions whose leader is not the preferred one.",
 );
-pub const OFFLINE: Metadata = gauge(
+pub(crate) const OFFLINE: Metadata = gauge(
     "kafka_controller_kafkacontroller_offlinepartitionscount",
     "Partitions without a leader.",
 );
-pub const FENCED: Metadata = gauge(
+pub(crate) const FENCED: Metadata = gauge(
     "kafka_controller_kafkacontroller_fencedbrokercount",
     "Brokers whose session with the controller has ended.",
 );

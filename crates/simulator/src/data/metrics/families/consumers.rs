@@ -8,8 +8,9 @@ use crate::data::metrics::model::{Assignment, DrillModel, Group, Model, Placed, 
 use crate::data::noise::mix;
 use crate::store::Metadata;
 
-pub const BROKER_INFO: Metadata = gauge("kafka_broker_info", "Maps a broker id to its address.");
-pub const LEADER: Metadata =
+pub(crate) const BROKER_INFO: Metadata =
+    gauge("kafka_broker_info", "Maps a broker id to its address.");
+pub(crate) const LEADER: Metadata =
     gauge("kafka_topic_partition_leader", "Broker id of the leader of a partition.");
 pub const MEMBERS: Metadata = gauge("kafka_consumergroup_members", "Members of a consumer group.");
 pub const LAG: Metadata =
@@ -43,7 +44,7 @@ pub fn add<M: Model>(catalog: &mut Catalog<M>) {
 }
 
 /// The report of September gives no offsets, so only a drill has them.
-pub fn add_offsets(catalog: &mut Catalog<DrillModel>) {
+pub(crate) fn add_offsets(catalog: &mut Catalog<DrillModel>) {
     catalog.add(&BROKER_COUNT, EXPORTER, &[], |model, at| {
         BROKERS.len() as f64 - model.count_missing_brokers(at)
     });

@@ -5,12 +5,13 @@ use crate::data::metrics::catalog::{Catalog, Counter, counter, gauge};
 use crate::data::metrics::model::{Model, Target};
 use crate::store::Metadata;
 
-pub const CONTAINER_CPU: Metadata = counter(
+pub(crate) const CONTAINER_CPU: Metadata = counter(
     "container_cpu_usage_seconds_total",
     "Processor time. The series without a container is the sum of the pod's others.",
 );
-pub const NODE_CPU: Metadata = counter("node_cpu_seconds_total", "Processor time in each mode.");
-pub const REPLICAS: Metadata =
+pub(crate) const NODE_CPU: Metadata =
+    counter("node_cpu_seconds_total", "Processor time in each mode.");
+pub(crate) const REPLICAS: Metadata =
     gauge("kube_deployment_status_replicas", "Instances of a deployment.");
 
 const CORES_PER_NODE: f64 = 32.0;

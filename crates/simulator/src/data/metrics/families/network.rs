@@ -10,20 +10,20 @@ use crate::data::metrics::model::Model;
 use crate::data::noise::noise;
 use crate::store::Metadata;
 
-pub const PROCESSOR_IDLE: Metadata = gauge(
+pub(crate) const PROCESSOR_IDLE: Metadata = gauge(
     "kafka_network_processor_idle_percent",
     "Part of its time, 0 to 1, that a network thread is idle.",
 );
-pub const IO_RATIO: Metadata = gauge(
+pub(crate) const IO_RATIO: Metadata = gauge(
     "kafka_server_socket_server_metrics_io_ratio",
     "Part of its time that a client-listener thread reads and writes.",
 );
-pub const IO_WAIT_RATIO: Metadata = gauge(
+pub(crate) const IO_WAIT_RATIO: Metadata = gauge(
     "kafka_server_socket_server_metrics_io_wait_ratio",
     "Part of its time that a client-listener thread waits for its sockets.",
 );
 
-pub const CLIENT_LISTENER: &str = "client";
+pub(crate) const CLIENT_LISTENER: &str = "client";
 /// The listeners, and the numbers of their processors. The controllers' listener has 0 to 7.
 const LISTENERS: [(&str, Range<u64>); 3] =
     [("replica", 8..16), ("internal", 16..24), (CLIENT_LISTENER, 24..32)];

@@ -17,18 +17,18 @@ pub const ERRORS: Metadata = counter(
 );
 pub const MESSAGES: Metadata =
     counter("kafka_server_brokertopicmetrics_messagesin_total", "Messages appended.");
-pub const LOCAL_TIME_BUCKETS: Metadata = Metadata {
+pub(crate) const LOCAL_TIME_BUCKETS: Metadata = Metadata {
     name: "kafka_network_requestmetrics_localtimems_bucket",
     kind: "unknown",
     help: "Requests whose time in the handler was at most `le` milliseconds.",
 };
 /// It has no type, because it shares its name with a histogram.
-pub const LOCAL_TIME: Metadata = Metadata {
+pub(crate) const LOCAL_TIME: Metadata = Metadata {
     name: "kafka_network_requestmetrics_localtimems",
     kind: "unknown",
     help: "Time in the request handler, in milliseconds.",
 };
-pub const TOTAL_TIME: Metadata = gauge(
+pub(crate) const TOTAL_TIME: Metadata = gauge(
     "kafka_network_requestmetrics_totaltimems",
     "Time from reading a request to sending its response, in milliseconds.",
 );

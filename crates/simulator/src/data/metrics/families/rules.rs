@@ -49,7 +49,7 @@ pub fn add<M: Model>(catalog: &mut Catalog<M>) {
 }
 
 /// Adds figures of September's report whose underlying series were not kept.
-pub fn add_reported_figures(catalog: &mut Catalog<ConvoyModel>) {
+pub(crate) fn add_reported_figures(catalog: &mut Catalog<ConvoyModel>) {
     for (metric, peak_secs) in
         [(GREATEST_DELAY, GREATEST_PEAK_DELAY_SECS), (LEAST_DELAY, LEAST_PEAK_DELAY_SECS)]
     {
@@ -66,7 +66,7 @@ pub fn add_reported_figures(catalog: &mut Catalog<ConvoyModel>) {
 }
 
 /// The rule is evaluated at each scrape, and holds while any broker is blocked.
-pub fn add_alerts(catalog: &mut Catalog<DrillModel>) {
+pub(crate) fn add_alerts(catalog: &mut Catalog<DrillModel>) {
     let active_at = catalog.model.drill.blocked_at();
     let fires_at = active_at + ALERT_RULE.pending_secs;
     let resolved_at = catalog.model.drill.find_recovery().unwrap_or(i64::MAX);

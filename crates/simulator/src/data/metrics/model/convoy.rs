@@ -26,7 +26,7 @@ pub const FIRST: i64 = sep(2, 0, 0);
 /// The last sample.
 pub const LAST: i64 = sep(11, 12, 0);
 /// The minutes around the onset.
-pub const ONSET_SPAN: RangeInclusive<i64> = sep(2, 17, 20)..=sep(2, 18, 0);
+pub(crate) const ONSET_SPAN: RangeInclusive<i64> = sep(2, 17, 20)..=sep(2, 18, 0);
 
 /// The minutes around the experiment, in which [`FINE_METRICS`] are scraped more often.
 const EXPERIMENT_SPAN: Range<i64> = sep(10, 17, 35)..sep(10, 17, 55);
@@ -286,7 +286,7 @@ fn count_missed_secs(at: i64) -> f64 {
 
 /// A consumer's delay rises to two hours by the first night, and to `peak_secs` when the hot topic is
 /// moved. It then drains within a day.
-pub fn count_delay_secs(at: i64, peak_secs: f64) -> f64 {
+pub(crate) fn count_delay_secs(at: i64, peak_secs: f64) -> f64 {
     let first_night = sep(3, 0, 0);
     let part = |from: i64, to: i64| (at - from) as f64 / (to - from) as f64;
     match at {

@@ -93,7 +93,7 @@ impl DrillModel {
         }
     }
 
-    pub fn find_end_offset(&self, placement: Placement, at: i64) -> f64 {
+    pub(crate) fn find_end_offset(&self, placement: Placement, at: i64) -> f64 {
         let requests = if placement.is_hot {
             self.hot_requests.sum_until(at) / f64::from(HOT_TOPIC_PARTITIONS)
         } else {
@@ -103,7 +103,7 @@ impl DrillModel {
     }
 
     /// A group has committed what was the end of the partition a little earlier.
-    pub fn find_committed_offset(&self, assignment: Assignment<Placement>, at: i64) -> f64 {
+    pub(crate) fn find_committed_offset(&self, assignment: Assignment<Placement>, at: i64) -> f64 {
         let Assignment { group, placement, noise_key } = assignment;
         let stopped_at = match group.role {
             Role::Replicator(_) => self.drill.find_applied(Remedy::StopReplication),
@@ -315,7 +315,7 @@ impl Model for DrillModel {
 }
 
 /// The publisher's produce requests per second.
-pub fn publisher_per_sec(drill: &Drill, at: i64) -> f64 {
+pub(crate) fn publisher_per_sec(drill: &Drill, at: i64) -> f64 {
     if drill.find_blocked(at).is_some() {
         STALLED_PUBLISHER_PER_SEC
     } else if find_catching_up(drill).is_some_and(|span| span.contains(&at)) {

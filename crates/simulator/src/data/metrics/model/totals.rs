@@ -26,7 +26,7 @@ impl Checkpoints {
     }
 
     /// `per_sec` is the function that [`Self::new`] was given.
-    pub fn sum_until(&self, at: i64, per_sec: impl Fn(i64) -> f64) -> f64 {
+    pub(crate) fn sum_until(&self, at: i64, per_sec: impl Fn(i64) -> f64) -> f64 {
         let passed = (at - self.schedule.first()) / Self::INTERVAL_SECS;
         let checkpoint = self.schedule.first() + passed * Self::INTERVAL_SECS;
         let total = usize::try_from(passed).ok().and_then(|passed| self.totals.get(passed));
@@ -86,7 +86,7 @@ impl Intervals {
         Self { noise_key, intervals }
     }
 
-    pub fn sum_until(&self, at: i64) -> f64 {
+    pub(crate) fn sum_until(&self, at: i64) -> f64 {
         let current = self.intervals.iter().rfind(|interval| interval.start <= at);
         let interval = current.or(self.intervals.first());
         interval.map_or(0.0, |interval| interval.sum_until(Self::read_clock(self.noise_key, at)))

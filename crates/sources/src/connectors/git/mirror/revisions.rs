@@ -12,7 +12,7 @@ pub(in crate::connectors::git) struct Commit {
 
 impl Commit {
     /// If so, no fetch can change what the name means.
-    pub fn is_named_by_hash(&self) -> bool {
+    pub(crate) fn is_named_by_hash(&self) -> bool {
         is_hash(&self.name) && self.hash.starts_with(&self.name)
     }
 }
