@@ -180,7 +180,7 @@ test("an open contradiction is shown on its claim, or else in a card, until it i
   assert.match(findRegion(page, "Open contradictions"), /Up and down at once\./);
   assert.doesNotMatch(findRegion(page, "Open contradictions"), /Busy and idle/);
 
-  await server.ada.send("explain-with-evidence", { slug: server.slug, contradiction: row.match(/X-\d+/)[0], text: `Two different disks, as ${second} shows.` });
+  await server.ada.send("explain-with-evidence", { slug: server.slug, contradiction: row.match(/X-\d+/)[0], text: `Two different disks, as ${second} shows.`, evidence: "" });
   assert.doesNotMatch(await readMain(), /Busy and idle/);
   assert.match(await readMain("/hypotheses?view=contradictions"), /Busy and idle/);
 });

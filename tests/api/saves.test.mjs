@@ -44,15 +44,15 @@ for (const [endpoint, field, others] of [
 }
 
 test("of two simultaneous saves, exactly one is written", async () => {
-  const forms = [await openForm(ada, "write-stand"), await openForm(ben, "write-stand")];
-  const results = await Promise.allSettled(forms.map((save, index) => save({ text: `Text ${index}` })));
+  const forms = [await openForm(ada, "set-title"), await openForm(ben, "set-title")];
+  const results = await Promise.allSettled(forms.map((save, index) => save({ id: "F-1", title: `Title ${index}` })));
   assert.deepEqual(results.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
   assert.match(results.find(({ reason }) => reason).reason.message, /409/);
 });
 
 test("neither a save of another value nor a retry is a conflict", async () => {
   const save = await openForm(ada, "write-stand");
-  await ben.send("write-impact", { slug, text: "Orders failed." });
+  await ben.send("set-title", { slug, id: "F-1", title: "Orders failed" });
   const fields = { text: "We look for why it began.", command_id: "sent-twice" };
   await save(fields);
   await save(fields);
