@@ -68,7 +68,7 @@ test("code, screenshots and pasted texts reach the preview and the internal expo
   await sheet.getByRole("img", { name: "Dashboard" }).evaluate((element) => element.decode());
   const html = await download("post-mortem.html");
   for (const expected of [image.toString("base64"), "<pre><code>undo &lt;now&gt;</code></pre>", "\tat Cart.&lt;init&gt;"]) assert.ok(html.includes(expected), expected);
-  assert.match(await download("post-mortem.tar"), /```sh\nundo <now>\n```\n\n!\[Dashboard\]\(images\/E-2\.png\)[^]*images\/E-2\.png\0/);
+  assert.match(await download("post-mortem.tar"), /```sh\nundo <now>\n```\n\n\*\*Dashboard\*\* · Uploaded by the coordinator .*\n\n!\[Dashboard\]\(images\/E-2\.png\)[^]*images\/E-2\.png\0/);
   assert.doesNotMatch(await download("post-mortem.html?profile=customer"), /<img|NullPointer/);
 });
 

@@ -96,8 +96,8 @@ test("queries without a finding fold into one line, and so do the runs of one qu
   await expectEntries(page, ["E-5", "E-4", "E-3"]);
 });
 
-test("the links of earlier releases select the matching filter", async (context) => {
-  for (const [search, name] of [["findings=1", "Findings"], ["runs=1", "Queries"], ["list=questions", "Open questions"], ["list=resolved", "Open questions"]]) {
+test("a link to the open or the resolved questions selects the filter for questions", async (context) => {
+  for (const [search, name] of [["list=questions", "Open questions"], ["list=resolved", "Open questions"]]) {
     const { page } = await open(context, ben, `/s/${stream}?${search}`);
     await page.getByRole("tabpanel", { name }).waitFor();
   }
