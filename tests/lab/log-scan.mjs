@@ -20,8 +20,8 @@ export const line = (seconds, message, fields) => ({
 export const repeat = (count, make) => Array.from({ length: count }, (_, n) => make(n));
 
 /** Loads the documents into an index that lasts until the test ends, and returns the TOML of its source. */
-export async function serveDocuments(t, documents, properties = {}) {
-  const index = `scanned${randomUUID().slice(0, 8)}`;
+export async function serveDocuments(t, documents, properties = {}, prefix = "scanned") {
+  const index = `${prefix}${randomUUID().slice(0, 8)}`;
   const url = `${process.env.LAB_SEARCH}/${index}`;
   await callSearch(url, "PUT", JSON.stringify({ settings: { number_of_replicas: 0 }, mappings: { properties } }));
   t.after(() => callSearch(url, "DELETE"));

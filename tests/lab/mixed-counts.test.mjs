@@ -11,11 +11,14 @@ const WINDOW = { from: at("13:00"), to: at("13:10") };
 
 const list = (count, fields) => repeat(count, () => line(60, "request done", fields));
 
-/** Serves one index for each type of `status`, with its lines. Returns the line of TOML that names them. */
+/**
+ * Serves one index for each type of `status`, with its lines. Returns the line of TOML that names them.
+ * Their names sort in this order, which decides whether Elasticsearch drops the lines of one index or refuses the count.
+ */
 async function serveByType(t, linesByType) {
   const indices = [];
   for (const [type, lines] of Object.entries(linesByType)) {
-    const source = await serveDocuments(t, lines, { status: { type }, took: { type: "long" } });
+    const source = await serveDocuments(t, lines, { status: { type }, took: { type: "long" } }, `scanned${indices.length}`);
     indices.push(source.match(/index = "(.+)"/)[1]);
   }
   return `index = "${indices}"`;
@@ -45,9 +48,8 @@ test("a count that lost the lines of some indices is partial", async (t) => {
     busy: describeSource("search", busy.address, index),
   });
   const count = (stream, request) => rest.call("/logs", { stream, show: "counts", by: ["status"], ...WINDOW, ...request });
-  /** Which index loses its lines depends on the order in which the shards answer. */
   const assertPartial = ({ complete, warnings }) => {
-    assert.match(String(warnings), /omit (50|100) lines/);
+    assert.match(String(warnings), /omit 50 lines/);
     assert.equal(complete, false);
   };
 
