@@ -89,7 +89,7 @@ pub(crate) fn render_problems(display: &ResultDisplay) -> Vec<AnyView> {
 
 fn render_remarks(answer: &AnswerRecord, spec: &QuerySpec) -> impl Iterator<Item = AnyView> {
     let remarks = answer.summary.remarks.iter();
-    let remarks = remarks.filter(move |remark| !remark.is_obsolete_for(spec));
+    let remarks = remarks.filter(move |remark| !remark.is_obsolete_for(spec.text()));
     let remarks = remarks.map(move |remark| match remark.level {
         RemarkLevel::Warning => render_labelled(Tone::Warning, "Warning", &remark.text),
         // Every reply has these, so boxes would outshout the warnings.

@@ -87,9 +87,9 @@ impl Headline {
 impl Remark {
     /// Whether this stored warning names an unindexed field that the search did not use. The wording
     /// is that of stored summaries, so it never changes.
-    pub fn is_obsolete_for(&self, spec: &crate::query::QuerySpec) -> bool {
+    pub fn is_obsolete_for(&self, query_text: &str) -> bool {
         let Some((field, _)) = self.text.split_once(" was not indexed in ") else { return false };
-        !spec.text().contains(field.trim_end_matches(".keyword"))
+        !query_text.contains(field.trim_end_matches(".keyword"))
     }
 
     pub fn warning(text: impl Into<String>) -> Self {
