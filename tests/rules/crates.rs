@@ -43,6 +43,7 @@ fn evidence_and_ledger_have_no_io_dependencies() {
         ("evidence", "--all-features"),
         ("evidence", "--no-default-features"),
         ("ledger", "--all-features"),
+        ("ledger-format", "--all-features"),
     ] {
         let found = tree(&["--package", crate_name, features]);
         assert_no_violations(
@@ -63,7 +64,7 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the arrows that leave it in the diagram of ARCHITECTURE.md.
-const LAYERS: [(&str, &[&str]); 21] = [
+const LAYERS: [(&str, &[&str]); 22] = [
     ("chart-script", &[]),
     ("simulator", &[]),
     ("assets", &["chart-script"]),
@@ -74,7 +75,8 @@ const LAYERS: [(&str, &[&str]); 21] = [
     ("api", &["ledger"]),
     ("claims", &["evidence"]),
     ("charts", &["claims", "ledger"]),
-    ("store", &["ledger"]),
+    ("ledger-format", &["ledger"]),
+    ("store", &["ledger-format"]),
     ("sources", &["store"]),
     ("file-readers", &["api"]),
     ("analysis-base", &["charts", "file-readers"]),
@@ -131,7 +133,8 @@ fn the_browser_gets_no_heavy_crate() {
     ]);
     // Leptos depends on `regex` and `url`, but unused code is stripped, and the browser tests limit
     // the module's size.
-    let heavy = ["promql-parser", "charming", "tokio", "reqwest", "sqlx", "axum", "zstd"];
+    let heavy =
+        ["promql-parser", "charming", "ledger-format", "tokio", "reqwest", "sqlx", "axum", "zstd"];
     assert_no_violations(
         "the browser's code must stay small",
         heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),

@@ -7,7 +7,7 @@ use api::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
 use evidence::display::format_count;
 use evidence::time::Window;
 use ledger::id::Slug;
-use ledger::model::record::has_redaction_mark;
+use ledger::model::redacted::has_redaction_mark;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
 use serde_json::json;
 use std::collections::BTreeSet;

@@ -8,25 +8,24 @@ mod every_kind;
 
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::model::record::{Envelope, GENESIS, LedgerEvent, Record, seal};
-use serde::{Deserialize, Serialize};
+use ledger_format::{Encoded, Envelope, GENESIS, LedgerEvent, Record, seal};
+use serde_json::Value;
 use std::error::Error;
 use std::fs::OpenOptions;
 use std::io::Write;
 
 /// A kind that this version does not know.
-#[derive(Serialize, Deserialize)]
-#[serde(tag = "kind", content = "body")]
-enum FutureEvent {
-    #[serde(rename = "later.happened")]
-    Happened { what: String },
-}
+struct FutureEvent;
 
 impl LedgerEvent for FutureEvent {
     const KINDS: &'static [(&'static str, u16)] = &[("later.happened", 1)];
 
-    fn kind(&self) -> &'static str {
-        "later.happened"
+    fn encode(&self) -> Encoded {
+        Encoded { kind: "later.happened", version: 1, body: Value::Null }
+    }
+
+    fn decode(_kind: &str, _body: Value) -> serde_json::Result<Self> {
+        Ok(Self)
     }
 }
 
@@ -44,10 +43,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     for event in events.iter().take(12) {
         add(&mut damaged, event)?;
     }
-    add(
-        &mut damaged,
-        &FutureEvent::Happened { what: "something this version does not know".to_owned() },
-    )?;
+    add(&mut damaged, &FutureEvent)?;
     if let Some(record) = damaged.get_mut(2) {
         (record.body, record.nonce) = (None, None);
     }

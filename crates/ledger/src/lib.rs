@@ -9,12 +9,11 @@
 //! |---|---|
 //! | [`id`] | Identifiers, such as `E-17` |
 //! | [`text`] | Markdown with citations |
-//! | [`model`] | Commands, events, their stored form and the state |
+//! | [`model`] | Commands, events and the state |
 //! | [`access`] | Who may do what |
 //! | [`proof`] | The part of the evidence that is shown beneath a claim |
 //! | [`rules`] | What follows from the state, such as the status of a hypothesis, an alert or an action |
-//! | `stored_attributes` | The stored forms of structured attributes |
-//! | [`redaction`] | The removal of a text from stored events |
+//! | `stored_attributes` | The reading of what was recorded without fields |
 //! | [`replay`] | The fold of events into the present state or a past one |
 //! | [`decide`] | The validation that turns a command into events |
 //! | [`timeline`] | The timeline's items, layout and drawing |
@@ -27,7 +26,6 @@ pub mod id;
 pub mod model;
 pub mod post_mortem;
 pub mod proof;
-pub mod redaction;
 pub mod replay;
 pub mod rules;
 mod stored_attributes;

@@ -1,5 +1,5 @@
-//! The data of an incident. A [`command`] asks for a change, an [`event`] says what happened, and a
-//! [`record`] stores that event. The events add up to the [`state`].
+//! The data of an incident. A [`command`] asks for a change, and an [`event`] says what happened.
+//! The events add up to the [`state`].
 
 pub mod actor;
 pub mod authoring;
@@ -11,7 +11,7 @@ pub mod event;
 pub mod linked_runs;
 pub(crate) mod proof_view;
 pub mod publication;
-pub mod record;
+pub mod redacted;
 pub mod refusal;
 pub mod result_views;
 pub mod search;

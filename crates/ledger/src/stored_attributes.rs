@@ -1,18 +1,10 @@
-//! Fits structured values into the text of [`Event::AttributeSet`], and reads what
-//! earlier versions recorded without fields. No other module knows these encodings.
-//!
-//! Version 2 of `attribute.set` stores such a value as JSON. In memory it is the text of that JSON,
-//! except for steps. Those keep the form of version 1: one line of
-//! `role | time | finding | text` each.
+//! Reads what earlier versions recorded without fields.
 
-use crate::model::event::{Attribute, Event};
 use crate::model::linked_runs::{AnalysisRequest, PlaybookCheck};
 use crate::model::state::{Evidence, State};
 use crate::rules::alert::FirstLookStatus;
 use crate::rules::steps::{Step, StepRole};
 use evidence::time::{Micros, parse_timestamp};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 /// Precedes the role of an inferred step.
 const INFERRED: &str = "inferred ";
@@ -21,40 +13,6 @@ const OLD_REQUEST: &str =
     "What changed? Compare the incident with a baseline on the What changed page";
 /// The queries of one analysis were recorded within this time of each other, in microseconds.
 const OLD_RUN_MICROS: u64 = 2_000_000;
-
-impl Event {
-    /// The `value` to store in version 2. `None` for other events, and for a value that is text.
-    pub(crate) fn find_structured_value(&self) -> Option<Value> {
-        let Self::AttributeSet { attribute, value, .. } = self else { return None };
-        let stored = match attribute {
-            _ if value.is_empty() => return None,
-            Attribute::Steps => json!(value.lines().map(Step::parse).collect::<Option<Vec<_>>>()?),
-            _ if attribute.is_structured() => serde_json::from_str(value).ok()?,
-            _ => return None,
-        };
-        // Reading the event again must give the state that applying it gave.
-        (to_text(*attribute, &stored).ok()? == *value).then_some(stored)
-    }
-
-    /// Turns the body of an `attribute.set` of any version into the event's JSON.
-    pub(crate) fn decode_attribute(mut body: Value) -> serde_json::Result<Value> {
-        let attribute = Attribute::deserialize(body.get("attribute").unwrap_or(&Value::Null))?;
-        if let Some(value) = body.get_mut("value").filter(|value| !value.is_string()) {
-            *value = to_text(attribute, value)?.into();
-        }
-        Ok(body)
-    }
-}
-
-fn to_text(attribute: Attribute, stored: &Value) -> serde_json::Result<String> {
-    match stored {
-        Value::Array(_) if attribute == Attribute::Steps => {
-            Vec::<Step>::deserialize(stored).map(|steps| Step::write_all(&steps))
-        }
-        _ if attribute.is_structured() && !stored.is_string() => Ok(stored.to_string()),
-        _ => String::deserialize(stored),
-    }
-}
 
 impl Step {
     /// Gives each step whose text is `old` the text `new`. Other lines stay as they are.
@@ -87,7 +45,7 @@ impl Step {
         text.lines().map(move |line| Self::parse(line).unwrap_or_else(|| keep(line)))
     }
 
-    pub(crate) fn write_all(steps: &[Self]) -> String {
+    pub fn write_all(steps: &[Self]) -> String {
         let to_line = |step: &Self| {
             let at = step.at.map(Micros::rfc3339).unwrap_or_default();
             let finding = step.finding.map(String::from).unwrap_or_default();

@@ -13,7 +13,7 @@ use async_trait::async_trait;
 use evidence::time::Micros;
 use futures::future::BoxFuture;
 use ledger::id::{CommandId, LedgerId, Slug};
-use ledger::model::record::Record;
+use ledger_format::Record;
 use std::collections::HashMap;
 
 const SLUGS_LOCK: &str = "slugs";

@@ -4,8 +4,8 @@ use crate::blobs::{BlobError, find_added_blob, redacted_blobs};
 use crate::{Ledgers, Storage, StoreError, is_unavailable};
 use ledger::id::{BlobId, LedgerId};
 use ledger::model::event::{BlobRef, Event};
-use ledger::model::record::{Chain, Record, decode};
 use ledger::replay::apply::Content;
+use ledger_format::{Chain, Record, decode};
 use std::collections::BTreeSet;
 
 /// Records read per batch, to bound memory use.

@@ -62,7 +62,7 @@ pub use storage::{Location, Storage};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, LedgerId, Slug};
-use ledger::model::record::Record;
+use ledger_format::Record;
 use std::collections::HashMap;
 
 /// The event store. Every implementation must pass the same contract tests.

@@ -3,7 +3,7 @@
 use super::{Head, LedgerKind, LedgerRow, SearchHit, StoreError};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
-use ledger::model::record::{Chain, Record};
+use ledger_format::{Chain, Record};
 
 /// The head's sequence number, time and hash, then a command's first and last sequence numbers.
 pub(super) type PositionRow = (Option<i64>, Option<i64>, Option<Vec<u8>>, Option<i64>, Option<i64>);
@@ -78,7 +78,7 @@ pub(super) fn to_head(ledger: &LedgerId, row: Option<PositionRow>) -> Result<Hea
                 hash: to_digest(hash, what)?,
             })
         }
-        Some(_) => Ok(Head { seq: 0, at: Micros(0), hash: ledger::model::record::GENESIS }),
+        Some(_) => Ok(Head { seq: 0, at: Micros(0), hash: ledger_format::GENESIS }),
     }
 }
 
@@ -136,7 +136,7 @@ pub(super) fn check_chain(
         |why: String| StoreError::NotAChain { ledger: ledger.clone(), after_seq: head.seq, why };
     let mut chain = Chain::default();
     if head.seq > 0 {
-        chain.head = ledger::model::record::Head {
+        chain.head = ledger_format::Head {
             ledger: Some(ledger.clone()),
             seq: head.seq,
             at: head.at,

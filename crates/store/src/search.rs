@@ -4,8 +4,8 @@ use crate::sql::{Statement, replace_nul};
 use crate::{StoreError, rows};
 use ledger::id::LedgerId;
 use ledger::model::event::Event;
-use ledger::model::record::{Record, decode};
 use ledger::replay::apply::Content;
+use ledger_format::{Record, decode};
 use std::collections::BTreeMap;
 
 /// The ledgers that a search covers.

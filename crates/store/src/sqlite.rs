@@ -11,7 +11,7 @@ use crate::sql::{Database, SqliteConnections, Statement, sql};
 use crate::{DataFolder, LedgerRow, People, StoreError, WriterLock, migrations, rows};
 use async_trait::async_trait;
 use ledger::id::LedgerId;
-use ledger::model::record::Record;
+use ledger_format::Record;
 use sqlx::error::ErrorKind;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
 use std::sync::Arc;

@@ -2,10 +2,10 @@
 
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::model::record::decode;
 use ledger::model::state::State;
 use ledger::post_mortem::post_mortem;
 use ledger::replay::apply::fold;
+use ledger_format::decode;
 use server::demo;
 use store::blobs::{BlobIdentity, BlobStore, FileBlobStore};
 use store::bundle::{Bundle, BundleError, bundle, find_problems, import, read_all};

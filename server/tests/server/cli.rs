@@ -9,7 +9,7 @@ use engine::access::auth::{Auth, SignIn};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::event::{Event, Material};
-use ledger::model::record::{Envelope, GENESIS, seal};
+use ledger_format::{Envelope, GENESIS, seal};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor};
 use std::collections::BTreeMap;

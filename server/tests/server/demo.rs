@@ -13,13 +13,13 @@ use ledger::id::{
 };
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::model::event::{CitationKind, Cite, Event, QuestionEnd, Score};
-use ledger::model::record::{decode, verify};
 use ledger::model::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::replay::apply::Content;
 use ledger::rules::{
     Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of,
 };
 use ledger::view::action::{ActionPage, action_page};
+use ledger_format::{decode, verify};
 use server::demo::{self, ReplayedIncident};
 use sources::clock::Clock;
 use sources::{QueryOutcome, QueryRequest, Sources, parse_response};

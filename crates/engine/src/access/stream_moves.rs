@@ -6,8 +6,8 @@ use api::error::ApiError;
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use ledger::model::entry::{Content, Entry};
 use ledger::model::event::Event;
-use ledger::model::record::decode;
 use ledger::model::state::Stamp;
+use ledger_format::decode;
 use std::collections::BTreeSet;
 
 /// A stream is opened before it changes hands, so the kinds can be read one after the other.

@@ -10,7 +10,7 @@ use api::changes::{
 };
 use evidence::display::shorten;
 use evidence::time::Micros;
-use ledger::model::record::MAX_BODY_BYTES;
+use ledger_format::MAX_BODY_BYTES;
 use serde::Serialize;
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::model::record::{Envelope, TooLarge, seal};
 use ledger::model::system_event::SystemEvent;
+use ledger_format::{Envelope, TooLarge, seal};
 use store::{Appended, LedgerKind, Ledgers, StoreError};
 
 /// Cannot collide with incident slugs, which have no underscores.

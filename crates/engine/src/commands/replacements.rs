@@ -12,10 +12,10 @@ use ledger::id::{ActorId, AnyId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::command::{Command, HypothesisCommand};
 use ledger::model::event::{Attribute, Event};
-use ledger::model::record::decode;
 use ledger::model::state::State;
 use ledger::post_mortem::heading;
 use ledger::replay::apply::Content;
+use ledger_format::decode;
 use std::collections::BTreeMap;
 
 /// Events per read from the store, which bounds the memory for a form that was open for days.

@@ -6,10 +6,10 @@ use api::backend::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId, Slug};
-use ledger::model::record::decode;
 use ledger::replay::apply::Entry;
 use ledger::replay::history::redaction_count;
 use ledger::replay::ratings::without_rating;
+use ledger_format::decode;
 use std::io;
 use store::bundle::{load_outline, stream_bundle};
 

@@ -24,7 +24,7 @@ use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::Actor;
 use ledger::model::event::{Attribute, Effect, Event};
 use ledger::model::linked_runs::RunLink;
-use ledger::model::record::has_redaction_mark;
+use ledger::model::redacted::has_redaction_mark;
 use ledger::model::state::{Progress, State};
 use ledger::rules::alert::Alert;
 use ledger::view::timeline;

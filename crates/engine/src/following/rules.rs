@@ -22,11 +22,11 @@ use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::event::Event;
-use ledger::model::record::MAX_BODY_BYTES;
 use ledger::model::state::State;
 use ledger::rules::alert::describe_alert_metric;
 use ledger::rules::episodes::{AlertRule, RuleQuery, UnassignedAlert};
 use ledger::rules::recovery_proof::Proof;
+use ledger_format::MAX_BODY_BYTES;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 

@@ -1,7 +1,7 @@
 //! Reads the alerts of a notification. It can take some of them out, and leaves the rest of it as it came.
 
 use evidence::time::{Micros, parse_timestamp};
-use ledger::model::record::REDACTED;
+use ledger::model::redacted::REDACTED;
 use ledger::rules::alert::UNKNOWN_START;
 use serde::{Deserialize, Deserializer};
 use serde_json::json;

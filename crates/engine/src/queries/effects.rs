@@ -8,8 +8,8 @@ use evidence::reading::reduce::{Spread, is_single_series, spread};
 use evidence::reading::{Data, Series};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::Measurement;
-use ledger::model::record::MAX_BODY_BYTES;
 use ledger::model::state::{Evidence, State};
+use ledger_format::MAX_BODY_BYTES;
 use std::collections::BTreeMap;
 
 /// The JSON of both measurements must fit in one event.

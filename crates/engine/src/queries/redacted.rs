@@ -11,7 +11,7 @@ use evidence::query::Query;
 use evidence::reading::{Cell, Data, Series};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::record::has_redaction_mark;
+use ledger::model::redacted::has_redaction_mark;
 use ledger::model::state::{Evidence, State};
 use sources::QueryRejection;
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,7 +5,7 @@ use analysis_base::log_explorer::{counts_patterns, find_quoted_line};
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::state::{Evidence, Run, State};
-use ledger::redaction::Secret;
+use ledger_format::redaction::Secret;
 use scan::changes::ScanRequest;
 use std::collections::BTreeSet;
 

@@ -15,7 +15,7 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::{EvidenceKind, State};
 use ledger::model::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
-use ledger::redaction::Secret;
+use ledger_format::redaction::Secret;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use store::coordination::Lease;

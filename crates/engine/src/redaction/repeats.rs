@@ -16,7 +16,7 @@ use evidence::time::Micros;
 use futures::{StreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::model::event::TimelineEntryKind;
-use ledger::model::record::REDACTED;
+use ledger::model::redacted::REDACTED;
 use ledger::model::state::{Evidence, State, TimelineEntry};
 use ledger::model::webhook::is_notification;
 use std::cell::OnceCell;

@@ -8,9 +8,9 @@ use evidence::query::Query;
 use evidence::query::zero_fill::strip_zero_fill;
 use ledger::id::{ActionId, EvidenceId};
 use ledger::model::event::Event;
-use ledger::model::record::{Record, decode};
 use ledger::model::state::{Evidence, State};
 use ledger::replay::apply::Content;
+use ledger_format::{Record, decode};
 use std::collections::{BTreeMap, BTreeSet};
 
 const MEASUREMENT_KIND: &str = "effect.measured";

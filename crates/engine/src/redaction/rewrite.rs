@@ -6,12 +6,13 @@ use super::derived::Reach;
 use crate::alerts::Leads;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::{Attribute, CitationKind, Cite, Event, Measurement};
-use ledger::model::record::{REDACTED, Record, decode};
+use ledger::model::redacted::REDACTED;
 use ledger::proof::ProofView;
-use ledger::redaction::{RedactionError, Secret};
 use ledger::replay::apply::Content;
 use ledger::rules::episodes::{AlertRule, ChartLevel};
 use ledger::text::figure::{FoundFigure, find_figures};
+use ledger_format::redaction::{RedactionError, Secret};
+use ledger_format::{Record, decode};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

@@ -8,7 +8,7 @@ use crate::parsing::scan_for_redaction;
 use api::error::ApiError;
 use file_readers::input::Decoder;
 use ledger::id::{BlobId, LedgerId};
-use ledger::redaction::Secret;
+use ledger_format::redaction::Secret;
 use percent_encoding::percent_decode_str;
 use regex::{Captures, Regex};
 use std::borrow::Cow;

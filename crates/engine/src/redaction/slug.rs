@@ -8,9 +8,9 @@ use api::error::ApiError;
 use evidence::secrets::mask;
 use ledger::id::{LedgerId, Slug, slug_of};
 use ledger::model::event::Event;
-use ledger::model::record::decode;
-use ledger::redaction::Secret;
 use ledger::replay::apply::Content;
+use ledger_format::decode;
+use ledger_format::redaction::Secret;
 
 impl Engine {
     /// Renames the incident if any part of `text` went into its slug.

@@ -2,7 +2,6 @@
 //! chain.
 
 use crate::id::ActorId;
-use crate::model::record::LedgerEvent;
 use serde::{Deserialize, Serialize};
 
 /// The serde name of each variant is its kind in storage.
@@ -26,17 +25,4 @@ pub enum SystemEvent {
     /// A source was enabled or disabled.
     #[serde(rename = "source.switched")]
     SourceSwitched { source: String, on: bool, why: String },
-}
-
-impl LedgerEvent for SystemEvent {
-    const KINDS: &'static [(&'static str, u16)] =
-        &[("server.started", 1), ("person.added", 1), ("source.switched", 1)];
-
-    fn kind(&self) -> &'static str {
-        match self {
-            Self::ServerStarted { .. } => "server.started",
-            Self::PersonAdded { .. } => "person.added",
-            Self::SourceSwitched { .. } => "source.switched",
-        }
-    }
 }

@@ -5,7 +5,6 @@
 //! the serialized state, so their wording is fixed.
 
 use crate::model::event::{Attribute, Cite, Event, Part};
-use crate::model::record::LedgerEvent;
 use crate::model::state::{AuthoredText, Incident, Problem, Stamp, State};
 use crate::rules::drafts::find_quoted_verdict;
 use std::collections::BTreeMap;

@@ -4,12 +4,12 @@ use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::model::event::{Event, RewrittenEvent};
-use ledger::model::record::{
+use ledger::model::system_event::SystemEvent;
+use ledger::replay::apply::Content;
+use ledger_format::redaction::redact;
+use ledger_format::{
     Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, seal, verify,
 };
-use ledger::model::system_event::SystemEvent;
-use ledger::redaction::redact;
-use ledger::replay::apply::Content;
 use proptest::prelude::*;
 
 /// Seals events into a chain with distinct, deterministic nonces.

@@ -5,10 +5,10 @@ use crate::every_kind::events;
 use crate::fixture::{Fixture, person};
 use ledger::model::command::Command;
 use ledger::model::event::{Event, Profile};
-use ledger::model::record::decode;
 use ledger::model::state::State;
 use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
 use ledger::replay::apply::fold;
+use ledger_format::decode;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
 use serde_json::Value;
 

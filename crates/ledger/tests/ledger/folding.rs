@@ -3,7 +3,6 @@
 use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::model::event::Event;
-use ledger::model::record::LedgerEvent;
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
 use ledger::replay::ratings::Ratings;
@@ -16,6 +15,7 @@ use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::overview::build_overview;
 use ledger::view::stream::stream_page;
+use ledger_format::LedgerEvent;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -57,7 +57,7 @@ fn entries() -> impl Strategy<Value = Vec<Entry>> {
 
 #[test]
 fn the_fixture_has_every_kind() {
-    let had: BTreeSet<&str> = events(0).iter().map(LedgerEvent::kind).collect();
+    let had: BTreeSet<&str> = events(0).iter().map(Event::kind).collect();
     let known: BTreeSet<&str> = Event::KINDS.iter().map(|(kind, _)| *kind).collect();
     assert_eq!(had, known);
 }

@@ -1,8 +1,8 @@
 //! Ledgers written by released versions must always fold to the same state.
 
 use ledger::model::event::Event;
-use ledger::model::record::{Record, decode, verify};
 use ledger::replay::apply::{Content, Entry, fold};
+use ledger_format::{Record, decode, verify};
 use serde_json::{Value, json};
 use std::fs;
 

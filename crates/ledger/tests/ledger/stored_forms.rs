@@ -7,11 +7,11 @@ use ledger::id::{EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Event};
 use ledger::model::linked_runs::{AnalysisRequest, AnalysisRun};
-use ledger::model::record::{Record, decode};
-use ledger::redaction::redact;
 use ledger::replay::apply::{Content, Entry};
 use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::steps::{Step, StepRole};
+use ledger_format::redaction::redact;
+use ledger_format::{Record, decode};
 use serde_json::{Value, json};
 
 const H1: HypothesisId = HypothesisId(1);

@@ -9,7 +9,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug};
-use ledger::model::record::Record;
+use ledger_format::Record;
 
 /// Cannot collide with incident slugs, which start with a letter or digit.
 pub(crate) const STAGING_PREFIX: &str = "_import-";

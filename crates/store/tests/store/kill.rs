@@ -6,7 +6,7 @@
 use crate::records::records_after;
 use crate::support::empty_ledger;
 use ledger::id::{CommandId, Slug};
-use ledger::model::record::verify;
+use ledger_format::verify;
 use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};

@@ -3,8 +3,8 @@
 use crate::support::START;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::model::record::{Envelope, Record, seal};
 use ledger::model::system_event::SystemEvent;
+use ledger_format::{Envelope, Record, seal};
 use store::Head;
 
 /// Builds `count` records that continue from `head`.

@@ -12,7 +12,7 @@ use ledger::id::{
 use ledger::model::event::{
     BlobRef, CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind,
 };
-use ledger::model::record::{Envelope, GENESIS, Record, seal};
+use ledger_format::{Envelope, GENESIS, Record, seal};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use store::LedgerKind;

@@ -5,12 +5,12 @@
 
 use crate::requests::ids;
 use ledger::model::event::{Attribute, Event, Material};
-use ledger::model::record::{Record, decode};
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
 use ledger::model::webhook::is_notification;
 use ledger::replay::apply::Content;
 use ledger::rules::alert::{Alert, FirstLookStatus};
+use ledger_format::{Record, decode};
 use uuid::fmt::Hyphenated;
 
 /// The state does not keep the author of every change, so this reads the events.

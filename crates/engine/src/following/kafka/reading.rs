@@ -19,7 +19,7 @@ use kafka_analysis::consumer_groups::LiveQueries;
 use kafka_analysis::leadership::{continue_leaders, start_leaders};
 use kafka_analysis::{METRIC_PATTERN, NAME_LOOK_BACK_SECS};
 use ledger::id::{ActorId, LedgerId};
-use ledger::model::record::has_redaction_mark;
+use ledger::model::redacted::has_redaction_mark;
 use serde::{Deserialize, Serialize};
 use sources::clock::is_recent;
 use sources::{Initiator, LookupScope};

@@ -407,7 +407,7 @@ impl Attribute {
     }
 
     /// Whether the value is for programs, and people never see it. Most are JSON objects.
-    pub(crate) fn is_structured(self) -> bool {
+    pub fn is_structured(self) -> bool {
         self.is_internal()
             || matches!(self, Self::AnalysisRequest | Self::Appendices | Self::ProofView)
     }

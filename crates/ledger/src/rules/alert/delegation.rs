@@ -4,7 +4,7 @@
 //! move its resolution, so the engine then records in [`Attribute::DelegationEnds`] when it had ended.
 
 use crate::model::event::{Attribute, Event, IncidentState};
-use crate::model::record::has_redaction_mark;
+use crate::model::redacted::has_redaction_mark;
 use crate::model::state::{LifecycleChange, State};
 use evidence::time::{Micros, Window};
 use serde_json::json;

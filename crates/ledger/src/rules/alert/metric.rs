@@ -2,7 +2,7 @@
 
 use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
 use crate::model::event::{Attribute, Direction, Effect, IncidentState};
-use crate::model::record::has_redaction_mark;
+use crate::model::redacted::has_redaction_mark;
 use crate::model::state::{Action, Evidence, State};
 use crate::rules::shows_kafka_views;
 use crate::rules::{incident_start, requested_windows};

@@ -3,7 +3,7 @@
 use super::Episode;
 use crate::id::{AnyId, EvidenceId, TimelineEntryId};
 use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
-use crate::model::record::has_redaction_mark;
+use crate::model::redacted::has_redaction_mark;
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::is_notification;
 use crate::rules::recovery_proof::Proof;

@@ -5,7 +5,7 @@
 //! because any of them could be the redacted text.
 
 use super::{Contents, Extent, Scope};
-use crate::model::record::has_redaction_mark;
+use crate::model::redacted::has_redaction_mark;
 use crate::model::state::State;
 use serde::Serialize;
 use serde_json::json;

@@ -5,7 +5,7 @@
 
 use super::{Contents, Link, Origin, Scope};
 use crate::model::event::{Attribute, Event};
-use crate::model::record::has_redaction_mark;
+use crate::model::redacted::has_redaction_mark;
 use crate::model::state::State;
 use crate::rules::alert::Alert;
 use evidence::telemetry::{LabelRole, parse_ip, strip_port, workload_of_pod};

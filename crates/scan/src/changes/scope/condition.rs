@@ -5,7 +5,7 @@
 use super::ScopeSearch;
 use evidence::query::promql::{parse, selectors};
 use evidence::telemetry::suggests_place;
-use ledger::model::record::has_redaction_mark;
+use ledger::model::redacted::has_redaction_mark;
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::VectorSelector;
 use regex::Regex;

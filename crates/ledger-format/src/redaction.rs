@@ -6,10 +6,12 @@
 mod copies;
 mod structure;
 
-use crate::model::entry::Content;
-use crate::model::event::{Attribute, Event};
-use crate::model::record::{REDACTED, Record, decode};
+use crate::attribute::Name;
+use crate::record::{Record, decode};
 use copies::{CopyFinder, ends_with_escape};
+use ledger::model::entry::Content;
+use ledger::model::event::Event;
+use ledger::model::redacted::REDACTED;
 use serde_json::Value;
 use std::ops::Range;
 use structure::{count_read_marks, find_attribute, may_be_structure};
@@ -132,9 +134,9 @@ impl Secret {
     fn redact_body(&self, record: &Record, body: &mut Value) {
         // Without one of its keys, a report could be read, but would print what its author has left out.
         let kept: &[&str] = match find_attribute(body) {
-            Some(
-                Attribute::ReportOutline | Attribute::ReportSection | Attribute::ReportSuggestion,
-            ) => &REPORT_STRUCTURE,
+            Some(Name::ReportOutline | Name::ReportSection | Name::ReportSuggestion) => {
+                &REPORT_STRUCTURE
+            }
             _ => &[],
         };
         let mut replacements = self.list_replacements(body, "", kept);

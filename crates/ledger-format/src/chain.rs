@@ -1,9 +1,9 @@
 //! Hash chain verification.
 
-use super::{GENESIS, Record, body_sha256, digest_of, hash_of};
-use crate::id::LedgerId;
-use crate::model::event::RewrittenEvent;
+use crate::record::{GENESIS, Record, body_sha256, digest_of, hash_of};
 use evidence::time::Micros;
+use ledger::id::LedgerId;
+use ledger::model::event::RewrittenEvent;
 use serde::Deserialize;
 use std::borrow::Borrow;
 use std::collections::BTreeMap;

@@ -1,23 +1,17 @@
-//! The stored form of events and the hash chain that links them.
+//! The stored form of events, and the hashes that link them.
 //!
 //! A record's hash covers the digest of its body, so the chain still verifies after a redaction.
 //! Stored bytes are never re-encoded. Without an external anchor, the chain detects partial changes
 //! but not a full rewrite or truncation.
 
-use crate::id::{ActorId, CommandId, LedgerId};
-use crate::model::entry::{Content, Entry};
+use crate::kinds::{Encoded, LedgerEvent};
 use evidence::time::Micros;
-use serde::de::DeserializeOwned;
+use ledger::id::{ActorId, CommandId, LedgerId};
+use ledger::model::entry::{Content, Entry};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-mod chain;
 mod encoding;
-mod redacted;
-
-pub use chain::{Chain, ChainError, Head, verify};
-pub use redacted::{REDACTED, body_sha256, has_redaction_mark};
 
 pub const MAX_BODY_BYTES: usize = 64 * 1024;
 
@@ -26,25 +20,6 @@ pub const GENESIS: [u8; 32] = [0; 32];
 
 /// Domain separation prefix for record hashes.
 const DOMAIN: &[u8] = b"inquest ledger record 1";
-
-/// The event type of a ledger, serialized as `{kind: body}`.
-pub trait LedgerEvent: Serialize + DeserializeOwned {
-    /// Every kind this build reads, with its latest version.
-    const KINDS: &'static [(&'static str, u16)];
-
-    /// The kind in storage and on the wire.
-    fn kind(&self) -> &'static str;
-
-    /// Turns the event's JSON into its stored form, and returns the version of that form.
-    fn encode_body(&self, _body: &mut Value) -> u16 {
-        Self::KINDS.iter().find(|known| known.0 == self.kind()).map_or(1, |known| known.1)
-    }
-
-    /// Turns a stored body of any known version into the event's JSON.
-    fn decode_body(_kind: &str, body: Value) -> serde_json::Result<Value> {
-        Ok(body)
-    }
-}
 
 /// A stored event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,12 +84,7 @@ pub fn seal<E: LedgerEvent>(
     event: &E,
     nonce: [u8; 32],
 ) -> Result<Record, TooLarge> {
-    let kind = event.kind();
-    // Serialization fails only for non-string map keys, which no event has. `decode` would report
-    // the resulting null.
-    let mut tagged = serde_json::to_value(event).unwrap_or_default();
-    let mut body = tagged.get_mut(kind).map(Value::take).unwrap_or_default();
-    let version = event.encode_body(&mut body);
+    let Encoded { kind, version, body } = event.encode();
     let body = body.to_string().into_bytes();
     if body.len() > MAX_BODY_BYTES {
         return Err(TooLarge { kind, size_bytes: body.len() });
@@ -158,24 +128,25 @@ fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> 
         Some((_, version)) if *version < record.version => {
             Err(format!("this version of Inquest reads it up to version {version}"))
         }
-        Some(_) => serde_json::from_slice::<Value>(body)
-            .and_then(|body| E::decode_body(&record.kind, body))
-            .and_then(|body| {
-                serde_json::from_value(Value::Object(
-                    [(record.kind.clone(), body)].into_iter().collect(),
-                ))
-            })
+        Some(_) => serde_json::from_slice(body)
+            .and_then(|body| E::decode(&record.kind, body))
             .map_err(|error| format!("its body is not what the kind says: {error}")),
     }
 }
 
-fn digest_of(nonce: &[u8; 32], body: &[u8]) -> [u8; 32] {
+/// Hex SHA-256 of the current body. An erased body is hashed as empty.
+pub fn body_sha256(record: &Record) -> String {
+    let digest = Sha256::digest(record.body.as_deref().unwrap_or_default());
+    digest.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+pub(crate) fn digest_of(nonce: &[u8; 32], body: &[u8]) -> [u8; 32] {
     Sha256::new().chain_update(nonce).chain_update(body).finalize().into()
 }
 
 /// SHA-256 of the domain prefix and all immutable fields, each preceded by its length as a
 /// big-endian `u64`.
-fn hash_of(record: &Record) -> [u8; 32] {
+pub(crate) fn hash_of(record: &Record) -> [u8; 32] {
     let fields: [&[u8]; 10] = [
         &record.prev_hash,
         record.ledger.0.as_bytes(),

@@ -1,0 +1,208 @@
+//! The events that releases stored are read whole, and those of the latest are written as it wrote them.
+
+#![expect(clippy::expect_used, clippy::indexing_slicing, reason = "panicking is how a test fails")]
+
+use ledger::model::event::Event;
+use ledger::model::system_event::SystemEvent;
+use ledger_format::{Encoded, LedgerEvent, Record, decode_event};
+use rusqlite::Connection;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::LazyLock;
+
+const LATEST_RELEASE: &str = "0.8.0";
+const MAX_EXAMPLE_CHARS: usize = 600;
+
+static EVENTS: LazyLock<Vec<StoredEvent>> = LazyLock::new(|| {
+    let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/released");
+    let releases = list_files(&released)
+        .into_iter()
+        .filter(|path| name_of(path).starts_with(char::is_numeric));
+    releases.flat_map(|release| read_release(&release)).collect()
+});
+
+struct StoredEvent {
+    /// The release, the file and the sequence number.
+    place: String,
+    kind: String,
+    version: u16,
+    body: Value,
+    is_redacted: bool,
+}
+
+impl StoredEvent {
+    fn is_of_system(&self) -> bool {
+        SystemEvent::KINDS.iter().any(|(kind, _)| *kind == self.kind)
+    }
+
+    /// `None` for a damaged event, which has lost a part of what was stored.
+    fn encode_again(&self) -> serde_json::Result<Option<Encoded>> {
+        if self.is_of_system() {
+            return Ok(Some(SystemEvent::decode(&self.kind, self.body.clone())?.encode()));
+        }
+        let decoded = decode_event(&self.kind, self.body.clone())?;
+        Ok((!decoded.is_damaged).then(|| decoded.event.encode()))
+    }
+
+    fn find_difference(&self, encoded: &Encoded) -> Option<String> {
+        let mut stored = self.body.clone();
+        let is_now_json = self.kind == "attribute.set" && !encoded.body["value"].is_string();
+        let text = stored["value"].as_str().filter(|_| is_now_json);
+        let parsed: Option<Value> = text.and_then(|text| serde_json::from_str(text).ok());
+        // A redaction keeps the version, even if it clears the value.
+        let keeps_version = parsed.is_none() && !self.is_redacted;
+        if let Some(value) = parsed {
+            stored["value"] = value;
+        }
+        if encoded.kind != self.kind {
+            Some(format!("the kind becomes {}", encoded.kind))
+        } else if keeps_version && encoded.version != self.version {
+            Some(format!("version {} becomes {}", self.version, encoded.version))
+        } else {
+            compare("", Some(&stored), Some(&encoded.body))
+        }
+    }
+}
+
+/// Describes the first difference, with its JSON pointer.
+fn compare(pointer: &str, stored: Option<&Value>, encoded: Option<&Value>) -> Option<String> {
+    match (stored, encoded) {
+        _ if stored == encoded => None,
+        (Some(Value::Object(old)), Some(Value::Object(new))) => old
+            .keys()
+            .chain(new.keys())
+            .find_map(|key| compare(&format!("{pointer}/{key}"), old.get(key), new.get(key))),
+        (Some(Value::Array(old)), Some(Value::Array(new))) => (0..old.len().max(new.len()))
+            .find_map(|index| {
+                compare(&format!("{pointer}/{index}"), old.get(index), new.get(index))
+            }),
+        _ => {
+            let [old, new] =
+                [stored, encoded].map(|value| value.map_or_else(|| "nothing".to_owned(), abridge));
+            Some(format!("at {pointer}, {old} becomes {new}"))
+        }
+    }
+}
+
+fn abridge(value: &Value) -> String {
+    value.to_string().chars().take(MAX_EXAMPLE_CHARS).collect()
+}
+
+/// Fails with one example for each kind or attribute that has a fault.
+fn assert_no_faults(find_fault: impl Fn(&StoredEvent) -> Option<String>) {
+    let mut examples = BTreeMap::new();
+    for event in EVENTS.iter() {
+        if let Some(fault) = find_fault(event) {
+            let name = event.body["attribute"].as_str().unwrap_or(&event.kind);
+            let example =
+                format!("{name}: {fault}\n    {}: {}\n", event.place, abridge(&event.body));
+            examples.entry(name).or_insert(example);
+        }
+    }
+    assert!(examples.is_empty(), "\n{}", examples.into_values().collect::<String>());
+}
+
+fn list_files(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).expect("a folder");
+    let mut paths: Vec<_> = entries.map(|entry| entry.expect("an entry").path()).collect();
+    paths.sort();
+    paths
+}
+
+fn name_of(path: &Path) -> &str {
+    path.file_name().and_then(|name| name.to_str()).expect("a name")
+}
+
+fn run(command: &mut Command) -> Vec<u8> {
+    let output = command.output().expect("the program is installed");
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    output.stdout
+}
+
+/// Reads the database of the data folder, and each bundle.
+fn read_release(release: &Path) -> Vec<StoredEvent> {
+    let unpacked = tempfile::tempdir().expect("a temporary folder");
+    for path in list_files(release) {
+        let name = name_of(&path);
+        if name.starts_with("data.tar") || name.starts_with("bundles.tar") {
+            run(Command::new("tar").arg("xf").arg(&path).arg("-C").arg(unpacked.path()));
+        } else if let Some((stem, suffix)) = name.split_once("bundle.json.") {
+            let program = if suffix == "gz" { "gzip" } else { suffix };
+            let bundle = run(Command::new(program).arg("-dc").arg(&path));
+            fs::write(unpacked.path().join(format!("{stem}bundle.json")), bundle).expect("space");
+        }
+    }
+    let place_of = |path: &Path| format!("{}/{}", name_of(release), name_of(path));
+    let database = unpacked.path().join("inquest.db");
+    let mut events = read_database(&database, &place_of(&database));
+    for path in list_files(unpacked.path()) {
+        if path.extension().is_some_and(|extension| extension == "json") {
+            events.extend(read_bundle(&path, &place_of(&path)));
+        }
+    }
+    events
+}
+
+fn read_database(path: &Path, place: &str) -> Vec<StoredEvent> {
+    let connection = Connection::open(path).expect("a database");
+    let query = "select seq, kind, version, body, nonce is null from events where body is not null";
+    let mut statement = connection.prepare(query).expect("a table of events");
+    let events = statement.query_map([], |row| {
+        Ok(StoredEvent {
+            place: format!("{place}, event {}", row.get::<_, i64>(0)?),
+            kind: row.get(1)?,
+            version: row.get(2)?,
+            body: serde_json::from_slice(&row.get::<_, Vec<u8>>(3)?).expect("JSON"),
+            is_redacted: row.get(4)?,
+        })
+    });
+    events.expect("a query").map(|event| event.expect("a row")).collect()
+}
+
+fn read_bundle(path: &Path, place: &str) -> Vec<StoredEvent> {
+    #[derive(Deserialize)]
+    struct Bundle {
+        records: Vec<Record>,
+    }
+    let bundle: Bundle =
+        serde_json::from_slice(&fs::read(path).expect("a file")).expect("a bundle");
+    let read = |record: Record| {
+        Some(StoredEvent {
+            place: format!("{place}, event {}", record.seq),
+            kind: record.kind,
+            version: record.version,
+            body: serde_json::from_slice(&record.body?).expect("JSON"),
+            is_redacted: record.nonce.is_none(),
+        })
+    };
+    bundle.records.into_iter().filter_map(read).collect()
+}
+
+#[test]
+fn every_event_of_every_release_is_read_whole_unless_it_was_redacted() {
+    assert_no_faults(|event| {
+        let mut kinds = Event::KINDS.iter().chain(SystemEvent::KINDS);
+        if !kinds.any(|(kind, latest)| *kind == event.kind && *latest >= event.version) {
+            return Some(format!("version {} is unknown", event.version));
+        }
+        match event.encode_again() {
+            Err(error) => Some(format!("it is unreadable: {error}")),
+            Ok(None) if !event.is_redacted => Some("its value counts as damaged".to_owned()),
+            Ok(_) => None,
+        }
+    });
+}
+
+#[test]
+fn encoding_what_was_decoded_gives_what_the_latest_release_stored() {
+    let is_of_latest = |event: &StoredEvent| event.place.starts_with(LATEST_RELEASE);
+    assert!(EVENTS.iter().any(is_of_latest), "tests/released lacks {LATEST_RELEASE}");
+    assert_no_faults(|event| {
+        let encoded = is_of_latest(event).then(|| event.encode_again())?.ok()??;
+        event.find_difference(&encoded)
+    });
+}
