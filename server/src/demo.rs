@@ -22,7 +22,7 @@ use evidence::query::Query;
 use evidence::time::Micros;
 use futures::future::try_join_all;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{SourceConfig, SourceOptionsMap};
@@ -150,7 +150,7 @@ pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
     for script in SCRIPTS {
         let answered = parse_script(script)?.into_iter().filter(|entry| !entry.unanswered);
         for command in answered.flat_map(|entry| entry.commands) {
-            if let Command::AskQuery { source, query, .. } = command
+            if let Command::Evidence(EvidenceCommand::AskQuery { source, query, .. }) = command
                 && !query.ask.is_tally()
                 && query.ask.statement_in(story::FORM).is_none()
                 && !queries.contains(&(source.clone(), query.clone()))

@@ -267,7 +267,7 @@ test("the log in chunks holds every event once, without a rating", async () => {
   const answer = await fetch(`${demo.address}${room}/log?after=10&epoch=0`, { headers: { cookie } });
   const entries = await answer.json();
   assert.deepEqual(entries.map((entry) => entry.seq), Array.from({ length: seq - 10 }, (_, place) => place + 11));
-  const ratings = entries.map(({ event }) => event.event?.["evidence.rated"]).filter(Boolean).map(({ rating }) => rating);
+  const ratings = entries.map(({ event }) => event.event?.Hypothesis?.EvidenceRated).filter(Boolean).map(({ rating }) => rating);
   assert.ok(ratings.length >= 40 && ratings.every((rating) => rating === null), JSON.stringify(ratings));
   assert.match(answer.headers.get("cache-control"), /^private/);
 });

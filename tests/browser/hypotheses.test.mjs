@@ -210,9 +210,9 @@ test("live events omit the value of a rating", async () => {
   let text = "";
   for await (const chunk of answer.body) {
     text += Buffer.from(chunk).toString();
-    if ((text.match(/"evidence.rated":/g) ?? []).length >= 40) break;
+    if ((text.match(/"EvidenceRated":/g) ?? []).length >= 40) break;
   }
   stop.abort();
-  const ratings = [...text.matchAll(/"evidence.rated":\{[^}]*"rating":([^},]+)/g)].map(([, rating]) => rating);
+  const ratings = [...text.matchAll(/"EvidenceRated":\{[^}]*"rating":([^},]+)/g)].map(([, rating]) => rating);
   assert.ok(ratings.length >= 40 && ratings.every((rating) => rating === "null"), [...new Set(ratings)].join(", "));
 });

@@ -90,6 +90,10 @@ fn list_upward_imports(layers: &[&str], file: &str, source: &str) -> Vec<String>
         let is_module =
             name.starts_with(char::is_lowercase) && path.starts_with(&format!("{name}::"));
         match rank(name) {
+            // The subjects of `ledger` define the types that its model and the later layers are made of.
+            Some(_) if name == "subjects" && layers.contains(&"model") => {
+                rank(leading_name(file)) < rank("model")
+            }
             Some(other) => Some(other) > rank(leading_name(file)),
             None => is_module,
         }

@@ -22,7 +22,7 @@ use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::id::{AnyId, TimelineEntryId};
 #[cfg(feature = "ssr")]
-use ledger::model::command::{ActionCommand, Command, Original, TimelineEntryCommand};
+use ledger::model::command::{ActionCommand, Command, Original, TimelineCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Effect, StatedOutcome};
 
@@ -109,7 +109,7 @@ pub async fn record_action(
             vec![Command::Action(ActionCommand::ReportOutcome { action, outcome, note: None })];
         if let Some(moment) = entry {
             let original = Some(Original::Action(action));
-            commands.push(Command::Moment(TimelineEntryCommand::Merge { moment, original }));
+            commands.push(Command::Timeline(TimelineCommand::Merge { moment, original }));
         }
         commands
     });

@@ -19,7 +19,9 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewIncident, NewStream, TimelineEntryCommand};
+use ledger::model::command::{
+    Command, IncidentCommand, NewIncident, NewStream, TeamCommand, TimelineCommand,
+};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Role;
 use ledger::rules::episodes::Side;
@@ -131,7 +133,7 @@ pub async fn set_alerts_aside(
             let why = "the choice is neither a rule nor the time of an episode";
             return Err(invalid("set an alert aside", why));
         };
-        commands.push(Command::Moment(TimelineEntryCommand::SetAside { rule, choice }));
+        commands.push(Command::Timeline(TimelineCommand::SetAside { rule, choice }));
     }
     execute(slug, command_id, api::batch::Batch::from(commands).based_on(base)).await
 }
@@ -207,7 +209,7 @@ pub async fn start_incident(
         usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
     let onset = parse_event_time("onset", &onset, &time_context(backend.now()))?;
-    let command = Command::OpenIncident(NewIncident {
+    let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title,
         severity,
         onset,
@@ -216,13 +218,15 @@ pub async fn start_incident(
         streams,
         solo: solo.is_some(),
         private,
-    });
+    }));
     let slug = backend.create_incident(&session, command_id.clone(), command).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));
     // The accounts are checked above and the creator is skipped, so this is not refused.
     let others = members.into_iter().filter(|member| *member != me.actor.id);
     let additions: Vec<Command> = others
-        .map(|member| Command::SetMember { member, role: Some(Role::Investigator) })
+        .map(|member| {
+            Command::Team(TeamCommand::SetMember { member, role: Some(Role::Investigator) })
+        })
         .collect();
     if !additions.is_empty() {
         execute(slug.clone(), CommandId(format!("{:.70}-members", command_id.0)), additions)

@@ -29,7 +29,9 @@ use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 #[cfg(feature = "ssr")]
 use api::records::RunStarted;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{
+    Command, EvidenceCommand, IncidentCommand, QuestionCommand, TeamCommand,
+};
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
@@ -187,7 +189,7 @@ pub async fn find_changes(
     let (commands, saved) = match how.as_str() {
         "" => return run_scans(&slug, &command_id, request).await,
         "ask" => return ask_for_scans(&slug, command_id, request).await,
-        "solo" => (vec![Command::StartSolo], "Solo mode has started."),
+        "solo" => (vec![Command::Team(TeamCommand::StartSolo)], "Solo mode has started."),
         "take" => (plan_taking_streams(&slug).await?, "The streams are now yours."),
         _ => return Err(invalid("compare", "`how` must be empty, solo, take or ask")),
     };
@@ -216,7 +218,12 @@ pub async fn dismiss_lead(
     key: String,
     #[server(default)] restore: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::DismissLead { key, is_dismissed: !restore }).await
+    execute(
+        slug,
+        command_id,
+        Command::Incident(IncidentCommand::DismissLead { key, is_dismissed: !restore }),
+    )
+    .await
 }
 
 /// The ID of one of a form's commands, which is the same on a retry.
@@ -243,8 +250,9 @@ async fn plan_taking_streams(slug: &Slug) -> Result<Vec<Command>, ApiError> {
     let mut streams = list_streams(slug, true).await?;
     streams.extend(list_streams(slug, false).await?);
     let free = streams.into_iter().filter(|stream| !stream.has_owner);
-    let take =
-        |stream: ScanStream| Command::OwnStream { stream: stream.key, owner: Some(me.clone()) };
+    let take = |stream: ScanStream| {
+        Command::Team(TeamCommand::OwnStream { stream: stream.key, owner: Some(me.clone()) })
+    };
     Ok(free.map(take).collect())
 }
 
@@ -319,16 +327,20 @@ async fn ask_for_scans(
     streams.retain(|stream| {
         stream.request.is_none() && (form.stream.0.is_empty() || form.stream == stream.key)
     });
-    let ask = |stream: ScanStream| Command::AskQuestion {
-        stream: stream.key,
-        text: text.clone(),
-        window,
-        component: None,
-        metric: None,
+    let ask = |stream: ScanStream| {
+        Command::Question(QuestionCommand::Ask {
+            stream: stream.key,
+            text: text.clone(),
+            window,
+            component: None,
+            metric: None,
+        })
     };
     let questions = streams.into_iter().map(ask).collect();
     let batch = Batch::with_dependents(questions, move |created| {
-        let name = |item| Command::NameAnalysis { item, request: request.clone() };
+        let name = |item| {
+            Command::Evidence(EvidenceCommand::NameAnalysis { item, request: request.clone() })
+        };
         created.iter().copied().map(name).collect()
     });
     execute(slug.clone(), command_id, batch).await.map(drop)

@@ -59,6 +59,11 @@ pub async fn set_unit(
     evidence: EvidenceId,
     #[server(default)] unit: String,
 ) -> Result<CommandResult, ApiError> {
-    use ledger::model::command::Command;
-    super::request::execute(slug, command_id, Command::SetUnit { evidence, unit }).await
+    use ledger::model::command::{Command, EvidenceCommand};
+    super::request::execute(
+        slug,
+        command_id,
+        Command::Evidence(EvidenceCommand::SetUnit { evidence, unit }),
+    )
+    .await
 }

@@ -10,7 +10,8 @@ use leptos::prelude::*;
 use super::request::{execute, now, parse_due_time, parse_id};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
-    Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand,
+    Command, EvidenceCommand, FindingCommand, FixCommand, FollowUpCommand, ItemCommand,
+    NoteCommand, PassEnd, ReportCommand, WatchCommand,
 };
 
 /// Ends the current pass with a summary. `fell` describes the retracted claims.
@@ -22,7 +23,8 @@ pub async fn end_pass(
     #[server(default)] fell: String,
     #[server(default)] next: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::EndPass(PassEnd { believed, fell, next })).await
+    execute(slug, command_id, Command::Note(NoteCommand::EndPass(PassEnd { believed, fell, next })))
+        .await
 }
 
 /// Records a fix for a finding.
@@ -33,7 +35,12 @@ pub async fn mend_finding(
     finding: FindingId,
     by: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Mend(FixCommand::Mend { finding, by })).await
+    execute(
+        slug,
+        command_id,
+        Command::Finding(FindingCommand::Fix(FixCommand::Mend { finding, by })),
+    )
+    .await
 }
 
 /// Records whether a fix addresses its finding.
@@ -45,7 +52,12 @@ pub async fn check_mend(
     holds: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Mend(FixCommand::Check { finding, holds, why })).await
+    execute(
+        slug,
+        command_id,
+        Command::Finding(FindingCommand::Fix(FixCommand::Check { finding, holds, why })),
+    )
+    .await
 }
 
 /// Repeats a query periodically and shows the result in the war room.
@@ -56,7 +68,12 @@ pub async fn pin_watch(
     evidence: EvidenceId,
     every_secs: u32,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Watch(WatchCommand::Pin { evidence, every_secs })).await
+    execute(
+        slug,
+        command_id,
+        Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs })),
+    )
+    .await
 }
 
 /// Stops the repeated query.
@@ -66,7 +83,8 @@ pub async fn end_watch(
     command_id: CommandId,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Watch(WatchCommand::End { why })).await
+    execute(slug, command_id, Command::Evidence(EvidenceCommand::Watch(WatchCommand::End { why })))
+        .await
 }
 
 /// Includes an item in the post-mortem or removes it.
@@ -79,7 +97,7 @@ pub async fn pin(
 ) -> Result<CommandResult, ApiError> {
     // One form pins several items, so each needs its own command ID.
     let command_id = CommandId(format!("{}-{id}", command_id.0));
-    execute(slug, command_id, Command::Document(DocumentCommand::Pin { id, pinned })).await
+    execute(slug, command_id, Command::Report(ReportCommand::Pin { id, pinned })).await
 }
 
 #[server(prefix = "/rpc", endpoint = "comment")]
@@ -89,7 +107,7 @@ pub async fn comment(
     on: AnyId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Document(DocumentCommand::Comment { on, text })).await
+    execute(slug, command_id, Command::Item(ItemCommand::Comment { on, text })).await
 }
 
 /// Sets the replacement for a name in external documents; an empty alias removes it.
@@ -100,7 +118,7 @@ pub async fn set_alias(
     name: String,
     #[server(default)] alias: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Document(DocumentCommand::SetAlias { name, alias })).await
+    execute(slug, command_id, Command::Report(ReportCommand::SetAlias { name, alias })).await
 }
 
 /// Signs off on a published version.
@@ -110,7 +128,7 @@ pub async fn sign(
     command_id: CommandId,
     version: u32,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Document(DocumentCommand::Sign { version })).await
+    execute(slug, command_id, Command::Report(ReportCommand::Sign { version })).await
 }
 
 /// Records a follow-up task. An empty `due` means no due date.
@@ -128,7 +146,13 @@ pub async fn record_follow_up(
     execute(
         slug,
         command_id,
-        Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket }),
+        Command::Report(ReportCommand::FollowUp(FollowUpCommand::Record {
+            text,
+            answers,
+            owner,
+            due,
+            ticket,
+        })),
     )
     .await
 }
@@ -142,6 +166,10 @@ pub async fn close_follow_up(
     done: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Close { follow_up, done, why }))
-        .await
+    execute(
+        slug,
+        command_id,
+        Command::Report(ReportCommand::FollowUp(FollowUpCommand::Close { follow_up, done, why })),
+    )
+    .await
 }

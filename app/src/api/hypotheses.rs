@@ -26,7 +26,7 @@ use super::request::{
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, HypothesisCommand, ItemCommand};
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
@@ -35,7 +35,7 @@ pub async fn note_hunch(
     command_id: CommandId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::NoteHunch { text }).await
+    execute(slug, command_id, Command::Hypothesis(HypothesisCommand::NoteHunch { text })).await
 }
 
 /// Proposes a hypothesis with its first refuter, optionally promoting a hunch. A new text without a
@@ -56,8 +56,8 @@ pub async fn propose_hypothesis(
     let times = incident_times(&slug).await?;
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
     let command = match parse_id(&hunch)? {
-        None if refuters.is_empty() => Command::NoteHunch { text },
-        hunch => Command::ProposeHypothesis { hunch, text, refuters },
+        None if refuters.is_empty() => Command::Hypothesis(HypothesisCommand::NoteHunch { text }),
+        hunch => Command::Hypothesis(HypothesisCommand::Propose { hunch, text, refuters }),
     };
     execute(slug, command_id, command).await
 }
@@ -81,9 +81,13 @@ pub async fn add_refuter(
     let command = match state.hypotheses.get(&hypothesis).filter(|found| found.proposed.is_none()) {
         Some(hunch) => {
             let text = hunch.text.clone();
-            Command::ProposeHypothesis { hunch: Some(hypothesis), text, refuters }
+            Command::Hypothesis(HypothesisCommand::Propose {
+                hunch: Some(hypothesis),
+                text,
+                refuters,
+            })
         }
-        None => Command::AddRefuters { hypothesis, refuters },
+        None => Command::Hypothesis(HypothesisCommand::AddRefuters { hypothesis, refuters }),
     };
     execute(slug, command_id, command).await
 }
@@ -100,7 +104,12 @@ pub async fn look_for(
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
     let Answer { evidence, text } = Answer::read(&slug, question, evidence, text).await?;
-    execute(slug, command_id, Command::LookFor { question, observed, evidence, text }).await
+    execute(
+        slug,
+        command_id,
+        Command::Hypothesis(HypothesisCommand::LookFor { question, observed, evidence, text }),
+    )
+    .await
 }
 
 /// Relates a hypothesis to another.
@@ -112,7 +121,12 @@ pub async fn relate_hypothesis(
     relation: Relation,
     other: HypothesisId,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::RelateHypothesis { hypothesis, relation, other }).await
+    execute(
+        slug,
+        command_id,
+        Command::Hypothesis(HypothesisCommand::Relate { hypothesis, relation, other }),
+    )
+    .await
 }
 
 /// Demotes a hypothesis to a trigger.
@@ -123,7 +137,8 @@ pub async fn demote_hypothesis(
     hypothesis: HypothesisId,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::DemoteHypothesis { hypothesis, why }).await
+    execute(slug, command_id, Command::Hypothesis(HypothesisCommand::Demote { hypothesis, why }))
+        .await
 }
 
 /// Rates how well a piece of evidence fits a hypothesis.
@@ -135,7 +150,12 @@ pub async fn rate_evidence(
     evidence: EvidenceId,
     rating: Rating,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::RateEvidence { hypothesis, evidence, rating }).await
+    execute(
+        slug,
+        command_id,
+        Command::Hypothesis(HypothesisCommand::RateEvidence { hypothesis, evidence, rating }),
+    )
+    .await
 }
 
 /// Records the answer that a hypothesis predicts for a question; an empty answer removes it.
@@ -147,7 +167,12 @@ pub async fn expect_answer(
     hypothesis: HypothesisId,
     #[server(default)] answer: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ExpectAnswer { question, hypothesis, answer }).await
+    execute(
+        slug,
+        command_id,
+        Command::Hypothesis(HypothesisCommand::ExpectAnswer { question, hypothesis, answer }),
+    )
+    .await
 }
 
 /// The hypotheses page as of `at`, or the current one.
@@ -212,10 +237,16 @@ pub async fn keep_dismissed(
         named.join(", ")
     );
     let sides = std::iter::once(hypothesis.into()).chain(findings).collect();
-    let batch = Batch::creating(Command::NoteContradiction { text, sides }, move |created| {
-        let AnyId::ContradictionId(contradiction) = created else { return Vec::new() };
-        vec![Command::ExplainContradiction { contradiction, text: why.clone() }]
-    });
+    let batch = Batch::creating(
+        Command::Hypothesis(HypothesisCommand::NoteContradiction { text, sides }),
+        move |created| {
+            let AnyId::ContradictionId(contradiction) = created else { return Vec::new() };
+            vec![Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+                contradiction,
+                text: why.clone(),
+            })]
+        },
+    );
     execute(slug, command_id, batch).await
 }
 
@@ -228,7 +259,10 @@ pub async fn edit_item(
     text: String,
     #[server(default)] title: String,
 ) -> Result<CommandResult, ApiError> {
-    let commands = vec![Command::EditText { item, text }, Command::SetTitle { item, title }];
+    let commands = vec![
+        Command::Item(ItemCommand::EditText { item, text }),
+        Command::Item(ItemCommand::SetTitle { item, title }),
+    ];
     execute(slug, command_id, commands).await
 }
 
@@ -247,46 +281,47 @@ pub async fn annotate_item(
 
 #[cfg(feature = "ssr")]
 fn parse_annotation(item: AnyId, attribute: Attribute, value: String) -> Result<Command, ApiError> {
-    use ledger::model::command::{
-        HypothesisCommand, Original, QuestionCommand, TimelineEntryCommand,
-    };
+    use ledger::model::command::{HypothesisChange, Original, QuestionCommand, TimelineCommand};
     use ledger::model::refusal::Refusal;
 
     Ok(match (item, attribute) {
         (AnyId::QuestionId(id), Attribute::Dispute) => {
-            Command::Question(id, QuestionCommand::Dispute { why: value })
+            Command::Question(QuestionCommand::Dispute { question: id, why: value })
         }
         (AnyId::QuestionId(id), Attribute::Withdrawn) => {
-            Command::Question(id, QuestionCommand::Withdraw { why: value })
+            Command::Question(QuestionCommand::Withdraw { question: id, why: value })
         }
-        (AnyId::HypothesisId(id), Attribute::Dispute) => {
-            Command::Hypothesis(id, HypothesisCommand::Reopen { why: value })
-        }
-        (AnyId::HypothesisId(id), Attribute::ContributingFactor) => {
-            Command::Hypothesis(id, HypothesisCommand::MarkContributing { how: value })
-        }
+        (AnyId::HypothesisId(id), Attribute::Dispute) => Command::Hypothesis(
+            HypothesisCommand::Change(id, HypothesisChange::Reopen { why: value }),
+        ),
+        (AnyId::HypothesisId(id), Attribute::ContributingFactor) => Command::Hypothesis(
+            HypothesisCommand::Change(id, HypothesisChange::MarkContributing { how: value }),
+        ),
         (AnyId::HypothesisId(id), Attribute::SupersededBy) => {
-            Command::Hypothesis(id, HypothesisCommand::Supersede { successor: parse_id(&value)? })
+            Command::Hypothesis(HypothesisCommand::Change(
+                id,
+                HypothesisChange::Supersede { successor: parse_id(&value)? },
+            ))
         }
-        (AnyId::HypothesisId(id), Attribute::AbsorbedBy) => {
-            Command::Hypothesis(id, HypothesisCommand::Merge { survivor: parse_id(&value)? })
-        }
+        (AnyId::HypothesisId(id), Attribute::AbsorbedBy) => Command::Hypothesis(
+            HypothesisCommand::Change(id, HypothesisChange::Merge { survivor: parse_id(&value)? }),
+        ),
         (AnyId::HypothesisId(id), Attribute::UnlinkedFinding) => {
             let finding =
                 parse_id(&value)?.ok_or_else(|| invalid("unlink the finding", "none is chosen"))?;
-            Command::Hypothesis(id, HypothesisCommand::Unlink(finding))
+            Command::Hypothesis(HypothesisCommand::Change(id, HypothesisChange::Unlink(finding)))
         }
         (AnyId::MomentId(moment), Attribute::MergedInto) => {
             let original = match value.trim().parse() {
                 Ok(action) => Some(Original::Action(action)),
                 Err(_) => parse_id(&value)?.map(Original::Entry),
             };
-            Command::Moment(TimelineEntryCommand::Merge { moment, original })
+            Command::Timeline(TimelineCommand::Merge { moment, original })
         }
         (AnyId::MomentId(moment), Attribute::FurtherOnset) => {
             let is_marked = !value.trim().is_empty();
-            Command::Moment(TimelineEntryCommand::MarkFurtherOnset { moment, is_marked })
+            Command::Timeline(TimelineCommand::MarkFurtherOnset { moment, is_marked })
         }
-        _ => return Err(Refusal::misplaced(attribute, item).into()),
+        _ => return Err(Refusal::misplaced(attribute.label(), item).into()),
     })
 }

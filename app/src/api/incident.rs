@@ -8,7 +8,7 @@ use leptos::prelude::*;
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, parse_event_time};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand, IncidentCommand, ItemCommand, NoteCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Attribute, Pin};
 
@@ -23,7 +23,12 @@ pub async fn edit_incident(
     #[server(default)] call_link: String,
 ) -> Result<CommandResult, ApiError> {
     let onset = parse_event_time("onset", &onset, &incident_times(&slug).await?)?;
-    execute(slug, command_id, Command::EditIncident { title, onset, description, call_link }).await
+    execute(
+        slug,
+        command_id,
+        Command::Incident(IncidentCommand::Edit { title, onset, description, call_link }),
+    )
+    .await
 }
 
 /// Shows or hides the Kafka pages for all members.
@@ -33,7 +38,8 @@ pub async fn show_kafka_views(
     command_id: CommandId,
     show: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ShowKafkaViews { is_shown: show }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::ShowKafkaViews { is_shown: show }))
+        .await
 }
 
 /// Sets an item's short title, or clears it if `title` is empty.
@@ -44,7 +50,7 @@ pub async fn set_title(
     id: AnyId,
     #[server(default)] title: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::SetTitle { item: id, title }).await
+    execute(slug, command_id, Command::Item(ItemCommand::SetTitle { item: id, title })).await
 }
 
 /// Sets the next step, or clears it if `text` is empty.
@@ -54,7 +60,7 @@ pub async fn set_next_step(
     command_id: CommandId,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::SetNextStep { text }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::SetNextStep { text })).await
 }
 
 /// Saves the drafts of the summary together. A field that is empty stays as it is.
@@ -68,9 +74,11 @@ pub async fn accept_drafts(
 ) -> Result<CommandResult, ApiError> {
     use crate::api::request::{invalid, non_blank};
     let mut commands = Vec::new();
-    commands.extend(non_blank(impact).map(|text| Command::WriteImpact { text }));
-    commands.extend(non_blank(status).map(|text| Command::WriteStand { text }));
-    commands.extend(non_blank(next_step).map(|text| Command::SetNextStep { text }));
+    commands.extend(non_blank(impact).map(|text| Command::Note(NoteCommand::WriteImpact { text })));
+    commands.extend(non_blank(status).map(|text| Command::Note(NoteCommand::WriteStatus { text })));
+    commands.extend(
+        non_blank(next_step).map(|text| Command::Incident(IncidentCommand::SetNextStep { text })),
+    );
     if commands.is_empty() {
         return Err(invalid("accept the drafts", "there are none"));
     }
@@ -95,18 +103,18 @@ pub async fn update_summary(
     };
     let mut commands = Vec::new();
     if needs_saving(&impact, state.impact.last().map(|last| last.text.as_str()), stale.impact) {
-        commands.push(Command::WriteImpact { text: impact });
+        commands.push(Command::Note(NoteCommand::WriteImpact { text: impact }));
     }
     if needs_saving(&status, state.stand.last().map(|last| last.text.as_str()), stale.status) {
-        commands.push(Command::WriteStand { text: status });
+        commands.push(Command::Note(NoteCommand::WriteStatus { text: status }));
     }
     let written = state.attribute(None, Attribute::NextStep);
     if needs_saving(&next_step, written, stale.next_step) {
-        commands.push(Command::SetNextStep { text: next_step });
+        commands.push(Command::Incident(IncidentCommand::SetNextStep { text: next_step }));
     } else if commands.is_empty() {
         // This records nothing, but refuses somebody who may not send the form.
         let unchanged = written.unwrap_or_default().to_owned();
-        commands.push(Command::SetNextStep { text: unchanged });
+        commands.push(Command::Incident(IncidentCommand::SetNextStep { text: unchanged }));
     }
     execute(slug, command_id, commands).await
 }
@@ -120,17 +128,22 @@ pub async fn pin_chart(
     #[server(default)] view: String,
     pinned: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::PinChart { pin: Pin { evidence, view }, pinned }).await
+    execute(
+        slug,
+        command_id,
+        Command::Evidence(EvidenceCommand::PinChart { pin: Pin { evidence, view }, pinned }),
+    )
+    .await
 }
 
 /// Keeps the other details. Unlike a command that has only the title, this works once the incident is closed.
 #[cfg(feature = "ssr")]
 pub(super) fn rename(state: &ledger::model::state::State, title: &str) -> Command {
     let description = state.incident.as_ref().map(|incident| incident.description.clone());
-    Command::EditIncident {
+    Command::Incident(IncidentCommand::Edit {
         title: title.to_owned(),
         onset: None,
         description: description.unwrap_or_default(),
         call_link: state.attribute(None, Attribute::CallLink).unwrap_or_default().to_owned(),
-    }
+    })
 }

@@ -9,9 +9,9 @@ use api::records::{AgentRole, NewToken, TokenScope};
 use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, Slug};
-#[cfg(feature = "ssr")]
-use ledger::model::command::Command;
 use ledger::model::command::CommandResult;
+#[cfg(feature = "ssr")]
+use ledger::model::command::{Command, IncidentCommand};
 use ledger::model::event::Role;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -38,7 +38,7 @@ pub async fn set_visibility(
     command_id: CommandId,
     private: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::SetVisibility { private }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::SetVisibility { private })).await
 }
 
 /// Adds an account to the incident, or changes a member's role.

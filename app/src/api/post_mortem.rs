@@ -16,7 +16,7 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, DocumentCommand, FollowUpCommand, ReportField};
+use ledger::model::command::{Command, FollowUpCommand, ReportCommand, ReportField};
 #[cfg(feature = "ssr")]
 use ledger::model::publication::Appendix;
 #[cfg(feature = "ssr")]
@@ -56,8 +56,8 @@ pub async fn publish_version(
     let appendices =
         Appendix::parse_list(&appendices).map_err(|why| invalid("read the appendices", &why))?;
     let commands = vec![
-        Command::Document(DocumentCommand::ChooseAppendices(appendices)),
-        Command::Document(DocumentCommand::Publish { profile, why }),
+        Command::Report(ReportCommand::ChooseAppendices(appendices)),
+        Command::Report(ReportCommand::Publish { profile, why }),
     ];
     execute(slug, command_id, commands).await
 }
@@ -110,14 +110,17 @@ pub async fn save_follow_up(
 ) -> Result<CommandResult, ApiError> {
     let FollowUpForm { id, text, answers, priority, owner, due, ticket } = form;
     let due = parse_due_time("due", &due, now()?)?;
-    let command = Command::FollowUp(match id {
+    let command = Command::Report(ReportCommand::FollowUp(match id {
         Some(follow_up) => FollowUpCommand::Assign { follow_up, owner, due, ticket },
         None => FollowUpCommand::Record { text, answers: parse_id(&answers)?, owner, due, ticket },
-    });
+    }));
     let batch = Batch::saving(command, id.map(AnyId::from), move |item| {
         let AnyId::FollowUpId(follow_up) = item else { return Vec::new() };
         let priority = priority.clone();
-        vec![Command::FollowUp(FollowUpCommand::Prioritize { follow_up, priority })]
+        vec![Command::Report(ReportCommand::FollowUp(FollowUpCommand::Prioritize {
+            follow_up,
+            priority,
+        }))]
     });
     execute(slug, command_id, batch).await
 }

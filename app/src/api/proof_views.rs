@@ -16,7 +16,7 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, FindingCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
@@ -58,7 +58,7 @@ pub async fn preview_finding_proof(
 #[cfg(feature = "ssr")]
 pub(super) fn add_seen_view(batch: Batch, seen: &str) -> Result<Batch, ApiError> {
     let view = match batch.commands().first() {
-        Some(Command::RecordFinding { evidence, .. }) if !seen.is_empty() => {
+        Some(Command::Finding(FindingCommand::Record { evidence, .. })) if !seen.is_empty() => {
             parse_seen_view(seen, evidence)?
         }
         _ => return Ok(batch),

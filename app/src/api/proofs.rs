@@ -10,7 +10,7 @@ use leptos::prelude::*;
 #[cfg(feature = "ssr")]
 use super::request::{execute, parse_any_ids, parse_evidence_ids, parse_expectation};
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewPrediction};
+use ledger::model::command::{Command, EvidenceCommand, HypothesisCommand, NewPrediction};
 
 /// Records that no control query is possible, because no matching event is known.
 #[server(prefix = "/rpc", endpoint = "excuse-absence")]
@@ -20,7 +20,8 @@ pub async fn excuse_absence(
     evidence: EvidenceId,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ExcuseAbsence { evidence, why }).await
+    execute(slug, command_id, Command::Evidence(EvidenceCommand::ExcuseAbsence { evidence, why }))
+        .await
 }
 
 /// Records a prediction before its outcome is known.
@@ -38,7 +39,12 @@ pub async fn seal_prediction(
     execute(
         slug,
         command_id,
-        Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about }),
+        Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
+            stream,
+            expects,
+            concerns: None,
+            about,
+        })),
     )
     .await
 }
@@ -56,12 +62,12 @@ pub async fn score_prediction(
     execute(
         slug,
         command_id,
-        Command::ScorePrediction {
+        Command::Hypothesis(HypothesisCommand::ScorePrediction {
             prediction,
             score,
             evidence: parse_evidence_ids(&evidence)?,
             why,
-        },
+        }),
     )
     .await
 }
@@ -74,6 +80,13 @@ pub async fn note_contradiction(
     text: String,
     sides: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::NoteContradiction { text, sides: parse_any_ids(&sides)? })
-        .await
+    execute(
+        slug,
+        command_id,
+        Command::Hypothesis(HypothesisCommand::NoteContradiction {
+            text,
+            sides: parse_any_ids(&sides)?,
+        }),
+    )
+    .await
 }

@@ -69,7 +69,7 @@ pub async fn resolve_with_fixes(
 ) -> Result<CommandResult, ApiError> {
     use super::request::{incident_times, parse_event_time, redirect_locally};
     use super::root_cause::trigger::add_trigger;
-    use ledger::model::command::Command;
+    use ledger::model::command::{Command, IncidentCommand};
 
     let state = super::load_snapshot(&slug, None).await?.state;
     let times = incident_times(&slug).await?;
@@ -79,7 +79,7 @@ pub async fn resolve_with_fixes(
     first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
     let mut last: Vec<_> = ending.write_impact(&state).into_iter().collect();
     let summary = ending.complete_summary(&state, summary, &answers)?;
-    last.push(Command::Resolve { summary, at });
+    last.push(Command::Incident(IncidentCommand::Resolve { summary, at }));
     last.extend(answers.reword_fixes(&state));
 
     let into_batch = answers.plan_batch(last)?;

@@ -28,8 +28,14 @@ pub async fn set_source_mode(
     mode: SourceMode,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, ledger::model::command::Command::SetSourceMode { source, mode, why })
-        .await
+    execute(
+        slug,
+        command_id,
+        ledger::model::command::Command::Incident(
+            ledger::model::command::IncidentCommand::SetSourceMode { source, mode, why },
+        ),
+    )
+    .await
 }
 
 #[server(prefix = "/rpc", endpoint = "lift-restrictions")]

@@ -13,7 +13,9 @@ use server_fn::codec::GetUrl;
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, HypothesisCommand, ReportField};
+use ledger::model::command::{
+    Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand, ReportField,
+};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -90,16 +92,18 @@ pub async fn mark_root_cause(
     let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
     let mut commands = unmark_others(&state, hypothesis, earlier);
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
-        commands.push(Command::Hypothesis(
+        commands.push(Command::Hypothesis(HypothesisCommand::Change(
             hypothesis,
-            HypothesisCommand::Conclude { text: conclusion },
-        ));
+            HypothesisChange::Conclude { text: conclusion },
+        )));
         // A title changes the draft of the status, which the conclusion must still recognize.
         commands.extend(title_report(&state, hypothesis, &title, earlier));
     }
     commands.extend(match rival {
-        Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
-        None => non_blank(text).map(|text| Command::WriteParagraph { text }),
+        Some(rival) => {
+            Some(Command::Hypothesis(HypothesisCommand::ProposeCause { hypothesis, rival, text }))
+        }
+        None => non_blank(text).map(|text| Command::Note(NoteCommand::WriteParagraph { text })),
     });
     commands.extend(renames_incident.then(|| super::incident::rename(&state, &title)));
     let batch =
@@ -125,15 +129,18 @@ pub async fn state_cause(
     if findings.is_empty() {
         return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));
     }
-    let add = Command::NoteHunch { text: conclusion.clone() };
+    let add = Command::Hypothesis(HypothesisCommand::NoteHunch { text: conclusion.clone() });
     let mut changes = Vec::new();
     for finding in findings.values() {
-        changes.extend(parse_id(finding)?.map(HypothesisCommand::Support));
+        changes.extend(parse_id(finding)?.map(HypothesisChange::Support));
     }
-    changes.push(HypothesisCommand::Conclude { text: conclusion });
+    changes.push(HypothesisChange::Conclude { text: conclusion });
     let mark = move |item: AnyId| -> Vec<Command> {
         let AnyId::HypothesisId(id) = item else { return Vec::new() };
-        changes.iter().map(|change| Command::Hypothesis(id, change.clone())).collect()
+        changes
+            .iter()
+            .map(|change| Command::Hypothesis(HypothesisCommand::Change(id, change.clone())))
+            .collect()
     };
     let batch: Batch = match parse_id::<HypothesisId>(&hypothesis)? {
         Some(id) => mark(id.into()).into(),
@@ -153,11 +160,14 @@ fn unmark_others(
     let unmark = |hypothesis: HypothesisId| match earlier? {
         EarlierCauses::Trigger => {
             let why = format!("It only set off the root cause ({cause}).");
-            Some(Command::DemoteHypothesis { hypothesis, why })
+            Some(Command::Hypothesis(HypothesisCommand::Demote { hypothesis, why }))
         }
         EarlierCauses::Superseded => {
             let successor = Some(cause);
-            Some(Command::Hypothesis(hypothesis, HypothesisCommand::Supersede { successor }))
+            Some(Command::Hypothesis(HypothesisCommand::Change(
+                hypothesis,
+                HypothesisChange::Supersede { successor },
+            )))
         }
         EarlierCauses::Kept => None,
     };
@@ -174,9 +184,8 @@ fn title_report(
     earlier: Option<EarlierCauses>,
 ) -> Vec<Command> {
     let name_report = |title: &str| ReportField::Title.to_command(title);
-    let name_cause = |id: HypothesisId, title: &str| Command::SetTitle {
-        item: id.into(),
-        title: title.to_owned(),
+    let name_cause = |id: HypothesisId, title: &str| {
+        Command::Item(ItemCommand::SetTitle { item: id.into(), title: title.to_owned() })
     };
     let mut causes = root_causes(state);
     if earlier == Some(EarlierCauses::Kept) {

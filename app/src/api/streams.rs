@@ -228,6 +228,8 @@ pub async fn explain_with_evidence(
     let ids: Vec<_> = parse_any_ids(&evidence)?.iter().map(AnyId::to_string).collect();
     let is_incomplete = ids.is_empty() || text.trim().is_empty();
     let text = if is_incomplete { text } else { format!("{text}\n\nSee {}.", ids.join(", ")) };
-    let command = ledger::model::command::Command::ExplainContradiction { contradiction, text };
+    let command = ledger::model::command::Command::Hypothesis(
+        ledger::model::command::HypothesisCommand::ExplainContradiction { contradiction, text },
+    );
     super::request::execute(slug, command_id, command).await
 }

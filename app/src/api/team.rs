@@ -24,7 +24,7 @@ use ledger::access::agents::is_barred_from_streams;
 #[cfg(feature = "ssr")]
 use ledger::access::authorization::{Act, may};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, TeamCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
 #[cfg(feature = "ssr")]
@@ -106,7 +106,7 @@ pub async fn hand_over_with_streams(
     to: ActorId,
     #[server(default)] owners: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    let handover = Command::TransferCommand { to, streams_to: None };
+    let handover = Command::Team(TeamCommand::HandOver { to, streams_to: None });
     execute_with_owners(slug, command_id, &owners, handover).await
 }
 
@@ -116,7 +116,13 @@ pub async fn end_solo_with_streams(
     command_id: CommandId,
     #[server(default)] owners: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    execute_with_owners(slug, command_id, &owners, Command::EndSolo { streams_to: None }).await
+    execute_with_owners(
+        slug,
+        command_id,
+        &owners,
+        Command::Team(TeamCommand::EndSolo { streams_to: None }),
+    )
+    .await
 }
 
 #[server(prefix = "/rpc", endpoint = "remove-member-with-streams")]
@@ -126,7 +132,7 @@ pub async fn remove_member_with_streams(
     member: ActorId,
     #[server(default)] owners: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    let removal = Command::SetMember { member: member.clone(), role: None };
+    let removal = Command::Team(TeamCommand::SetMember { member: member.clone(), role: None });
     let result = execute_with_owners(slug.clone(), command_id.clone(), &owners, removal).await?;
     // With the same command ID, this writes nothing more and only revokes the member's credentials.
     let (backend, session) = request_context().await?;
@@ -138,7 +144,7 @@ pub async fn remove_member_with_streams(
 #[server(prefix = "/rpc", endpoint = "undo-solo")]
 pub async fn undo_solo(slug: Slug, command_id: CommandId) -> Result<CommandResult, ApiError> {
     let snapshot = load_snapshot(&slug, None).await?;
-    let end = Command::EndSolo { streams_to: None };
+    let end = Command::Team(TeamCommand::EndSolo { streams_to: None });
     may(&snapshot.state, &snapshot.frame.me.actor, Act::Write(&end))?;
     let commands = ledger::access::solo::plan_undo(&snapshot.state).ok_or_else(|| {
         let why = "no query has just started it";
@@ -177,7 +183,7 @@ async fn execute_with_owners(
         if let Some(owner) = &owner {
             backend.administration().check_stream_owner(&session, &slug, &stream, owner).await?;
         }
-        commands.push(Command::OwnStream { stream, owner });
+        commands.push(Command::Team(TeamCommand::OwnStream { stream, owner }));
     }
     drop(snapshot);
     commands.push(change);
@@ -194,9 +200,8 @@ async fn execute_with_owners(
 #[cfg(feature = "ssr")]
 fn belongs_to_bystander(state: &State, stream: &Stream, change: &Command) -> bool {
     let releasing = match change {
-        Command::TransferCommand { to: member, .. } | Command::SetMember { member, .. } => {
-            Some(member)
-        }
+        Command::Team(TeamCommand::HandOver { to: member, .. })
+        | Command::Team(TeamCommand::SetMember { member, .. }) => Some(member),
         _ => state.incident.as_ref().map(|incident| &incident.coordinator),
     };
     stream.owner.is_some() && stream.owner.as_ref() != releasing

@@ -26,7 +26,7 @@ use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::command::{Command, ItemCommand, NewTimelineEntry, TimelineCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Occurred;
 
@@ -38,8 +38,7 @@ pub async fn name_milestone(
     #[server(default)] moment: Option<TimelineEntryId>,
     milestone: Milestone,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Moment(TimelineEntryCommand::Name { milestone, moment }))
-        .await
+    execute(slug, command_id, Command::Timeline(TimelineCommand::Name { milestone, moment })).await
 }
 
 /// Adds `HH:MM text` lines atomically. The time zone is `clock` if given, then `zone`, then UTC.
@@ -72,7 +71,12 @@ pub async fn add_moments(
     let added = format!("{}{read_as}.", NewTimelineEntry::format_confirmation(&entries));
     let summary = [vec![added], skipped].concat().join(" ");
     let result = backend
-        .execute_command(&session, &slug, command_id, Command::AddMoments { moments: entries })
+        .execute_command(
+            &session,
+            &slug,
+            command_id,
+            Command::Timeline(TimelineCommand::Add { moments: entries }),
+        )
         .await?;
     Ok(CommandResult { hint: Some(summary), ..result })
 }
@@ -181,17 +185,17 @@ pub async fn save_entry(
         ..parsed
     };
     let command = match entry {
-        Some(id) => Command::Moment(TimelineEntryCommand::Correct {
+        Some(id) => Command::Timeline(TimelineCommand::Correct {
             moment: id,
             anew: Box::new(timeline_entry),
         }),
-        None => Command::AddMoments { moments: vec![timeline_entry] },
+        None => Command::Timeline(TimelineCommand::Add { moments: vec![timeline_entry] }),
     };
     let batch = Batch::saving(command, entry.map(Into::into), move |item| {
         let AnyId::MomentId(moment) = item else { return Vec::new() };
         vec![
-            Command::Moment(TimelineEntryCommand::SetType { moment, entry_type }),
-            Command::SetTitle { item, title: title.clone() },
+            Command::Timeline(TimelineCommand::SetType { moment, entry_type }),
+            Command::Item(ItemCommand::SetTitle { item, title: title.clone() }),
         ]
     });
     execute(slug, command_id, batch).await

@@ -18,7 +18,7 @@ use super::request::{execute, request_context};
 #[cfg(feature = "ssr")]
 use api::traps::DraftQuery;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::trap::{SavedTrap, TrapCommand};
 
@@ -77,7 +77,8 @@ pub async fn save_trap(
 ) -> Result<CommandResult, ApiError> {
     let trap =
         SavedTrap { retraction, kind, pattern, replacement, only_if_empty, warning, explanation };
-    execute(slug, command_id, Command::Trap(TrapCommand::Save(trap))).await
+    execute(slug, command_id, Command::Evidence(EvidenceCommand::Trap(TrapCommand::Save(trap))))
+        .await
 }
 
 #[server(prefix = "/rpc", endpoint = "share-trap")]
@@ -87,7 +88,12 @@ pub async fn share_trap(
     retraction: RetractionId,
     shared: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Trap(TrapCommand::Share { retraction, shared })).await
+    execute(
+        slug,
+        command_id,
+        Command::Evidence(EvidenceCommand::Trap(TrapCommand::Share { retraction, shared })),
+    )
+    .await
 }
 
 #[server(prefix = "/rpc", endpoint = "mute-trap")]
@@ -97,5 +103,10 @@ pub async fn mute_trap(
     trap: String,
     muted: bool,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Trap(TrapCommand::Mute { trap, muted })).await
+    execute(
+        slug,
+        command_id,
+        Command::Evidence(EvidenceCommand::Trap(TrapCommand::Mute { trap, muted })),
+    )
+    .await
 }

@@ -7,7 +7,7 @@ use crate::ui::markdown;
 use crate::views::VIEWS;
 use ledger::id::Slug;
 use ledger::model::actor::Names;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, IncidentEvent};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply};
 use leptos::prelude::*;
@@ -82,7 +82,7 @@ fn receive_entry(live: Live, json: &str) {
     if entry.seq <= current {
         return;
     }
-    if matches!(entry.event, Content::Event(Event::TextRedacted { .. })) {
+    if matches!(entry.event, Content::Event(Event::Incident(IncidentEvent::TextRedacted { .. }))) {
         return subscription.reload_after_redaction();
     }
     if entry.seq != current + 1 {

@@ -210,17 +210,13 @@ pub fn chart_revision(state: &State) -> u64 {
         let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp.seq);
         (results, marked, hypothesis.demoted.is_some(), &hypothesis.text).hash(&mut hasher);
     }
-    let attributes = state.item_attributes.values().flatten().map(|(_, value)| value.stamp.seq);
+    let fields = state.field_writes.of_all_items().map(|write| write.stamp.seq);
     let corrections =
         state.moments.values().filter_map(|entry| Some(entry.corrected.as_ref()?.seq));
     let amendments = state.findings.values().filter_map(|found| Some(found.amended.last()?.0.seq));
     let texts =
         [&state.impact, &state.stand].into_iter().filter_map(|all| Some(all.last()?.stamp.seq));
-    attributes
-        .chain(corrections)
-        .chain(amendments)
-        .chain(texts)
-        .for_each(|seq| seq.hash(&mut hasher));
+    fields.chain(corrections).chain(amendments).chain(texts).for_each(|seq| seq.hash(&mut hasher));
     (state.affirmed.len(), state.milestones.get(&Milestone::Onset)).hash(&mut hasher);
     let counts =
         [state.fallen.len(), state.redactions.len(), state.findings.len(), state.moments.len()];

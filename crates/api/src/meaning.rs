@@ -4,7 +4,9 @@ use crate::batch::{Batch, CitedEvidence};
 use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
-use ledger::model::command::{Command, HypothesisCommand};
+use ledger::model::command::{
+    Command, FindingCommand, HypothesisChange, HypothesisCommand, ItemCommand,
+};
 use ledger::model::event::Observed;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
@@ -62,12 +64,12 @@ impl Relation {
         at: Option<Micros>,
     ) -> Command {
         let command = match self {
-            Self::Step(role) => HypothesisCommand::AddStep(Step::new(role, at, Some(finding), "")),
-            Self::Supports => HypothesisCommand::Support(finding),
-            Self::RulesOut => HypothesisCommand::RuleOut(finding),
-            Self::Unlinked => HypothesisCommand::Unlink(finding),
+            Self::Step(role) => HypothesisChange::AddStep(Step::new(role, at, Some(finding), "")),
+            Self::Supports => HypothesisChange::Support(finding),
+            Self::RulesOut => HypothesisChange::RuleOut(finding),
+            Self::Unlinked => HypothesisChange::Unlink(finding),
         };
-        Command::Hypothesis(hypothesis, command)
+        Command::Hypothesis(HypothesisCommand::Change(hypothesis, command))
     }
 }
 
@@ -130,16 +132,22 @@ impl<'a> Meaning<'a> {
         let is_trigger = relation == Relation::Step(StepRole::Trigger);
         let mentioned = find_time(text, state, times).filter(|_| is_trigger);
         let name = self.hypothesis.unwrap_or_else(|| skip_cited_lines(text.trim()));
-        let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
+        let propose = existing
+            .is_none()
+            .then(|| Command::Hypothesis(HypothesisCommand::NoteHunch { text: name.to_owned() }));
         // A finding has one role, so a step replaces its impact mark.
         let marked = finding.filter(|id| is_step && state.describes_impact(*id));
-        let unmark = marked.map(|finding| Command::MarkImpact { finding, describes_impact: false });
+        let unmark = marked.map(|finding| {
+            Command::Finding(FindingCommand::MarkImpact { finding, describes_impact: false })
+        });
         let batch = batch.and(unmark, Vec::new(), |_, _| None);
         let is_cause = relation == Relation::Step(StepRole::Cause);
         let renamed = existing.filter(|id| self.may_rename && is_cause && awaits_name(state, *id));
-        let rename = renamed.map(|id| Command::EditText {
-            item: id.into(),
-            text: skip_cited_lines(text.trim()).to_owned(),
+        let rename = renamed.map(|id| {
+            Command::Item(ItemCommand::EditText {
+                item: id.into(),
+                text: skip_cited_lines(text.trim()).to_owned(),
+            })
         });
         let batch = batch.and(rename, Vec::new(), |_, _| None);
         let mut undated = Vec::new();
@@ -168,7 +176,10 @@ pub fn add_impact(mut batch: Batch, finding: Option<FindingId>, state: &State) -
     if let Some(finding) = finding {
         for &id in state.hypotheses.keys() {
             if state.steps(id).iter().any(|step| step.finding == Some(finding)) {
-                let unlink = Command::Hypothesis(id, HypothesisCommand::Unlink(finding));
+                let unlink = Command::Hypothesis(HypothesisCommand::Change(
+                    id,
+                    HypothesisChange::Unlink(finding),
+                ));
                 batch = batch.and(Some(unlink), Vec::new(), |_, _| None);
             }
         }
@@ -178,7 +189,10 @@ pub fn add_impact(mut batch: Batch, finding: Option<FindingId>, state: &State) -
             AnyId::FindingId(id) => Some(id),
             _ => None,
         });
-        Some(Command::MarkImpact { finding: finding.or(recorded)?, describes_impact: true })
+        Some(Command::Finding(FindingCommand::MarkImpact {
+            finding: finding.or(recorded)?,
+            describes_impact: true,
+        }))
     })
 }
 
@@ -227,7 +241,9 @@ impl AnsweredTest {
 /// the tested hypothesis, provided that the meaning agrees with the test's result.
 fn find_test(batch: &Batch, state: &State) -> Option<AnsweredTest> {
     batch.commands().iter().find_map(|command| {
-        let Command::RecordFinding { question, observed, .. } = command else { return None };
+        let Command::Finding(FindingCommand::Record { question, observed, .. }) = command else {
+            return None;
+        };
         let hypothesis = state.questions.get(question.as_ref()?)?.refutes?;
         Some(AnsweredTest { hypothesis, is_refuted: *observed == Some(Observed::Yes) })
     })
@@ -245,7 +261,7 @@ fn list_cited_evidence(
         cited = finding.cites.iter().map(|cite| (cite.id, cite.line)).collect();
     }
     for command in batch.commands() {
-        if let Command::RecordFinding { evidence, .. } = command {
+        if let Command::Finding(FindingCommand::Record { evidence, .. }) = command {
             cited.extend(evidence.iter().map(|id| (AnyId::from(*id), None)));
         }
     }

@@ -17,7 +17,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::model::event::{Event, Role};
+use ledger::model::event::{Event, IncidentEvent, Role, TeamEvent};
 use sha2::{Digest, Sha256};
 use store::audit::AuditRow;
 use store::{People, StoreError};
@@ -145,19 +145,28 @@ fn describe_event(actor: &ActorId, event: &Event) -> Option<Entry> {
         Entry::new(AuditAction::RoleChanged, actor).target(member).detail(format!("{role:?}"))
     };
     Some(match event {
-        Event::MemberJoined { member, role, .. }
-        | Event::RoleAssigned { member, role: Some(role) } => set_role(member, *role),
-        Event::CommandHandedOver { to, .. } => set_role(to, Role::Coordinator),
-        Event::RoleAssigned { member, role: None } => {
+        Event::Team(TeamEvent::MemberJoined { member, role, .. })
+        | Event::Team(TeamEvent::RoleAssigned { member, role: Some(role) }) => {
+            set_role(member, *role)
+        }
+        Event::Team(TeamEvent::CommandHandedOver { to, .. }) => set_role(to, Role::Coordinator),
+        Event::Team(TeamEvent::RoleAssigned { member, role: None }) => {
             Entry::new(AuditAction::RoleChanged, actor).target(member).detail("Removed")
         }
-        Event::VisibilitySet { private } => Entry::new(AuditAction::VisibilityChanged, actor)
-            .detail(if *private { "Private" } else { "All accounts" }),
-        Event::TextRedacted { rewritten, bodies: blobs, .. } => Entry::new(
-            AuditAction::Redacted,
-            actor,
-        )
-        .detail(format!("Events: {}, files: {}", rewritten.len(), blobs.len())),
+        Event::Incident(IncidentEvent::VisibilitySet { private }) => {
+            Entry::new(AuditAction::VisibilityChanged, actor).detail(if *private {
+                "Private"
+            } else {
+                "All accounts"
+            })
+        }
+        Event::Incident(IncidentEvent::TextRedacted { rewritten, bodies: blobs, .. }) => {
+            Entry::new(AuditAction::Redacted, actor).detail(format!(
+                "Events: {}, files: {}",
+                rewritten.len(),
+                blobs.len()
+            ))
+        }
         _ => return None,
     })
 }

@@ -35,7 +35,7 @@ use derived::Reach;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
-use ledger::model::event::{Event, RewrittenEvent};
+use ledger::model::event::{Event, IncidentEvent, RewrittenEvent};
 use ledger::model::state::State;
 use ledger::post_mortem::published::StoredVersion;
 use ledger::view::item_title::item_title;
@@ -429,13 +429,13 @@ fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Rec
 
 fn to_event(plan: &RedactionPlan, versions: &[BlobId], why: &str) -> Event {
     let evidence = plan.evidence.iter().map(|(_, blob)| blob);
-    Event::TextRedacted {
+    Event::Incident(IncidentEvent::TextRedacted {
         rewritten: (plan.records.iter())
             .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
             .collect(),
         bodies: evidence.chain(&plan.strays).chain(versions).cloned().collect(),
         why: why.to_owned(),
-    }
+    })
 }
 
 fn check_reason(form: &RedactForm) -> Result<(), ApiError> {

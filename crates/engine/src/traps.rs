@@ -17,7 +17,7 @@ use api::traps::{TrapEntry, TrapList, TrapOrigin};
 use known::KnownTrap;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{RetractionId, Slug};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 use ledger::model::state::State;
 use ledger::model::trap::TrapCommand;
 
@@ -31,7 +31,10 @@ impl Engine {
     ) -> Result<TrapList, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let known = self.load_traps(&ledger, state).await?;
-        let share = Command::Trap(TrapCommand::Share { retraction: RetractionId(1), shared: true });
+        let share = Command::Evidence(EvidenceCommand::Trap(TrapCommand::Share {
+            retraction: RetractionId(1),
+            shared: true,
+        }));
         let may_share = may(state, &signed_in(session)?.actor, Act::Write(&share)).is_ok();
         Ok(TrapList {
             traps: known.iter().map(|known| describe(known, session, state)).collect(),

@@ -6,8 +6,8 @@
 //! | Module | Contents |
 //! |---|---|
 //! | `attribute` | The body of `attribute.set`, and the forms of its value |
-//! | `subjects` | The events of each subject that are stored as attributes |
 //! | `unconverted` | The attributes that have no typed event |
+//! | `subjects` | The kinds and attributes in which each subject's events are stored |
 //! | `kinds` | Kinds, versions and the JSON of bodies |
 //! | `record` | Records and their hashes |
 //! | `chain` | The verification of the hash chain |

@@ -117,15 +117,22 @@ pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
             Content::Event,
         ),
     };
-    Entry { seq: record.seq, at: record.at, wall: record.wall, actor: record.actor.clone(), event }
+    Entry {
+        seq: record.seq,
+        at: record.at,
+        wall: record.wall,
+        actor: record.actor.clone(),
+        kind: record.kind.clone(),
+        event,
+    }
 }
 
 fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> {
-    match E::KINDS.iter().find(|known| known.0 == record.kind) {
+    match E::list_kinds().find(|known| known.0 == record.kind) {
         None => {
             Err("this version of Inquest does not know the kind; a newer one wrote it".to_owned())
         }
-        Some((_, version)) if *version < record.version => {
+        Some((_, version)) if version < record.version => {
             Err(format!("this version of Inquest reads it up to version {version}"))
         }
         Some(_) => serde_json::from_slice(body)

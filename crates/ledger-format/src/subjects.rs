@@ -1,4 +1,4 @@
-//! Translates between `attribute.set` and the events of each subject.
+//! How the events of each subject are stored: under a kind of their own, or as `attribute.set`.
 
 mod action;
 mod alert;
@@ -17,42 +17,78 @@ mod timeline;
 use crate::attribute::Stored;
 use ledger::model::event::Event;
 
-/// `None` if no subject has this attribute for this item.
-pub(crate) fn decode(stored: &Stored) -> Option<Event> {
-    let decoders = [
-        action::decode,
-        alert::decode,
-        evidence::decode,
-        finding::decode,
-        hypothesis::decode,
-        incident::decode,
-        item::decode,
-        note::decode,
-        question::decode,
-        report::decode,
-        retraction::decode,
-        team::decode,
-        timeline::decode,
-    ];
-    decoders.iter().find_map(|decode| decode(stored))
+/// A kind whose body has the fields of one variant.
+pub(crate) struct Kind {
+    pub name: &'static str,
+    pub variant: &'static str,
+    /// The latest version that this build reads.
+    pub version: u16,
 }
 
-/// `None` if the event has a kind of its own.
-pub(crate) fn encode(event: &Event) -> Option<Stored> {
-    let encoders = [
-        action::encode,
-        alert::encode,
-        evidence::encode,
-        finding::encode,
-        hypothesis::encode,
-        incident::encode,
-        item::encode,
-        note::encode,
-        question::encode,
-        report::encode,
-        retraction::encode,
-        team::encode,
-        timeline::encode,
-    ];
-    encoders.iter().find_map(|encode| encode(event))
+impl Kind {
+    const fn new(name: &'static str, variant: &'static str) -> Self {
+        Self { name, variant, version: 1 }
+    }
+
+    const fn up_to(self, version: u16) -> Self {
+        Self { version, ..self }
+    }
+}
+
+/// How one event is stored.
+pub(crate) enum Form {
+    /// Its fields are the body of this kind, which must be among its subject's `KINDS`.
+    Kind(&'static str),
+    Attribute(Stored),
+}
+
+impl From<Stored> for Form {
+    fn from(stored: Stored) -> Self {
+        Self::Attribute(stored)
+    }
+}
+
+pub(crate) struct Subject {
+    /// Its variant of [`Event`].
+    pub variant: &'static str,
+    pub kinds: &'static [Kind],
+    /// Returns `None` for an attribute of another subject, or of an item that cannot have it.
+    pub decode: fn(&Stored) -> Option<Event>,
+}
+
+pub(crate) const SUBJECTS: &[Subject] = &[
+    Subject { variant: "Incident", kinds: incident::KINDS, decode: incident::decode },
+    Subject { variant: "Team", kinds: team::KINDS, decode: team::decode },
+    Subject { variant: "Question", kinds: question::KINDS, decode: question::decode },
+    Subject { variant: "Evidence", kinds: evidence::KINDS, decode: evidence::decode },
+    Subject { variant: "Finding", kinds: finding::KINDS, decode: finding::decode },
+    Subject { variant: "Hypothesis", kinds: hypothesis::KINDS, decode: hypothesis::decode },
+    Subject { variant: "Retraction", kinds: retraction::KINDS, decode: retraction::decode },
+    Subject { variant: "Timeline", kinds: timeline::KINDS, decode: timeline::decode },
+    Subject { variant: "Alert", kinds: alert::KINDS, decode: alert::decode },
+    Subject { variant: "Action", kinds: action::KINDS, decode: action::decode },
+    Subject { variant: "Note", kinds: note::KINDS, decode: note::decode },
+    Subject { variant: "Report", kinds: report::KINDS, decode: report::decode },
+    Subject { variant: "Item", kinds: item::KINDS, decode: item::decode },
+];
+
+pub(crate) fn encode(event: &Event) -> Form {
+    match event {
+        Event::Incident(event) => incident::encode(event),
+        Event::Team(event) => team::encode(event),
+        Event::Question(event) => question::encode(event),
+        Event::Evidence(event) => evidence::encode(event),
+        Event::Finding(event) => finding::encode(event),
+        Event::Hypothesis(event) => hypothesis::encode(event),
+        Event::Retraction(event) => retraction::encode(event),
+        Event::Timeline(event) => timeline::encode(event),
+        Event::Alert(event) => alert::encode(event),
+        Event::Action(event) => action::encode(event),
+        Event::Note(event) => note::encode(event),
+        Event::Report(event) => report::encode(event),
+        Event::Item(event) => item::encode(event),
+        Event::AttributeSet { .. } => {
+            crate::unconverted::encode(event).map_or(Form::Kind(""), Form::from)
+        }
+    }
 }

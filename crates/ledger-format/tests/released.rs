@@ -36,7 +36,7 @@ struct StoredEvent {
 
 impl StoredEvent {
     fn is_of_system(&self) -> bool {
-        SystemEvent::KINDS.iter().any(|(kind, _)| *kind == self.kind)
+        SystemEvent::list_kinds().any(|(kind, _)| kind == self.kind)
     }
 
     /// `None` for a damaged event, which has lost a part of what was stored.
@@ -185,8 +185,8 @@ fn read_bundle(path: &Path, place: &str) -> Vec<StoredEvent> {
 #[test]
 fn every_event_of_every_release_is_read_whole_unless_it_was_redacted() {
     assert_no_faults(|event| {
-        let mut kinds = Event::KINDS.iter().chain(SystemEvent::KINDS);
-        if !kinds.any(|(kind, latest)| *kind == event.kind && *latest >= event.version) {
+        let mut kinds = Event::list_kinds().chain(SystemEvent::list_kinds());
+        if !kinds.any(|(kind, latest)| kind == event.kind && latest >= event.version) {
             return Some(format!("version {} is unknown", event.version));
         }
         match event.encode_again() {

@@ -8,7 +8,10 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
-use ledger::model::event::{CitationKind, Cite, Event};
+use ledger::model::event::{
+    CitationKind, Cite, Event, EvidenceEvent, FindingEvent, IncidentEvent, NoteEvent,
+    QuestionEvent, RetractionEvent, TeamEvent,
+};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, apply};
 use std::collections::BTreeMap;
@@ -40,20 +43,20 @@ fn main() {
 
 fn entries() -> Vec<Entry> {
     let mut events = vec![
-        Event::IncidentOpened {
+        Event::Incident(IncidentEvent::Opened {
             title: "Publisher batches fail at their time budget".to_owned(),
             severity: 1,
             onset: None,
             description: String::new(),
             labels: BTreeMap::new(),
             solo: false,
-        },
-        Event::StreamOpened {
+        }),
+        Event::Team(TeamEvent::StreamOpened {
             stream: "metrics".into(),
             name: "Metrics".to_owned(),
             source: Some("prometheus".to_owned()),
             owner: Some("max".into()),
-        },
+        }),
     ];
     for number in 1..=ROUNDS {
         let seq = u64::try_from(events.len()).unwrap_or(u64::MAX);
@@ -67,6 +70,7 @@ fn entries() -> Vec<Entry> {
         at: at(seq),
         wall: at(seq),
         actor: ActorId::from("max"),
+        kind: String::new(),
         event: Content::Event(event),
     };
     events.into_iter().zip(1u64..).map(entry).collect()
@@ -78,7 +82,7 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
         (QuestionId(number), EvidenceId(number), FindingId(number), ParagraphId(number));
     let support = |id| vec![Cite { id, line: None, how: CitationKind::RestsOn }];
     events.extend([
-        Event::QuestionAsked {
+        Event::Question(QuestionEvent::Asked {
             question,
             stream: "metrics".into(),
             text: "Is FetchFollower local p75 above 10 ms on exactly one broker?".to_owned(),
@@ -86,9 +90,9 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             component: None,
             metric: None,
             pass: 1,
-        },
-        Event::QuestionSeen { question },
-        Event::QueryAsked {
+        }),
+        Event::Question(QuestionEvent::Seen { question }),
+        Event::Evidence(EvidenceEvent::QueryAsked {
             evidence,
             stream: "metrics".into(),
             source: "prometheus".to_owned(),
@@ -103,8 +107,8 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             question: Some(question),
             rerun_of: None,
             control_of: None,
-        },
-        Event::QueryAnswered {
+        }),
+        Event::Evidence(EvidenceEvent::QueryAnswered {
             evidence,
             summary: Box::new(Summary {
                 outcome: Outcome::Value,
@@ -124,45 +128,45 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             status: Some(200),
             source_build: Some("Prometheus 2.42.0".to_owned()),
             replayed: None,
-        },
-        Event::FindingRecorded {
+        }),
+        Event::Finding(FindingEvent::Recorded {
             finding,
             stream: "metrics".into(),
             text: "Exactly one listener is starved.".to_owned(),
             cites: support(evidence.into()),
             severity: None,
             pass: 1,
-        },
-        Event::QuestionAnswered {
+        }),
+        Event::Question(QuestionEvent::Answered {
             question,
             finding: Some(finding),
             evidence: vec![evidence],
             text: String::new(),
-        },
-        Event::ParagraphWritten {
+        }),
+        Event::Note(NoteEvent::ParagraphWritten {
             paragraph,
             pass: 1,
             text: format!("The broker stops reading its clients' sockets {finding}."),
             cites: support(finding.into()),
-        },
+        }),
     ]);
     if number.is_multiple_of(5) {
         let bases = vec![seq + 7];
-        events.push(Event::ParagraphRevised {
+        events.push(Event::Note(NoteEvent::ParagraphRevised {
             paragraph,
             bases,
             text: format!("It stops reading {finding}."),
             cites: support(finding.into()),
-        });
+        }));
     }
     if number.is_multiple_of(10) {
         let retraction = RetractionId(number / 10);
-        events.push(Event::ClaimRetracted {
+        events.push(Event::Retraction(RetractionEvent::Retracted {
             retraction,
             claim: finding.into(),
             killed_by: vec![evidence],
             why: "It was not.".to_owned(),
             believed: String::new(),
-        });
+        }));
     }
 }

@@ -18,7 +18,9 @@ use std::io::Write;
 struct FutureEvent;
 
 impl LedgerEvent for FutureEvent {
-    const KINDS: &'static [(&'static str, u16)] = &[("later.happened", 1)];
+    fn list_kinds() -> impl Iterator<Item = (&'static str, u16)> {
+        [("later.happened", 1)].into_iter()
+    }
 
     fn encode(&self) -> Encoded {
         Encoded { kind: "later.happened", version: 1, body: Value::Null }

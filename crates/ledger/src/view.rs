@@ -8,6 +8,7 @@ pub mod action;
 pub mod action_summary;
 pub mod activity;
 pub mod arrival;
+mod attribute_changes;
 pub mod cautions;
 pub mod changes;
 pub mod chat;

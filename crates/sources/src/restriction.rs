@@ -10,7 +10,7 @@ use crate::{QueryRejection, Source, Sources, stressed};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use ledger::id::LedgerId;
-use ledger::model::event::{Event, SourceMode};
+use ledger::model::event::{Event, IncidentEvent, SourceMode};
 use ledger::replay::apply::Content;
 use ledger_format::decode;
 use std::collections::BTreeMap;
@@ -72,7 +72,11 @@ impl Restrictions {
         let records = store.read_kind(EVENT_KIND).await?;
         let mut latest = BTreeMap::new();
         for record in &records {
-            if let Content::Event(Event::SourceModeSet { source, mode, why }) = decode(record).event
+            if let Content::Event(Event::Incident(IncidentEvent::SourceModeSet {
+                source,
+                mode,
+                why,
+            })) = decode(record).event
             {
                 let key = (&record.ledger, source.clone());
                 let ledger = record.ledger.clone();

@@ -22,7 +22,7 @@ use crate::StoreError;
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
 use ledger::id::{BlobId, LedgerId};
-use ledger::model::event::{BlobRef, Event};
+use ledger::model::event::{BlobRef, Event, EvidenceEvent, IncidentEvent};
 use ledger::post_mortem::published::StoredVersion;
 use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
@@ -224,14 +224,15 @@ pub fn find_added_blob(event: &Event) -> Option<BlobRef> {
 /// The blob of the evidence that an event adds.
 pub fn referenced_blob(event: &Event) -> Option<&BlobRef> {
     match event {
-        Event::QueryAnswered { raw, .. } | Event::EvidenceAdded { raw, .. } => raw.as_ref(),
+        Event::Evidence(EvidenceEvent::QueryAnswered { raw, .. })
+        | Event::Evidence(EvidenceEvent::Added { raw, .. }) => raw.as_ref(),
         _ => None,
     }
 }
 
 pub fn redacted_blobs(event: &Event) -> &[BlobId] {
     match event {
-        Event::TextRedacted { bodies: blobs, .. } => blobs,
+        Event::Incident(IncidentEvent::TextRedacted { bodies: blobs, .. }) => blobs,
         _ => &[],
     }
 }

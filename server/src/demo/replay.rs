@@ -17,8 +17,8 @@ use ledger::access::authorization::{Act, may};
 use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::id::{ActorId, AnyId, BlobId, CommandId, EvidenceId, LedgerId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{ActionCommand, Command, SystemCommand};
-use ledger::model::event::{BlobRef, Event, Replayed};
+use ledger::model::command::{ActionCommand, Command, EvidenceCommand, NoteCommand, SystemCommand};
+use ledger::model::event::{BlobRef, Event, EvidenceEvent, Replayed};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::{EvidenceKind, State};
 use ledger::model::trap::RaisedTrap;
@@ -126,7 +126,7 @@ impl Replayer<'_> {
 
     fn apply_command(&mut self, entry: &Entry, command: &Command) -> Result<(), ReplayError> {
         let place = entry.place;
-        if let Command::AskQuery { stream, query, .. } = command
+        if let Command::Evidence(EvidenceCommand::AskQuery { stream, query, .. }) = command
             && let Some(form) = query.ask.statement_in(FORM)
         {
             return self.submit_form(entry, stream, &form.text);
@@ -134,7 +134,7 @@ impl Replayer<'_> {
         let at = self.incident.state.at.max(entry.at);
         let mut command = self.complete(entry, command.clone())?;
         let comparison = match &mut command {
-            Command::AskQuery { query, .. } if query.ask.is_tally() => {
+            Command::Evidence(EvidenceCommand::AskQuery { query, .. }) if query.ask.is_tally() => {
                 Some(self.compare(place, query)?)
             }
             _ => None,
@@ -142,16 +142,13 @@ impl Replayer<'_> {
         let events = self.decide_entry(entry, &command, at)?;
         self.write_entry(entry, &events)?;
         match (command, entry.makes) {
-            (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence)))
-                if !entry.unanswered =>
-            {
-                match comparison {
-                    Some(stored) => {
-                        self.store_comparison(place, &entry.actor, evidence, &stored, at)
-                    }
-                    None => self.answer(place, evidence, &source, &query, at),
-                }
-            }
+            (
+                Command::Evidence(EvidenceCommand::AskQuery { source, query, .. }),
+                Some(AnyId::EvidenceId(evidence)),
+            ) if !entry.unanswered => match comparison {
+                Some(stored) => self.store_comparison(place, &entry.actor, evidence, &stored, at),
+                None => self.answer(place, evidence, &source, &query, at),
+            },
             _ => Ok(()),
         }
     }
@@ -177,13 +174,15 @@ impl Replayer<'_> {
     fn complete(&mut self, entry: &Entry, mut command: Command) -> Result<Command, ReplayError> {
         let place = entry.place;
         match &mut command {
-            Command::AskQuery { source, query, policy, .. } if !query.ask.is_tally() => {
+            Command::Evidence(EvidenceCommand::AskQuery { source, query, policy, .. })
+                if !query.ask.is_tally() =>
+            {
                 self.sources
                     .check(source, query)
                     .map_err(|refused| ReplayError::Check { place, why: refused.reason.what })?;
                 *policy = self.describe_policy(source);
             }
-            Command::KeepTry { source, query, reason, .. } => {
+            Command::Evidence(EvidenceCommand::RecordUnsent { source, query, reason, .. }) => {
                 match self.sources.check(source, query) {
                     Err(refused) => *reason = refused.reason,
                     Ok(()) => {
@@ -194,7 +193,7 @@ impl Replayer<'_> {
                     }
                 }
             }
-            Command::ReviseParagraph { paragraph, bases, .. } => {
+            Command::Note(NoteCommand::ReviseParagraph { paragraph, bases, .. }) => {
                 *bases = self
                     .incident
                     .state
@@ -202,7 +201,7 @@ impl Replayer<'_> {
                     .get(paragraph)
                     .map_or_else(Vec::new, |known| known.heads.clone());
             }
-            Command::AddEvidence { raw, .. } => {
+            Command::Evidence(EvidenceCommand::Add { raw, .. }) => {
                 if let (Some(attached), Some(AnyId::EvidenceId(evidence))) =
                     (&entry.attached, entry.makes)
                 {
@@ -350,7 +349,7 @@ fn raise_traps(evidence: EvidenceId, query: &Query, reading: &Reading) -> Vec<Ev
     let raised = traps::built_in().iter().filter(|trap| trap.is_raised(&tree, result));
     raised
         .map(|trap| RaisedTrap { evidence, trap: trap.id.clone(), warning: trap.warning.clone() })
-        .map(Event::TrapRaised)
+        .map(|raised| Event::Evidence(EvidenceEvent::TrapRaised(raised)))
         .collect()
 }
 

@@ -115,6 +115,7 @@ pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, Syntax
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ledger::model::command::NoteCommand;
 
     fn parse_error(text: &'static str) -> String {
         parse(Script { file: "a.story", text }, &|_| None).unwrap_err().to_string()
@@ -164,7 +165,10 @@ mod tests {
     fn lines_of_a_text_are_joined_and_items_stay_lines() {
         let entry =
             parse_first("c by c\n2026-09-10T13:00:00Z summary\n    One\n    two.\n    - three\n");
-        assert_eq!(entry.commands, [Command::WriteStand { text: "One two.\n- three".to_owned() }]);
+        assert_eq!(
+            entry.commands,
+            [Command::Note(NoteCommand::WriteStatus { text: "One two.\n- three".to_owned() })]
+        );
     }
 
     #[test]

@@ -14,7 +14,7 @@ use engine::requests::ids;
 use engine::{Engine, Parts};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::{EvidenceId, Slug};
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
 use ledger::model::linked_runs::AnalysisRun;
 use ledger::model::state::State;
 use reqwest::{RequestBuilder, StatusCode};
@@ -129,7 +129,7 @@ impl Fixture {
         engine.auth.add_without_password(&"ada".into(), ada, engine.clock.now()).await.unwrap();
         let session = engine.impersonate("Ada").await.unwrap();
         let (source, owner) = (Some("main".into()), Some("ada".into()));
-        let incident = Command::OpenIncident(NewIncident {
+        let incident = Command::Incident(IncidentCommand::Open(NewIncident {
             title: "Errors".into(),
             severity: 2,
             onset: None,
@@ -138,7 +138,7 @@ impl Fixture {
             streams: vec![NewStream { name: "metrics".into(), source, owner }],
             solo: true,
             private: false,
-        });
+        }));
         let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let (stop, stopped) = watch::channel(false);
         let url = serve(server::http::router(engine.clone(), stopped)).await;

@@ -8,7 +8,7 @@ use axum::routing::{any, get};
 use engine::access::auth::{Auth, SignIn};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::model::event::{Event, Material};
+use ledger::model::event::{Event, EvidenceEvent, IncidentEvent, Material};
 use ledger_format::{Envelope, GENESIS, seal};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor};
@@ -230,22 +230,22 @@ impl Fixture {
             .unwrap();
         writer.write(b"\"data-plane-kafka-request-handler-3\" BLOCKED").await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
-        let opened = Event::IncidentOpened {
+        let opened = Event::Incident(IncidentEvent::Opened {
             title: "Producers time out".to_owned(),
             severity: 1,
             onset: None,
             description: String::new(),
             labels: BTreeMap::new(),
             solo: false,
-        };
-        let added = Event::EvidenceAdded {
+        });
+        let added = Event::Evidence(EvidenceEvent::Added {
             evidence: EvidenceId(1),
             stream: StreamKey::from("dumps"),
             title: "a dump".to_owned(),
             material: Material::Paste,
             raw: Some(raw),
             question: None,
-        };
+        });
         let command = CommandId::from("first");
         let first = seal(envelope(&ledger, GENESIS, 1, &command), &opened, [1; 32]).unwrap();
         let second = seal(envelope(&ledger, first.hash, 2, &command), &added, [2; 32]).unwrap();

@@ -12,7 +12,7 @@ use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
 use sources::clock::Clock;
@@ -127,7 +127,7 @@ impl Site {
         let session = engine.impersonate("Ada").await.unwrap();
         let stream =
             |name: &str, owner| NewStream { name: name.into(), source: Some("team".into()), owner };
-        let incident = Command::OpenIncident(NewIncident {
+        let incident = Command::Incident(IncidentCommand::Open(NewIncident {
             title: "Slow disk".into(),
             severity: 2,
             onset: None,
@@ -136,7 +136,7 @@ impl Site {
             streams: vec![stream("people", Some("Ada".into())), stream("agents", None)],
             solo: true,
             private: false,
-        });
+        }));
         let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let role = AgentRole::Investigator { stream: "agents".into() };
         let scope = TokenScope::Agent { incident: slug.clone(), role };

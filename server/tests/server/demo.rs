@@ -12,7 +12,10 @@ use ledger::id::{
     ActionId, AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, Slug, StreamKey,
 };
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::model::event::{CitationKind, Cite, Event, QuestionEnd, Score};
+use ledger::model::event::{
+    CitationKind, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent, NoteEvent,
+    QuestionEnd, QuestionEvent, RetractionEvent, Score, TimelineEvent,
+};
 use ledger::model::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::replay::apply::Content;
 use ledger::rules::{
@@ -120,20 +123,23 @@ fn it_was_recorded_on_the_two_days_of_the_investigation() {
 fn no_claim_cites_later_evidence() {
     for (seq, at, event) in events() {
         let cites: &[Cite] = match &event {
-            Event::FindingRecorded { cites, .. }
-            | Event::FindingAmended { cites, .. }
-            | Event::ParagraphWritten { cites, .. }
-            | Event::ParagraphRevised { cites, .. }
-            | Event::ImpactWritten { cites, .. }
-            | Event::StandWritten { cites, .. }
-            | Event::MomentAdded { cites, .. } => cites,
+            Event::Finding(FindingEvent::Recorded { cites, .. })
+            | Event::Finding(FindingEvent::Amended { cites, .. })
+            | Event::Note(NoteEvent::ParagraphWritten { cites, .. })
+            | Event::Note(NoteEvent::ParagraphRevised { cites, .. })
+            | Event::Note(NoteEvent::ImpactWritten { cites, .. })
+            | Event::Note(NoteEvent::StatusWritten { cites, .. })
+            | Event::Timeline(TimelineEvent::Added { cites, .. }) => cites,
             _ => &[],
         };
-        let refuting = if let Event::ClaimRetracted { killed_by: refuted_by, .. } = &event {
-            refuted_by.clone()
-        } else {
-            Vec::new()
-        };
+        let refuting =
+            if let Event::Retraction(RetractionEvent::Retracted { killed_by: refuted_by, .. }) =
+                &event
+            {
+                refuted_by.clone()
+            } else {
+                Vec::new()
+            };
         let cited =
             cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).filter_map(|cite| {
                 match cite.id {
@@ -174,17 +180,15 @@ fn ids_grow_with_time() {
     let mut last: std::collections::BTreeMap<char, u32> = std::collections::BTreeMap::new();
     for (_, _, event) in events() {
         let id: AnyId = match event {
-            Event::QuestionAsked { question, .. } => question.into(),
-            Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => {
-                evidence.into()
-            }
-            Event::FindingRecorded { finding, .. } => finding.into(),
-            Event::HunchNoted { hypothesis, .. } | Event::HypothesisProposed { hypothesis, .. } => {
-                hypothesis.into()
-            }
-            Event::ClaimRetracted { retraction, .. } => retraction.into(),
-            Event::ParagraphWritten { paragraph, .. } => paragraph.into(),
-            Event::MomentAdded { moment: entry, .. } => entry.into(),
+            Event::Question(QuestionEvent::Asked { question, .. }) => question.into(),
+            Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })
+            | Event::Evidence(EvidenceEvent::Added { evidence, .. }) => evidence.into(),
+            Event::Finding(FindingEvent::Recorded { finding, .. }) => finding.into(),
+            Event::Hypothesis(HypothesisEvent::HunchNoted { hypothesis, .. })
+            | Event::Hypothesis(HypothesisEvent::Proposed { hypothesis, .. }) => hypothesis.into(),
+            Event::Retraction(RetractionEvent::Retracted { retraction, .. }) => retraction.into(),
+            Event::Note(NoteEvent::ParagraphWritten { paragraph, .. }) => paragraph.into(),
+            Event::Timeline(TimelineEvent::Added { moment: entry, .. }) => entry.into(),
             _ => continue,
         };
         let text = id.to_string();

@@ -12,7 +12,8 @@ use api::error::ApiError;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, HypothesisCommand, ReportField, ResolutionCommand,
+    ActionCommand, Command, CommandResult, HypothesisChange, HypothesisCommand, IncidentCommand,
+    ItemCommand, NoteCommand, ReportField, ResolutionCommand,
 };
 use ledger::model::event::Attribute;
 use ledger::model::state::{Action, State};
@@ -57,7 +58,9 @@ impl Answers {
         let reword = |fix: &Action| {
             let text = self.read_wording(fix);
             let is_changed = !is_same_text(&fix.text, text);
-            is_changed.then(|| Command::EditText { item: fix.id.into(), text: text.to_owned() })
+            is_changed.then(|| {
+                Command::Item(ItemCommand::EditText { item: fix.id.into(), text: text.to_owned() })
+            })
         };
         self.list_recorded_fixes(state).into_iter().filter_map(reword).collect()
     }
@@ -96,12 +99,15 @@ impl Answers {
         else {
             return Err(invalid("name the fixes", "only an action can be a fix"));
         };
-        last.push(Command::Resolution(ResolutionCommand::ChoosePeriods(periods)));
+        last.push(Command::Incident(IncidentCommand::Resolution(
+            ResolutionCommand::ChoosePeriods(periods),
+        )));
         let (lists_actions, has_new_fix) = (self.lists_actions, !self.new_fix.trim().is_empty());
         let finish = move |created: &[AnyId]| -> Vec<Command> {
             let named: Vec<_> = fixes.iter().copied().chain(find_action(created)).collect();
             let is_answered = lists_actions || !named.is_empty();
-            let answer = Command::Resolution(ResolutionCommand::NameFixes(named));
+            let answer =
+                Command::Incident(IncidentCommand::Resolution(ResolutionCommand::NameFixes(named)));
             last.iter().cloned().chain(is_answered.then_some(answer)).collect()
         };
         Ok(move |first: Vec<Command>| {
@@ -131,7 +137,10 @@ impl Ending {
                 let concluded = state.find_conclusion(id).and(state.hypotheses.get(&id));
                 if concluded.is_none_or(|concluded| !is_same_text(&concluded.text, text)) {
                     let text = text.to_owned();
-                    commands.push(Command::Hypothesis(id, HypothesisCommand::Conclude { text }));
+                    commands.push(Command::Hypothesis(HypothesisCommand::Change(
+                        id,
+                        HypothesisChange::Conclude { text },
+                    )));
                 }
             }
         }
@@ -154,7 +163,7 @@ impl Ending {
     pub(super) fn write_impact(&self, state: &State) -> Option<Command> {
         let written = state.impact.last().map_or("", |impact| impact.text.as_str());
         let is_new = !self.impact.trim().is_empty() && !is_same_text(written, &self.impact);
-        is_new.then(|| Command::WriteImpact { text: self.impact.clone() })
+        is_new.then(|| Command::Note(NoteCommand::WriteImpact { text: self.impact.clone() }))
     }
 
     /// A blank result leaves a status in somebody's own words as it is.

@@ -12,7 +12,7 @@ use api::error::ApiError;
 use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, FindingCommand};
 use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::steps::{Step, StepRole};
@@ -192,14 +192,14 @@ pub(in crate::api) async fn add_trigger(
             Ok(into_batch(mark))
         }
         Origin::Scan { stream, evidence, finding } => {
-            let record = Command::RecordFinding {
+            let record = Command::Finding(FindingCommand::Record {
                 stream,
                 text: finding.clone(),
                 evidence: vec![evidence],
                 question: None,
                 severity: None,
                 observed: None,
-            };
+            });
             let name = hypothesis.to_string();
             let at = choice.at.rfc3339();
             let times = state.anchor_times(time_context(now()?));

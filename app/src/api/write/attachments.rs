@@ -10,7 +10,7 @@ use crate::api::request::{
     execute, incident_times, parse_event_time, parse_id, parse_lines, request_context,
 };
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Material;
 
@@ -45,7 +45,13 @@ pub async fn add_material(
     execute(
         slug,
         command_id,
-        Command::AddEvidence { stream, title, material, raw: None, question: parse_id(&question)? },
+        Command::Evidence(EvidenceCommand::Add {
+            stream,
+            title,
+            material,
+            raw: None,
+            question: parse_id(&question)?,
+        }),
     )
     .await
 }
@@ -64,13 +70,13 @@ pub async fn add_dated_paste(
     let taken_at = parse_event_time("taken_at", &taken_at, &incident_times(&slug).await?)?;
     let title = evidence::time::capture_time::append(title, taken_at);
     let (backend, session) = request_context().await?;
-    let command = Command::AddEvidence {
+    let command = Command::Evidence(EvidenceCommand::Add {
         stream,
         title,
         material: Material::Paste,
         raw: None,
         question: parse_id(&question)?,
-    };
+    });
     backend
         .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
         .await

@@ -20,7 +20,7 @@ use api::meaning::{Meaning, add_impact};
 #[cfg(feature = "ssr")]
 use ledger::id::QuestionId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand, FindingCommand, RetractionCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
@@ -158,14 +158,14 @@ pub async fn save_finding(
 ) -> Result<CommandResult, ApiError> {
     let question: Option<QuestionId> = parse_id(&question)?.or(parse_id(&meaning.question)?);
     let observed = parse_observed(&observed)?.or(parse_observed(&meaning.observed)?);
-    let record = Command::RecordFinding {
+    let record = Command::Finding(FindingCommand::Record {
         stream,
         text: text.clone(),
         evidence: parse_evidence_ids(&evidence)?,
         question,
         severity: parse_rank(&severity)?,
         observed,
-    };
+    });
     meaning.save_with(|| record.clone().into(), &text, slug, command_id).await
 }
 
@@ -181,19 +181,21 @@ pub async fn save_drafted_finding(
     #[server(default)] settings: BTreeMap<String, String>,
     #[server(default)] meaning: MeaningForm,
 ) -> Result<CommandResult, ApiError> {
-    let record = Command::RecordFinding {
+    let record = Command::Finding(FindingCommand::Record {
         stream,
         text: text.clone(),
         evidence: parse_evidence_ids(&evidence)?,
         question: parse_id(&meaning.question)?,
         severity: None,
         observed: parse_observed(&meaning.observed)?,
-    };
+    });
     let request = (!settings.is_empty()).then(|| AnalysisRequest::new(&analysis, settings));
     let name_analysis = move |item| {
         request
             .iter()
-            .map(|request| Command::NameAnalysis { item, request: request.clone() })
+            .map(|request| {
+                Command::Evidence(EvidenceCommand::NameAnalysis { item, request: request.clone() })
+            })
             .collect()
     };
     let record = || Batch::creating(record.clone(), name_analysis.clone());
@@ -222,12 +224,12 @@ pub async fn complete_finding(
     ruled_out: String,
     could_not_check: String,
 ) -> Result<CommandResult, ApiError> {
-    let command = Command::CompleteFinding {
+    let command = Command::Finding(FindingCommand::Complete {
         finding,
         reasoning: non_blank(reasoning),
         ruled_out: non_blank(ruled_out),
         could_not_check: non_blank(could_not_check),
-    };
+    });
     execute(slug, command_id, command).await
 }
 
@@ -240,7 +242,7 @@ pub async fn amend_finding(
     text: String,
     why: Amendment,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::AmendFinding { finding, text, why }).await
+    execute(slug, command_id, Command::Finding(FindingCommand::Amend { finding, text, why })).await
 }
 
 /// Reaffirms claims that depend on retracted ones. IDs are separated by spaces or commas.
@@ -251,5 +253,10 @@ pub async fn affirm_claims(
     claims: String,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::AffirmClaims { claims: parse_any_ids(&claims)?, why }).await
+    execute(
+        slug,
+        command_id,
+        Command::Retraction(RetractionCommand::Affirm { claims: parse_any_ids(&claims)?, why }),
+    )
+    .await
 }

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 #[cfg(feature = "ssr")]
 use crate::api::request::execute;
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, IncidentCommand};
 
 #[server(prefix = "/rpc", endpoint = "change-state")]
 pub async fn change_state(
@@ -18,7 +18,7 @@ pub async fn change_state(
     state: IncidentState,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ChangeState { state, why }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::ChangeState { state, why })).await
 }
 
 #[server(prefix = "/rpc", endpoint = "change-severity")]
@@ -28,7 +28,8 @@ pub async fn change_severity(
     severity: u8,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ChangeSeverity { severity, why }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::ChangeSeverity { severity, why }))
+        .await
 }
 
 #[server(prefix = "/rpc", endpoint = "close-incident")]
@@ -37,7 +38,7 @@ pub async fn close_incident(
     command_id: CommandId,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::CloseIncident { why }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::Close { why })).await
 }
 
 #[server(prefix = "/rpc", endpoint = "reopen-incident")]
@@ -46,5 +47,5 @@ pub async fn reopen_incident(
     command_id: CommandId,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ReopenIncident { why }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::Reopen { why })).await
 }

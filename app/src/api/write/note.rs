@@ -13,7 +13,9 @@ use crate::api::request::{
 #[cfg(feature = "ssr")]
 use ledger::id::StreamKey;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::command::{
+    Command, IncidentCommand, NewTimelineEntry, NoteCommand, TimelineCommand,
+};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Provenance;
 
@@ -23,7 +25,7 @@ pub async fn start_pass(
     command_id: CommandId,
     title: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::StartPass { title }).await
+    execute(slug, command_id, Command::Note(NoteCommand::StartPass { title })).await
 }
 
 #[server(prefix = "/rpc", endpoint = "write-impact")]
@@ -32,7 +34,7 @@ pub async fn write_impact(
     command_id: CommandId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::WriteImpact { text }).await
+    execute(slug, command_id, Command::Note(NoteCommand::WriteImpact { text })).await
 }
 
 /// Writes the status summary.
@@ -42,7 +44,7 @@ pub async fn write_stand(
     command_id: CommandId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::WriteStand { text }).await
+    execute(slug, command_id, Command::Note(NoteCommand::WriteStatus { text })).await
 }
 
 /// Sets when the next update is due: a time, `now+30m`, or empty to clear it.
@@ -53,7 +55,7 @@ pub async fn set_update_due(
     at: String,
 ) -> Result<CommandResult, ApiError> {
     let at = parse_due_time("at", &at, now()?)?;
-    execute(slug, command_id, Command::SetUpdateDue { at }).await
+    execute(slug, command_id, Command::Incident(IncidentCommand::SetUpdateDue { at })).await
 }
 
 /// Adds a paragraph to the current pass.
@@ -63,7 +65,7 @@ pub async fn write_paragraph(
     command_id: CommandId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::WriteParagraph { text }).await
+    execute(slug, command_id, Command::Note(NoteCommand::WriteParagraph { text })).await
 }
 
 /// Revises a paragraph. `bases` lists the sequence numbers of the edited versions, comma-separated.
@@ -76,7 +78,12 @@ pub async fn revise_paragraph(
     text: String,
 ) -> Result<CommandResult, ApiError> {
     let bases = bases.split(',').filter_map(|base| base.trim().parse().ok()).collect();
-    execute(slug, command_id, Command::ReviseParagraph { paragraph, bases, text }).await
+    execute(
+        slug,
+        command_id,
+        Command::Note(NoteCommand::ReviseParagraph { paragraph, bases, text }),
+    )
+    .await
 }
 
 /// Adds a timeline entry.
@@ -112,5 +119,5 @@ pub async fn add_moment(
         told: Provenance { series, ..Provenance::default() },
         ..entry
     }];
-    execute(slug, command_id, Command::AddMoments { moments: entries }).await
+    execute(slug, command_id, Command::Timeline(TimelineCommand::Add { moments: entries })).await
 }

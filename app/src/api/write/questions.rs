@@ -11,7 +11,7 @@ use crate::api::answer::Answer;
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, non_blank, parse_optional_window};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
+use ledger::model::command::{Command, QuestionCommand};
 
 /// Sends a question to a stream.
 #[server(prefix = "/rpc", endpoint = "ask-question")]
@@ -29,13 +29,13 @@ pub async fn ask_question(
     execute(
         slug,
         command_id,
-        Command::AskQuestion {
+        Command::Question(QuestionCommand::Ask {
             stream,
             text,
             window,
             component: non_blank(component),
             metric: non_blank(metric),
-        },
+        }),
     )
     .await
 }
@@ -47,7 +47,7 @@ pub async fn see_question(
     command_id: CommandId,
     question: QuestionId,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::SeeQuestion { question }).await
+    execute(slug, command_id, Command::Question(QuestionCommand::See { question })).await
 }
 
 /// Marks a question as in progress.
@@ -57,7 +57,7 @@ pub async fn take_question(
     command_id: CommandId,
     question: QuestionId,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::TakeQuestion { question }).await
+    execute(slug, command_id, Command::Question(QuestionCommand::Take { question })).await
 }
 
 /// Sends a question to another stream.
@@ -68,7 +68,8 @@ pub async fn reassign_question(
     question: QuestionId,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ReassignQuestion { question, stream }).await
+    execute(slug, command_id, Command::Question(QuestionCommand::Reassign { question, stream }))
+        .await
 }
 
 /// Answers a question with evidence or a finding.
@@ -81,7 +82,12 @@ pub async fn answer_question(
     text: String,
 ) -> Result<CommandResult, ApiError> {
     let Answer { evidence, text } = Answer::read(&slug, question, evidence, text).await?;
-    execute(slug, command_id, Command::AnswerQuestion { question, evidence, text }).await
+    execute(
+        slug,
+        command_id,
+        Command::Question(QuestionCommand::Answer { question, evidence, text }),
+    )
+    .await
 }
 
 #[server(prefix = "/rpc", endpoint = "close-question")]
@@ -92,5 +98,6 @@ pub async fn close_question(
     how: QuestionEnd,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::CloseQuestion { question, how, why }).await
+    execute(slug, command_id, Command::Question(QuestionCommand::Close { question, how, why }))
+        .await
 }

@@ -12,7 +12,9 @@ use crate::api::request::{execute, invalid, parse_any_ids};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, HypothesisCommand};
+use ledger::model::command::{
+    Command, FindingCommand, HypothesisChange, HypothesisCommand, RetractionCommand,
+};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -54,13 +56,17 @@ pub async fn retract_and_rule_out(
 ) -> Result<CommandResult, ApiError> {
     let reasons = parse_any_ids(&killed_by)?;
     if hypotheses.is_empty() {
-        let retraction = Command::RetractClaim { claim, reasons, why, believed };
+        let retraction =
+            Command::Retraction(RetractionCommand::Retract { claim, reasons, why, believed });
         return execute(slug, command_id, retraction).await;
     }
     let state = load_snapshot(&slug, None).await?.state;
     let record = record_reason(&state, &reasons, &why, Some(claim))?;
     // The retraction comes first, so that a reason which names the claim does not depend on it.
-    let commands = vec![Command::RetractClaim { claim, reasons, why, believed }, record];
+    let commands = vec![
+        Command::Retraction(RetractionCommand::Retract { claim, reasons, why, believed }),
+        record,
+    ];
     let batch = Batch::with_dependents(commands, move |created| rule_out(&hypotheses, created));
     execute(slug, command_id, batch).await
 }
@@ -71,8 +77,9 @@ fn rule_out(hypotheses: &[HypothesisId], items: &[AnyId]) -> Vec<Command> {
     let mut commands = Vec::new();
     for item in items {
         let AnyId::FindingId(finding) = *item else { continue };
-        let link =
-            |id: &HypothesisId| Command::Hypothesis(*id, HypothesisCommand::RuleOut(finding));
+        let link = |id: &HypothesisId| {
+            Command::Hypothesis(HypothesisCommand::Change(*id, HypothesisChange::RuleOut(finding)))
+        };
         commands.extend(hypotheses.iter().map(link));
     }
     commands
@@ -107,12 +114,12 @@ fn record_reason(
             text = format!("{text} ({reason})");
         }
     }
-    Ok(Command::RecordFinding {
+    Ok(Command::Finding(FindingCommand::Record {
         stream,
         text,
         evidence,
         question: None,
         severity: None,
         observed: None,
-    })
+    }))
 }

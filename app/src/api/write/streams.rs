@@ -13,7 +13,7 @@ use api::records::RunForm;
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewStream, StreamCommand};
+use ledger::model::command::{Command, NewStream, StreamCommand, TeamCommand};
 
 /// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]
@@ -26,7 +26,11 @@ pub async fn open_stream(
     execute(
         slug,
         command_id,
-        Command::OpenStream(NewStream { name, source: non_blank(source), owner: None }),
+        Command::Team(TeamCommand::OpenStream(NewStream {
+            name,
+            source: non_blank(source),
+            owner: None,
+        })),
     )
     .await
 }
@@ -39,8 +43,12 @@ pub async fn own_stream(
     stream: StreamKey,
     owner: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::OwnStream { stream, owner: non_blank(owner).map(ActorId) })
-        .await
+    execute(
+        slug,
+        command_id,
+        Command::Team(TeamCommand::OwnStream { stream, owner: non_blank(owner).map(ActorId) }),
+    )
+    .await
 }
 
 /// Asks the coordinator for a stream.
@@ -50,7 +58,8 @@ pub async fn request_stream(
     command_id: CommandId,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Stream(StreamCommand::Request { stream })).await
+    execute(slug, command_id, Command::Team(TeamCommand::Stream(StreamCommand::Request { stream })))
+        .await
 }
 
 /// Declines the request of a member to become the `owner` of a stream.
@@ -61,7 +70,10 @@ pub async fn decline_stream_request(
     stream: StreamKey,
     owner: String,
 ) -> Result<CommandResult, ApiError> {
-    let command = Command::Stream(StreamCommand::DeclineRequest { stream, member: ActorId(owner) });
+    let command = Command::Team(TeamCommand::Stream(StreamCommand::DeclineRequest {
+        stream,
+        member: ActorId(owner),
+    }));
     execute(slug, command_id, command).await
 }
 

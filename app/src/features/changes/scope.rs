@@ -22,10 +22,10 @@ pub(super) fn render_scope(page: PageContext, initial: ScopeLines) -> Option<Any
     let lines = RwSignal::new(initial);
     let is_stale = keep_current(lines, seq, move |at| load_scope_lines(page.slug(), at));
     let live = use_context::<Live>().unwrap_or_default();
-    // The scope and the status of the first look are attributes of the incident.
+    // The scope and the status of the first look are fields of the incident.
     effect(move |previous: Option<_>| {
         let latest = live.with_displayed(|incident| {
-            incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
+            incident?.state.field_writes.of_incident().map(|write| write.stamp.seq).max()
         });
         let inputs = (latest.filter(|latest| *latest > seq), live.past.at.get(), page.can_write());
         if previous.is_some_and(|previous| previous != inputs) {

@@ -51,14 +51,14 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
         let request = (at.is_none() || has_card).then(|| load_alert_screen(page.slug(), at));
         async move { OptionFuture::from(request).await.unwrap_or(Ok(None)) }
     });
-    // The leads, their dismissals and the status of the first look are attributes of the incident.
+    // The leads, their dismissals and the status of the first look are fields of the incident.
     let inputs = Memo::new(move |_| {
-        let attribute_seq = live.with_displayed(|incident| {
-            incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
+        let field_seq = live.with_displayed(|incident| {
+            incident?.state.field_writes.of_incident().map(|write| write.stamp.seq).max()
         });
         let header = page.header.read();
         let status = (header.state, header.closed.is_some(), live.past.at.get(), page.can_write());
-        (header.onset, status, attribute_seq.filter(|latest| *latest > seq))
+        (header.onset, status, field_seq.filter(|latest| *latest > seq))
     });
     effect(move |previous: Option<()>| {
         inputs.with(|_| ());

@@ -7,7 +7,7 @@ use super::text::{quote, write_message};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
 use ledger::id::{AnyId, LedgerId, Slug};
-use ledger::model::event::{Attribute, Event, IncidentState};
+use ledger::model::event::{Attribute, Event, IncidentEvent, IncidentState, RetractionEvent};
 use ledger::model::state::State;
 use ledger::rules::alert::{FiringChange, FirstLookStatus};
 use ledger::view::chip::quote_item;
@@ -25,7 +25,7 @@ impl Poster {
         if state.is_private() {
             return None;
         }
-        if let Event::ClaimRetracted { claim, .. } = &change.event
+        if let Event::Retraction(RetractionEvent::Retracted { claim, .. }) = &change.event
             && let Some(text) = quote_item(&state, *claim, |text| quote(text, MAX_CLAIM_CHARS))
         {
             news = format!("{news}: \"{text}\"");
@@ -38,7 +38,7 @@ impl Poster {
         {
             news = format!("{news}: {}", quote(&state.hypotheses.get(id)?.text, usize::MAX));
         }
-        if let Event::IncidentClosed { .. } = change.event
+        if let Event::Incident(IncidentEvent::Closed { .. }) = change.event
             && let Some(url) = self.find_merge_url(&state).await
         {
             (news, reason) = (format!("merged into {url}"), "");
@@ -146,8 +146,10 @@ pub(super) fn may_be_news(event: &Event) -> bool {
 /// Returns the news and the reason given for it, if the event is worth a notification.
 fn describe(event: &Event) -> Option<(String, &str)> {
     Some(match event {
-        Event::IncidentOpened { severity, .. } => (format!("opened as SEV{severity}"), ""),
-        Event::StateChanged { state, why } => {
+        Event::Incident(IncidentEvent::Opened { severity, .. }) => {
+            (format!("opened as SEV{severity}"), "")
+        }
+        Event::Incident(IncidentEvent::StateChanged { state, why }) => {
             let status = match state {
                 IncidentState::Investigating => "investigating",
                 IncidentState::Mitigated => "mitigated",
@@ -155,12 +157,14 @@ fn describe(event: &Event) -> Option<(String, &str)> {
             };
             (format!("status changed to {status}"), why)
         }
-        Event::SeverityChanged { severity, why } => {
+        Event::Incident(IncidentEvent::SeverityChanged { severity, why }) => {
             (format!("severity changed to SEV{severity}"), why)
         }
-        Event::IncidentClosed { why } => ("closed".to_owned(), why),
-        Event::IncidentReopened { why } => ("reopened".to_owned(), why),
-        Event::ClaimRetracted { claim, why, .. } => (format!("{claim} was retracted"), why),
+        Event::Incident(IncidentEvent::Closed { why }) => ("closed".to_owned(), why),
+        Event::Incident(IncidentEvent::Reopened { why }) => ("reopened".to_owned(), why),
+        Event::Retraction(RetractionEvent::Retracted { claim, why, .. }) => {
+            (format!("{claim} was retracted"), why)
+        }
         Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
             ("root cause".to_owned(), "")
         }

@@ -4,7 +4,7 @@ use super::correction::is_firing;
 use super::flapping::Flapping;
 use super::text::quote;
 use ledger::id::{ActionId, AnyId};
-use ledger::model::event::{Attribute, Event, TimelineEntryKind};
+use ledger::model::event::{Attribute, Event, TimelineEntryKind, TimelineEvent};
 use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::alert::FiringChange;
@@ -22,8 +22,8 @@ pub(super) struct LastChange {
 pub(super) fn concerns_alert(event: &Event) -> bool {
     matches!(
         event,
-        Event::MomentAdded { kind: TimelineEntryKind::Alert, .. }
-            | Event::MomentCorrected { .. }
+        Event::Timeline(TimelineEvent::Added { kind: TimelineEntryKind::Alert, .. })
+            | Event::Timeline(TimelineEvent::Corrected { .. })
             | Event::AttributeSet { attribute: Attribute::AlertGaps, .. }
     )
 }

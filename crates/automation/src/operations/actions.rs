@@ -13,7 +13,7 @@ use api::services::Effects;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, NewTimelineEntry, TimelineEntryCommand,
+    ActionCommand, Command, CommandResult, ItemCommand, NewTimelineEntry, TimelineCommand,
 };
 use ledger::model::event::{
     self, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
@@ -117,7 +117,7 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
     let title = input.title;
     let set_fields = move |item: AnyId| {
         let AnyId::ActionId(action) = item else { return Vec::new() };
-        let name = title.clone().map(|title| Command::SetTitle { item, title });
+        let name = title.clone().map(|title| Command::Item(ItemCommand::SetTitle { item, title }));
         let assign = assignee.clone().map(|assignee| ActionCommand::Assign { action, assignee });
         name.into_iter().chain(assign.map(Command::Action)).collect()
     };
@@ -408,13 +408,13 @@ async fn add_timeline_entry(
         }),
         ..NewTimelineEntry::at(occurred, input.text)
     };
-    let command = Command::AddMoments { moments: vec![entry] };
+    let command = Command::Timeline(TimelineCommand::Add { moments: vec![entry] });
     let (title, is_recovery) = (input.title, matches!(input.kind, Some(EntryKind::Recovery)));
     let set_fields = move |item: AnyId| {
         let AnyId::MomentId(moment) = item else { return Vec::new() };
-        let name = title.clone().map(|title| Command::SetTitle { item, title });
+        let name = title.clone().map(|title| Command::Item(ItemCommand::SetTitle { item, title }));
         let entry_type = Some(event::EntryType::Recovery);
-        let mark = Command::Moment(TimelineEntryCommand::SetType { moment, entry_type });
+        let mark = Command::Timeline(TimelineCommand::SetType { moment, entry_type });
         name.into_iter().chain(is_recovery.then_some(mark)).collect()
     };
     let saved = context.execute(Batch::creating(command, set_fields)).await?;

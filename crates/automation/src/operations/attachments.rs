@@ -8,7 +8,7 @@ use api::services::Uploads;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use evidence::time::capture_time;
 use ledger::id::QuestionId;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 use ledger::model::event::Material;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -105,7 +105,7 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
         }
     };
     let clue = input.question.map_or(StreamClue::Any, StreamClue::Question);
-    let command = Command::AddEvidence {
+    let command = Command::Evidence(EvidenceCommand::Add {
         stream: context.choose_stream(input.stream, clue)?.key.clone(),
         title: capture_time::append(
             input.title,
@@ -114,7 +114,7 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
         material,
         raw: None,
         question: input.question,
-    };
+    });
     let Some((media_type, bytes)) = content else {
         return Ok(context.execute(command).await?.into());
     };

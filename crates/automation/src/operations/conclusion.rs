@@ -16,7 +16,9 @@ use api::meaning::find_hypothesis;
 use api::numbers::Claim;
 use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::model::actor::ActorKind;
-use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand,
+};
 use ledger::model::state::State;
 use ledger::rules::steps::Step;
 use ledger::rules::{find_dismissal, leading_hypothesis, passed_tests, root_cause, ruled_out_at};
@@ -116,15 +118,17 @@ async fn record_conclusion(
     let is_dissent = dissents_from_mark(&context, hypothesis)?;
 
     // The new rivals come first, so that theirs are the first IDs that the write creates.
-    let mut commands: Vec<Command> =
-        new.iter().map(|rival| Command::NoteHunch { text: rival.text.clone() }).collect();
+    let mut commands: Vec<Command> = new
+        .iter()
+        .map(|rival| Command::Hypothesis(HypothesisCommand::NoteHunch { text: rival.text.clone() }))
+        .collect();
     commands.extend(rulings);
     commands.extend(list_supports(hypothesis, &steps));
     commands.push(Command::write_steps(hypothesis, &steps));
-    commands.push(Command::Hypothesis(
+    commands.push(Command::Hypothesis(HypothesisCommand::Change(
         hypothesis,
-        HypothesisCommand::DraftConclusion { text: summary.clone() },
-    ));
+        HypothesisChange::DraftConclusion { text: summary.clone() },
+    )));
     let action_title = action.as_ref().and_then(|action| action.title.clone());
     if let Some(action) = action {
         commands.push(build_proposal(&context, hypothesis, action).await?);
@@ -141,15 +145,17 @@ async fn record_conclusion(
             commands.extend(rival.findings.iter().map(|finding| rule_out(id, *finding)));
         }
         if let (Some(action), Some(title)) = (find_action(created), &action_title) {
-            commands.push(Command::SetTitle { item: action, title: title.clone() });
+            commands
+                .push(Command::Item(ItemCommand::SetTitle { item: action, title: title.clone() }));
         }
         // These come last, or the rulings of this write would mark them as out of date.
-        commands.extend(impact.clone().map(|text| Command::WriteImpact { text }));
+        commands
+            .extend(impact.clone().map(|text| Command::Note(NoteCommand::WriteImpact { text })));
         let text = summary.clone();
         commands.push(if is_dissent {
-            Command::WriteParagraph { text }
+            Command::Note(NoteCommand::WriteParagraph { text })
         } else {
-            Command::WriteStand { text }
+            Command::Note(NoteCommand::WriteStatus { text })
         });
         commands
     });
@@ -228,7 +234,7 @@ fn sort_rivals(
 }
 
 fn rule_out(hypothesis: HypothesisId, finding: FindingId) -> Command {
-    Command::Hypothesis(hypothesis, HypothesisCommand::RuleOut(finding))
+    Command::Hypothesis(HypothesisCommand::Change(hypothesis, HypothesisChange::RuleOut(finding)))
 }
 
 /// The finding of a trigger or cause supports its hypothesis, as it does when given that meaning.
@@ -236,7 +242,10 @@ fn rule_out(hypothesis: HypothesisId, finding: FindingId) -> Command {
 fn list_supports(hypothesis: HypothesisId, steps: &[Step]) -> impl Iterator<Item = Command> {
     let observed = steps.iter().filter(|step| step.role.is_support() && !step.is_inferred);
     observed.filter_map(move |step| {
-        Some(Command::Hypothesis(hypothesis, HypothesisCommand::Support(step.finding?)))
+        Some(Command::Hypothesis(HypothesisCommand::Change(
+            hypothesis,
+            HypothesisChange::Support(step.finding?),
+        )))
     })
 }
 

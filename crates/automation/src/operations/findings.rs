@@ -12,7 +12,7 @@ use crate::streams::StreamClue;
 use api::batch::Batch;
 use api::meaning::Meaning;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, FindingCommand, ItemCommand, RetractionCommand};
 use ledger::model::event::Observed;
 use ledger::rules::list_dependents;
 use serde::{Deserialize, Serialize};
@@ -123,23 +123,27 @@ async fn record_finding(
         _ => StreamClue::Evidence(&evidence),
     };
     let stream = context.choose_stream(stream, clue)?.key.clone();
-    let command = Command::RecordFinding {
+    let command = Command::Finding(FindingCommand::Record {
         stream,
         text: text.clone(),
         evidence,
         question,
         severity: None,
         observed,
-    };
+    });
     let [reasoning, could_not_check] =
         [reasoning, could_not_check].map(|text| text.filter(|text| !text.trim().is_empty()));
     let batch = Batch::creating(command, move |item| {
         let AnyId::FindingId(finding) = item else { return Vec::new() };
         let (reasoning, could_not_check) = (reasoning.clone(), could_not_check.clone());
         let has_details = reasoning.is_some() || could_not_check.is_some();
-        let details =
-            Command::CompleteFinding { finding, reasoning, ruled_out: None, could_not_check };
-        let title = title.clone().map(|title| Command::SetTitle { item, title });
+        let details = Command::Finding(FindingCommand::Complete {
+            finding,
+            reasoning,
+            ruled_out: None,
+            could_not_check,
+        });
+        let title = title.clone().map(|title| Command::Item(ItemCommand::SetTitle { item, title }));
         has_details.then_some(details).into_iter().chain(title).collect()
     });
     let [kind, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
@@ -197,12 +201,12 @@ async fn retract_claim(
     mut context: Context,
     input: RetractClaim,
 ) -> Result<RetractionReceipt, Problem> {
-    let command = Command::RetractClaim {
+    let command = Command::Retraction(RetractionCommand::Retract {
         claim: input.claim,
         reasons: input.refuted_by,
         why: input.reason,
         believed: input.believed_because,
-    };
+    });
     let Receipt { id, warnings } = context.execute(command).await?.into();
     context.refresh().await?;
     // An agent's retraction of a marked root cause is recorded as a contradiction instead.

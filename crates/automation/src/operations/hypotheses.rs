@@ -10,7 +10,9 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
 use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
-use ledger::model::command::{Command, CommandResult, Expectation, NewPrediction, NewRefuter};
+use ledger::model::command::{
+    Command, CommandResult, Expectation, HypothesisCommand, NewPrediction, NewRefuter,
+};
 use ledger::model::event::Observed;
 use ledger::model::state::State;
 use ledger::rules::{TestOutcome, evaluate_test};
@@ -89,8 +91,12 @@ async fn propose_hypothesis(
     let refuters =
         input.tests.into_iter().map(|test| parse_test(&context, test)).collect::<Result<_, _>>()?;
     let command = match (input.text, input.hypothesis) {
-        (Some(text), hunch) => Command::ProposeHypothesis { hunch, text, refuters },
-        (None, Some(hypothesis)) => Command::AddRefuters { hypothesis, refuters },
+        (Some(text), hunch) => {
+            Command::Hypothesis(HypothesisCommand::Propose { hunch, text, refuters })
+        }
+        (None, Some(hypothesis)) => {
+            Command::Hypothesis(HypothesisCommand::AddRefuters { hypothesis, refuters })
+        }
         (None, None) => return Err(Problem::invalid("`text` is missing")),
     };
     let existing = input.hypothesis.map(AnyId::from);
@@ -163,8 +169,12 @@ async fn record_test_result(
         let result = close_unanswered(&context, id, text, &[]).await?;
         return confirm(context, hypothesis.into(), result).await;
     }
-    let command =
-        Command::LookFor { question: id, observed, evidence: evidence.clone(), text: text.clone() };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question: id,
+        observed,
+        evidence: evidence.clone(),
+        text: text.clone(),
+    });
     let mut result = context.execute(command).await?;
     result.hint = warn_of_earlier_result(&context.state, id, observed).or(result.hint);
     let numbers = check_text(&context, text, &evidence).await;
@@ -225,5 +235,8 @@ async fn record_prediction(context: Context, input: RecordPrediction) -> Result<
         concerns: None,
         about: input.subject,
     };
-    Ok(context.execute(Command::SealPrediction(prediction)).await?.into())
+    Ok(context
+        .execute(Command::Hypothesis(HypothesisCommand::SealPrediction(prediction)))
+        .await?
+        .into())
 }

@@ -9,7 +9,7 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::error::ApiError;
 use ledger::id::{ActorId, AnyId, StreamKey};
-use ledger::model::command::{Command, StreamCommand};
+use ledger::model::command::{Command, StreamCommand, TeamCommand};
 use ledger::model::event::Attribute;
 use ledger::model::state::{Stamp, State};
 use serde::{Deserialize, Serialize};
@@ -231,7 +231,7 @@ async fn dismiss_agents(context: Context, input: DismissAgents) -> Result<Receip
         keys.extend(state.streams.iter().map(|stream| stream.key.clone()));
     }
     let open = to_strings(keys.iter().flat_map(|key| list_open_questions(state, Some(key))));
-    let command = Command::Stream(StreamCommand::Dismiss { streams: keys });
+    let command = Command::Team(TeamCommand::Stream(StreamCommand::Dismiss { streams: keys }));
     let mut receipt = Receipt::from(context.execute(command).await?);
     if !open.is_empty() {
         receipt.warnings.push(format!("Left unanswered: {}.", open.join(", ")));

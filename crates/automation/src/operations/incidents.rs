@@ -9,7 +9,9 @@ use api::error::ApiError;
 use engine::Engine;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::model::command::{Command, NewStream, NewTimelineEntry};
+use ledger::model::command::{
+    Command, IncidentCommand, NewStream, NewTimelineEntry, TeamCommand, TimelineCommand,
+};
 use ledger::model::event::{IncidentState, Milestone, Occurred, Precision};
 use ledger::model::state::State;
 use ledger::rules::milestone_times;
@@ -168,15 +170,22 @@ async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Probl
         IncidentStatus::Mitigated => IncidentState::Mitigated,
         IncidentStatus::Resolved => IncidentState::Resolved,
         IncidentStatus::Closed => {
-            return Ok(context.execute(Command::CloseIncident { why }).await?.into());
+            return Ok(context
+                .execute(Command::Incident(IncidentCommand::Close { why }))
+                .await?
+                .into());
         }
     };
     let is_closed =
         context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some());
-    let mut commands: Vec<_> =
-        is_closed.then(|| Command::ReopenIncident { why: why.clone() }).into_iter().collect();
-    commands.push(Command::ChangeState { state, why });
-    commands.extend(entry.map(|entry| Command::AddMoments { moments: vec![entry] }));
+    let mut commands: Vec<_> = is_closed
+        .then(|| Command::Incident(IncidentCommand::Reopen { why: why.clone() }))
+        .into_iter()
+        .collect();
+    commands.push(Command::Incident(IncidentCommand::ChangeState { state, why }));
+    commands.extend(
+        entry.map(|entry| Command::Timeline(TimelineCommand::Add { moments: vec![entry] })),
+    );
     Ok(context.execute(commands).await?.into())
 }
 
@@ -213,7 +222,10 @@ struct SetSeverity {
 
 async fn set_severity(context: Context, input: SetSeverity) -> Result<Receipt, Problem> {
     Ok(context
-        .execute(Command::ChangeSeverity { severity: input.severity, why: input.reason })
+        .execute(Command::Incident(IncidentCommand::ChangeSeverity {
+            severity: input.severity,
+            why: input.reason,
+        }))
         .await?
         .into())
 }
@@ -224,12 +236,15 @@ struct SetVisibility {
 }
 
 async fn set_visibility(context: Context, input: SetVisibility) -> Result<Receipt, Problem> {
-    Ok(context.execute(Command::SetVisibility { private: input.private }).await?.into())
+    Ok(context
+        .execute(Command::Incident(IncidentCommand::SetVisibility { private: input.private }))
+        .await?
+        .into())
 }
 
 async fn take_over(context: Context, _: NoInput) -> Result<Receipt, Problem> {
     let to = context.actor()?.id.clone();
-    Ok(context.execute(Command::TransferCommand { to, streams_to: None }).await?.into())
+    Ok(context.execute(Command::Team(TeamCommand::HandOver { to, streams_to: None })).await?.into())
 }
 
 #[derive(Serialize, ToSchema)]
@@ -273,7 +288,9 @@ async fn open_stream(
     if let Some(source) = &source {
         check_source(context.engine(), source)?;
     }
-    context.execute(Command::OpenStream(NewStream { name, source, owner: None })).await?;
+    context
+        .execute(Command::Team(TeamCommand::OpenStream(NewStream { name, source, owner: None })))
+        .await?;
     context.refresh().await?;
     Ok(StreamList { items: describe_streams(&context) })
 }
@@ -297,5 +314,5 @@ struct ClaimStream {
 async fn claim_stream(context: Context, input: ClaimStream) -> Result<Receipt, Problem> {
     let stream = context.find_stream_key(Some(input.id))?;
     let owner = Some(context.actor()?.id.clone());
-    Ok(context.execute(Command::OwnStream { stream, owner }).await?.into())
+    Ok(context.execute(Command::Team(TeamCommand::OwnStream { stream, owner })).await?.into())
 }

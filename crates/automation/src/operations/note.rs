@@ -5,7 +5,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::id::ParagraphId;
-use ledger::model::command::{Command, PassEnd};
+use ledger::model::command::{Command, IncidentCommand, NoteCommand, PassEnd};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -65,14 +65,16 @@ async fn write_note(
     // A next step states plans, not measurements.
     let claim = (!matches!(section, Section::NextStep)).then(|| text.clone());
     let command = match (section, revises) {
-        (Section::Paragraph, None) => Command::WriteParagraph { text },
-        (Section::Paragraph, Some(base)) => {
-            Command::ReviseParagraph { paragraph: base.id, bases: vec![base.version], text }
-        }
+        (Section::Paragraph, None) => Command::Note(NoteCommand::WriteParagraph { text }),
+        (Section::Paragraph, Some(base)) => Command::Note(NoteCommand::ReviseParagraph {
+            paragraph: base.id,
+            bases: vec![base.version],
+            text,
+        }),
         (_, Some(_)) => return Err(Problem::invalid("`revises` applies only to paragraphs")),
-        (Section::Summary, None) => Command::WriteStand { text },
-        (Section::Impact, None) => Command::WriteImpact { text },
-        (Section::NextStep, None) => Command::SetNextStep { text },
+        (Section::Summary, None) => Command::Note(NoteCommand::WriteStatus { text }),
+        (Section::Impact, None) => Command::Note(NoteCommand::WriteImpact { text }),
+        (Section::NextStep, None) => Command::Incident(IncidentCommand::SetNextStep { text }),
     };
     let receipt = context.execute(command).await?.into();
     Ok(CheckedReceipt::new(receipt, check_text(&context, claim.unwrap_or_default(), &[]).await))
@@ -85,7 +87,7 @@ struct StartPass {
 }
 
 async fn start_pass(context: Context, StartPass { title }: StartPass) -> Result<Receipt, Problem> {
-    Ok(context.execute(Command::StartPass { title }).await?.into())
+    Ok(context.execute(Command::Note(NoteCommand::StartPass { title })).await?.into())
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -103,6 +105,6 @@ async fn end_pass(context: Context, input: EndPass) -> Result<CheckedReceipt, Pr
     let summary =
         [&input.conclusion, &input.ruled_out, &input.next_steps].map(String::as_str).join("\n");
     let end = PassEnd { believed: input.conclusion, fell: input.ruled_out, next: input.next_steps };
-    let receipt = context.execute(Command::EndPass(end)).await?.into();
+    let receipt = context.execute(Command::Note(NoteCommand::EndPass(end))).await?.into();
     Ok(CheckedReceipt::new(receipt, check_text(&context, summary, &[]).await))
 }

@@ -5,7 +5,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::id::{EvidenceId, PredictionId};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, HypothesisCommand};
 use ledger::model::event::Score;
 use ledger::rules::score_of;
 use serde::Deserialize;
@@ -56,7 +56,12 @@ async fn score_prediction(context: Context, input: ScorePrediction) -> Result<Re
     if evidence.is_empty() && score != Score::NotDecidable {
         evidence.extend(prediction.run);
     }
-    let command = Command::ScorePrediction { prediction: id, score, evidence, why: reason };
+    let command = Command::Hypothesis(HypothesisCommand::ScorePrediction {
+        prediction: id,
+        score,
+        evidence,
+        why: reason,
+    });
     Ok(context.execute(command).await?.into())
 }
 

@@ -6,7 +6,7 @@ use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
-use ledger::model::command::{Command, CommandResult};
+use ledger::model::command::{Command, CommandResult, QuestionCommand};
 use ledger::model::event::QuestionEnd;
 use ledger::model::state::State;
 use ledger::view::hypothesis_standing::needs_answer;
@@ -55,13 +55,13 @@ struct AskQuestion {
 }
 
 async fn ask_question(context: Context, input: AskQuestion) -> Result<Receipt, Problem> {
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream: context.find_stream_key(Some(input.stream))?,
         text: input.text,
         window: context.parse_window(input.from.as_deref(), input.to.as_deref())?,
         component: None,
         metric: None,
-    };
+    });
     Ok(context.execute(command).await?.into())
 }
 
@@ -90,7 +90,9 @@ async fn answer_question(
         return Ok(CheckedReceipt::new(result.into(), None));
     }
     check_not_a_test(&context, question)?;
-    let result = context.execute(Command::AnswerQuestion { question, evidence, text }).await?;
+    let result = context
+        .execute(Command::Question(QuestionCommand::Answer { question, evidence, text }))
+        .await?;
     Ok(CheckedReceipt::new(result.into(), check_item(&context, question.into()).await))
 }
 
@@ -110,7 +112,7 @@ pub(super) async fn close_unanswered(
             format!("{reason} (checked {})", to_strings(checked).join(", ")),
         ),
     };
-    context.execute(Command::CloseQuestion { question, how, why }).await
+    context.execute(Command::Question(QuestionCommand::Close { question, how, why })).await
 }
 
 pub(super) fn check_not_a_test(context: &Context, id: QuestionId) -> Result<(), Problem> {

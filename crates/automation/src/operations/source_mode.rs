@@ -7,7 +7,7 @@ use crate::problem::{Problem, ProblemCode};
 use api::administration::Administration;
 use ledger::access::authorization::{Act, may};
 use ledger::id::StreamKey;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, IncidentCommand};
 use ledger::model::event::SourceMode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -64,7 +64,11 @@ async fn set_source_mode(context: Context, input: SetSourceMode) -> Result<Restr
         RequestedMode::Paused => SourceMode::Paused,
     };
     let is_paused = context.state.source_mode(&source.name) == SourceMode::Paused;
-    let command = Command::SetSourceMode { source: source.name, mode, why: input.reason };
+    let command = Command::Incident(IncidentCommand::SetSourceMode {
+        source: source.name,
+        mode,
+        why: input.reason,
+    });
     let has_role = may(&context.state, context.actor()?, Act::Write(&command)).is_ok();
     // An agent cannot relax a person's pause to `stressed`. The pause already protects the source,
     // so the call succeeds, and the reply says `paused`.

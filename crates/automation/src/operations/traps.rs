@@ -6,7 +6,7 @@ use crate::problem::{Problem, ProblemCode};
 use api::traps::{TrapEntry, TrapOrigin};
 use evidence::query::SourceKind;
 use ledger::id::{EvidenceId, RetractionId};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 use ledger::model::trap::{SavedTrap, TrapCommand};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -151,7 +151,7 @@ async fn save_trap(context: Context, input: SaveTrap) -> Result<Receipt, Problem
     })?;
     let trap =
         SavedTrap { retraction, kind, pattern, replacement, only_if_empty, warning, explanation };
-    context.execute(Command::Trap(TrapCommand::Save(trap))).await?;
+    context.execute(Command::Evidence(EvidenceCommand::Trap(TrapCommand::Save(trap)))).await?;
     Ok(Receipt { id: Some(retraction.to_string()), warnings: Vec::new() })
 }
 
@@ -179,5 +179,5 @@ async fn update_trap(context: Context, input: UpdateTrap) -> Result<Receipt, Pro
         }
         _ => return Err(Problem::invalid("set either `muted` or `shared`")),
     };
-    Ok(context.execute(Command::Trap(command)).await?.into())
+    Ok(context.execute(Command::Evidence(EvidenceCommand::Trap(command))).await?.into())
 }

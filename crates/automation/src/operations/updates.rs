@@ -12,10 +12,10 @@ use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, HypothesisId, TimelineEntryId};
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisCommand, NewTimelineEntry, Original, QuestionCommand,
-    TimelineEntryCommand,
+    ActionCommand, Command, EvidenceCommand, FindingCommand, HypothesisChange, HypothesisCommand,
+    IncidentCommand, ItemCommand, NewTimelineEntry, Original, QuestionCommand, TimelineCommand,
 };
-use ledger::model::event::{Amendment, Attribute, Milestone, Occurred, Pin};
+use ledger::model::event::{Amendment, Milestone, Occurred, Pin};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::TimelineEntry;
 use ledger::text::citations;
@@ -81,15 +81,17 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
         return Err(Problem::missing_item(id));
     }
     let mut dispute = input.dispute;
-    let objection = (dispute.take_if(|_| matches!(id, AnyId::FindingId(_))))
-        .map(|text| Command::NoteContradiction { text, sides: vec![id] });
+    let objection = (dispute.take_if(|_| matches!(id, AnyId::FindingId(_)))).map(|text| {
+        Command::Hypothesis(HypothesisCommand::NoteContradiction { text, sides: vec![id] })
+    });
     let mut warnings = Vec::new();
     let times = (input.at.as_deref().filter(|_| input.meaning.is_none()), input.until.as_deref());
     let correction = build_correction(&context, id, input.text, times, &mut warnings)?;
     let assignee = input.assignee.map(|name| find_assignee(&context, &name)).transpose()?;
     let mut commands: Vec<Command> =
         correction.into_iter().chain(build_pin(id, input.pinned)?).collect();
-    commands.extend(input.title.map(|title| Command::SetTitle { item: id, title }));
+    commands
+        .extend(input.title.map(|title| Command::Item(ItemCommand::SetTitle { item: id, title })));
     let changes = [
         dispute.map(Change::Dispute),
         input.contributing_factor.map(Change::Contribution),
@@ -137,29 +139,32 @@ impl Change {
         let refuse = |field| Err(Refusal::misplaced(field, item));
         Ok(match (self, item) {
             (Self::Dispute(why), AnyId::QuestionId(id)) => {
-                Command::Question(id, QuestionCommand::Dispute { why })
+                Command::Question(QuestionCommand::Dispute { question: id, why })
             }
             (Self::Dispute(why), AnyId::HypothesisId(id)) => {
-                Command::Hypothesis(id, HypothesisCommand::Reopen { why })
+                Command::Hypothesis(HypothesisCommand::Change(id, HypothesisChange::Reopen { why }))
             }
-            (Self::Contribution(how), AnyId::HypothesisId(id)) => {
-                Command::Hypothesis(id, HypothesisCommand::MarkContributing { how })
-            }
+            (Self::Contribution(how), AnyId::HypothesisId(id)) => Command::Hypothesis(
+                HypothesisCommand::Change(id, HypothesisChange::MarkContributing { how }),
+            ),
             (Self::Successor(successor), AnyId::HypothesisId(id)) => {
-                Command::Hypothesis(id, HypothesisCommand::Supersede { successor: Some(successor) })
+                Command::Hypothesis(HypothesisCommand::Change(
+                    id,
+                    HypothesisChange::Supersede { successor: Some(successor) },
+                ))
             }
             (Self::Original(entry), AnyId::MomentId(moment)) => {
                 let original = Some(Original::Entry(entry));
-                Command::Moment(TimelineEntryCommand::Merge { moment, original })
+                Command::Timeline(TimelineCommand::Merge { moment, original })
             }
             (Self::Assignee(assignee), AnyId::ActionId(action)) => {
                 Command::Action(ActionCommand::Assign { action, assignee })
             }
-            (Self::Dispute(_), _) => return refuse(Attribute::Dispute),
-            (Self::Contribution(_), _) => return refuse(Attribute::ContributingFactor),
-            (Self::Successor(_), _) => return refuse(Attribute::SupersededBy),
-            (Self::Original(_), _) => return refuse(Attribute::MergedInto),
-            (Self::Assignee(_), _) => return refuse(Attribute::Assignee),
+            (Self::Dispute(_), _) => return refuse("dispute"),
+            (Self::Contribution(_), _) => return refuse("contribution"),
+            (Self::Successor(_), _) => return refuse("replacement"),
+            (Self::Original(_), _) => return refuse("original entry"),
+            (Self::Assignee(_), _) => return refuse("assignee"),
         })
     }
 }
@@ -177,7 +182,7 @@ fn build_correction(
             let entry = context.state.moments.get(&timeline_entry);
             let mut corrected = copy_entry(entry.ok_or_else(|| Problem::missing_item(id))?, text);
             warnings.extend(move_entry(context, &mut corrected.occurred, times)?);
-            Command::Moment(TimelineEntryCommand::Correct {
+            Command::Timeline(TimelineCommand::Correct {
                 moment: timeline_entry,
                 anew: Box::new(corrected),
             })
@@ -185,11 +190,13 @@ fn build_correction(
         (_, _, Some(_)) => {
             return Err(Problem::invalid("`at` and `until` apply only to timeline entries"));
         }
-        (AnyId::FindingId(finding), Some(text), None) => {
-            Command::AmendFinding { finding, text, why: Amendment::SharperReading }
-        }
+        (AnyId::FindingId(finding), Some(text), None) => Command::Finding(FindingCommand::Amend {
+            finding,
+            text,
+            why: Amendment::SharperReading,
+        }),
         (AnyId::HypothesisId(_) | AnyId::ActionId(_), Some(text), None) => {
-            Command::EditText { item: id, text }
+            Command::Item(ItemCommand::EditText { item: id, text })
         }
         _ => {
             let detail = format!("the text of {id} cannot be changed here");
@@ -241,7 +248,10 @@ fn copy_entry(entry: &TimelineEntry, text: Option<String>) -> NewTimelineEntry {
 fn build_pin(id: AnyId, pinned: Option<bool>) -> Result<Option<Command>, Problem> {
     match (id, pinned) {
         (AnyId::EvidenceId(evidence), Some(pinned)) => {
-            Ok(Some(Command::PinChart { pin: Pin { evidence, view: String::new() }, pinned }))
+            Ok(Some(Command::Evidence(EvidenceCommand::PinChart {
+                pin: Pin { evidence, view: String::new() },
+                pinned,
+            })))
         }
         (_, Some(true)) => Err(Problem::invalid("`pinned` applies only to evidence")),
         _ => Ok(None),
@@ -255,7 +265,10 @@ pub(super) fn with_title(
     title: Option<String>,
 ) -> Batch {
     Batch::saving(command, existing, move |item| {
-        title.iter().map(|title| Command::SetTitle { item, title: title.clone() }).collect()
+        title
+            .iter()
+            .map(|title| Command::Item(ItemCommand::SetTitle { item, title: title.clone() }))
+            .collect()
     })
 }
 
@@ -267,7 +280,11 @@ struct SetOnset {
 
 async fn set_onset(context: Context, input: SetOnset) -> Result<Receipt, Problem> {
     let onset = context.times().parse("at", &input.at)?;
-    let command = Command::DescribeIncident { title: None, onset: Some(onset), description: None };
+    let command = Command::Incident(IncidentCommand::Describe {
+        title: None,
+        onset: Some(onset),
+        description: None,
+    });
     let mut receipt = Receipt::from(context.execute(command).await?);
     let state = &context.state;
     let entry = state.milestones.get(&Milestone::Onset).and_then(|id| state.moments.get(id));

@@ -15,7 +15,7 @@ use engine::requests::ids;
 use engine::{AlertRoute, Caller, Engine, RoutedIncident, SENDER_LABEL};
 use group::{AlertGroup, clip_label};
 use ledger::id::{AnyId, EvidenceId, Slug};
-use ledger::model::command::{Command, NewIncident};
+use ledger::model::command::{Command, IncidentCommand, NewIncident};
 use ledger::model::state::{LifecycleChange, State};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
@@ -185,7 +185,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
     }
     let mut streams = plan_streams(engine, None)?;
     streams.push(Engine::plan_alert_stream());
-    let command = Command::OpenIncident(NewIncident {
+    let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title: group.title(),
         severity: group.find_severity(|_| true).unwrap_or(DEFAULT_SEVERITY),
         onset: group.onset(engine.now()),
@@ -194,7 +194,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
         streams,
         solo: false,
         private: false,
-    });
+    }));
     Ok(engine.create_incident(session, ids::command(), command).await?)
 }
 
@@ -219,7 +219,7 @@ async fn raise_severity(
         return Ok(());
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
-    let command = Command::ChangeSeverity { severity, why };
+    let command = Command::Incident(IncidentCommand::ChangeSeverity { severity, why });
     let result = engine.execute_command(session, slug, ids::webhook_command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.

@@ -13,7 +13,7 @@ use axum::{Extension, Json};
 use engine::{Caller, Engine};
 use evidence::time::TimeContext;
 use ledger::id::CommandId;
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -82,7 +82,7 @@ pub(super) async fn open_incident(
 ) -> Result<(StatusCode, Json<Incident>), Problem> {
     let Caller { engine, session, .. } = client.require_person()?;
     let input: OpenIncident = decode(body)?;
-    let command = Command::OpenIncident(NewIncident {
+    let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title: input.title,
         severity: input.severity.unwrap_or(DEFAULT_SEVERITY),
         onset: input
@@ -94,7 +94,7 @@ pub(super) async fn open_incident(
         streams: plan_streams(engine, input.sources)?,
         solo: input.solo,
         private: input.private,
-    });
+    }));
     let slug = engine.create_incident(session, command_id, command).await?;
     let (_, state, _) = engine.authorize_read(session, &slug).await?;
     Ok((StatusCode::CREATED, Json(Incident::from_state(engine, &slug, &state)?)))

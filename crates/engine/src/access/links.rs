@@ -15,8 +15,8 @@ use ledger::access::invitations;
 use ledger::access::solo::is_unattended;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::Command;
-use ledger::model::event::{Event, Role};
+use ledger::model::command::{Command, TeamCommand};
+use ledger::model::event::{Event, Role, TeamEvent};
 use ledger::model::state::State;
 use store::links::LinkRow;
 
@@ -105,7 +105,7 @@ impl JoinLinks for Engine {
             &actor,
             &guest.ledger,
             &crate::requests::ids::command(),
-            &Command::Join { role: guest.role },
+            &Command::Team(TeamCommand::Join { role: guest.role }),
         )
         .await?;
         self.assign_invited_streams(&link, &actor.id).await?;
@@ -155,7 +155,7 @@ impl JoinLinks for Engine {
                 actor,
                 &link.ledger,
                 &crate::requests::ids::command(),
-                &Command::Join { role },
+                &Command::Team(TeamCommand::Join { role }),
             )
             .await?;
         }
@@ -278,7 +278,10 @@ impl Engine {
         state: &State,
     ) -> Result<(), ApiError> {
         check_admits_outsider(link, state, actor)?;
-        let added = Event::RoleAssigned { member: actor.id.clone(), role: Some(link.role) };
+        let added = Event::Team(TeamEvent::RoleAssigned {
+            member: actor.id.clone(),
+            role: Some(link.role),
+        });
         self.record_events(&link.ledger, &link.made_by, |_| vec![added.clone()]).await
     }
 

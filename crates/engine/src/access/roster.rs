@@ -15,8 +15,8 @@ use ledger::access::authorization::{Act, may};
 use ledger::access::team::streams_to_release;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::model::actor::Names;
-use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::{Event, Role};
+use ledger::model::command::{Command, CommandResult, TeamCommand};
+use ledger::model::event::{Event, Role, TeamEvent};
 use ledger::model::state::{Member, State};
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ impl Engine {
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        let command = Command::SetMember { member: member.clone(), role };
+        let command = Command::Team(TeamCommand::SetMember { member: member.clone(), role });
         may(&state, actor, Act::Write(&command))?;
         let is_own_agent = state.find_agent_owner(&member).is_some();
         if role.is_some()
@@ -120,9 +120,13 @@ impl Engine {
                 return Vec::new();
             };
             let from = incident.coordinator.clone();
-            let mut events = vec![Event::CommandHandedOver { from, to: to.clone() }];
+            let mut events =
+                vec![Event::Team(TeamEvent::CommandHandedOver { from, to: to.clone() })];
             for stream in streams_to_release(state, to) {
-                events.push(Event::StreamOwned { stream: stream.key.clone(), owner: None });
+                events.push(Event::Team(TeamEvent::StreamOwned {
+                    stream: stream.key.clone(),
+                    owner: None,
+                }));
             }
             events
         };

@@ -10,11 +10,11 @@ use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::Me;
 use ledger::access::agents::{SeatRole, find_seat, list_queryable, list_takeable, may_open_stream};
-use ledger::decide::joining::{Wanted, plan_joining};
 use ledger::id::{Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
 use ledger::model::event::Role;
 use ledger::model::state::State;
+use ledger::subjects::team::joining::{Wanted, plan_joining};
 use std::sync::Arc;
 
 /// Whoever sent a secret to the API.

@@ -12,8 +12,11 @@ use ledger::access::authorization::{Act, may};
 use ledger::access::solo::plan_taking;
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, NewStream, NewTimelineEntry, WatchCommand};
-use ledger::model::event::{Event, Occurred, Precision};
+use ledger::model::command::{
+    Command, EvidenceCommand, NewStream, NewTimelineEntry, TeamCommand, TimelineCommand,
+    WatchCommand,
+};
+use ledger::model::event::{Event, Occurred, Precision, TeamEvent};
 use ledger::model::state::{EvidenceKind, State};
 
 impl Engine {
@@ -77,7 +80,8 @@ impl Engine {
         let (ledger, state, names) = self.authorize_read(session, slug).await?;
         // Only someone who coordinates, or may take over, learns about a colleague's access.
         let actor = &signed_in(session)?.actor;
-        let takeover = Command::TransferCommand { to: actor.id.clone(), streams_to: None };
+        let takeover =
+            Command::Team(TeamCommand::HandOver { to: actor.id.clone(), streams_to: None });
         if may(&state, actor, Act::Write(&takeover)).is_err() {
             may(&state, actor, Act::MakeLink)?;
         }
@@ -86,7 +90,10 @@ impl Engine {
             let why = format!("{name} has no access to the source of the stream {stream}");
             return Err(refuse("could not assign the stream", why, "Choose another owner for it."));
         }
-        let assignment = Event::StreamOwned { stream: stream.clone(), owner: Some(owner.clone()) };
+        let assignment = Event::Team(TeamEvent::StreamOwned {
+            stream: stream.clone(),
+            owner: Some(owner.clone()),
+        });
         self.check_new_owners(&ledger, &[assignment]).await
     }
 
@@ -98,7 +105,9 @@ impl Engine {
         command: &Command,
     ) -> Vec<Event> {
         match command {
-            Command::AskQuery { stream, query, .. } if !query.ask.is_calculation() => {
+            Command::Evidence(EvidenceCommand::AskQuery { stream, query, .. })
+                if !query.ask.is_calculation() =>
+            {
                 self.plan_taking(state, actor, stream)
             }
             _ => Vec::new(),
@@ -155,11 +164,12 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         let source = match command {
-            Command::OpenStream(NewStream { source: Some(source), .. }) => {
+            Command::Team(TeamCommand::OpenStream(NewStream { source: Some(source), .. })) => {
                 return self.check_reach(state, source);
             }
-            Command::AskQuery { source, .. } | Command::KeepTry { source, .. } => source,
-            Command::Watch(WatchCommand::Pin { evidence, .. }) => {
+            Command::Evidence(EvidenceCommand::AskQuery { source, .. })
+            | Command::Evidence(EvidenceCommand::RecordUnsent { source, .. }) => source,
+            Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, .. })) => {
                 match state.evidence.get(evidence).map(|found| &found.what) {
                     Some(EvidenceKind::Run(run)) => &run.source,
                     _ => return Ok(()),
@@ -176,6 +186,10 @@ impl Engine {
 /// under its own name.
 pub(crate) fn authorize_contributor(state: &State, actor: &Actor) -> Result<(), ApiError> {
     let entry = NewTimelineEntry::at(Occurred::point(state.at, Precision::Second), "");
-    may(state, actor, Act::Write(&Command::AddMoments { moments: vec![entry] }))?;
+    may(
+        state,
+        actor,
+        Act::Write(&Command::Timeline(TimelineCommand::Add { moments: vec![entry] })),
+    )?;
     Ok(())
 }

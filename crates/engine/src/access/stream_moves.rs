@@ -5,7 +5,7 @@ use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use ledger::model::entry::{Content, Entry};
-use ledger::model::event::Event;
+use ledger::model::event::{Event, TeamEvent};
 use ledger::model::state::Stamp;
 use ledger_format::decode;
 use std::collections::BTreeSet;
@@ -36,8 +36,8 @@ impl Engine {
             for record in self.store.read_kind_in(ledger, kind).await.map_err(failed)? {
                 let Entry { seq, at, actor, event, .. } = decode::<Event>(&record);
                 let Content::Event(
-                    Event::StreamOpened { stream, owner, .. }
-                    | Event::StreamOwned { stream, owner },
+                    Event::Team(TeamEvent::StreamOpened { stream, owner, .. })
+                    | Event::Team(TeamEvent::StreamOwned { stream, owner }),
                 ) = event
                 else {
                     continue;

@@ -17,8 +17,8 @@ use ledger::access::agents::has_restricted_agent;
 use ledger::access::authorization::{Act, may};
 use ledger::id::ActorId;
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::model::command::Command;
-use ledger::model::event::{Event, Role};
+use ledger::model::command::{Command, TeamCommand};
+use ledger::model::event::{Event, Role, TeamEvent};
 use ledger::model::state::State;
 use sources::clock::Clock;
 use std::sync::Arc;
@@ -135,10 +135,11 @@ impl Engine {
         let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
         let ledger = self.ledger_at(incident).await?;
         let agent = identify_agent(token, role.into()).actor;
-        let join = Command::Join { role: role.into() };
+        let join = Command::Team(TeamCommand::Join { role: role.into() });
         self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
         let Some(stream) = token.scope.stream() else { return Ok(()) };
-        let assigned = Event::StreamOwned { stream: stream.clone(), owner: Some(agent.id) };
+        let assigned =
+            Event::Team(TeamEvent::StreamOwned { stream: stream.clone(), owner: Some(agent.id) });
         self.record_events(&ledger, &token.created_by, |_| vec![assigned.clone()]).await
     }
 
@@ -154,9 +155,11 @@ impl Engine {
             let streams = state.streams.iter();
             streams
                 .filter(|stream| stream.owner.as_ref() == Some(&token.actor))
-                .map(|stream| Event::StreamOwned {
-                    stream: stream.key.clone(),
-                    owner: solo.map(|incident| incident.coordinator.clone()),
+                .map(|stream| {
+                    Event::Team(TeamEvent::StreamOwned {
+                        stream: stream.key.clone(),
+                        owner: solo.map(|incident| incident.coordinator.clone()),
+                    })
                 })
                 .collect()
         };
@@ -186,7 +189,10 @@ fn check_can_connect(state: &State, issuer: &Actor, role: &AgentRole) -> Result<
             let hint = format!("Choose one of its streams: {}.", keys.join(", "));
             return Err(refuse(CREATE, format!("the incident has no stream \"{stream}\""), &hint));
         }
-        let take = Command::OwnStream { stream: stream.clone(), owner: Some(issuer.id.clone()) };
+        let take = Command::Team(TeamCommand::OwnStream {
+            stream: stream.clone(),
+            owner: Some(issuer.id.clone()),
+        });
         allowed |= may(state, issuer, Act::Write(&take))
             .is_ok_and(|permit| permit.role() == Role::Investigator);
     }

@@ -7,7 +7,7 @@ use api::error::ApiError;
 use ledger::access::authorization::Audience;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::{Actor, AuthMethod};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, TeamCommand};
 use ledger::model::state::State;
 
 impl Engine {
@@ -34,8 +34,10 @@ impl Engine {
         state: &State,
         command: &Command,
     ) -> Result<(), ApiError> {
-        let is_invited =
-            matches!((&actor.via, command), (AuthMethod::Link { .. }, Command::Join { .. }));
+        let is_invited = matches!(
+            (&actor.via, command),
+            (AuthMethod::Link { .. }, Command::Team(TeamCommand::Join { .. }))
+        );
         let is_visible = is_invited || self.is_in_audience(actor, &Audience::of(state));
         if is_visible { Ok(()) } else { Err(ApiError::Missing) }
     }

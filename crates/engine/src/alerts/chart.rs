@@ -32,7 +32,7 @@ use evidence::reading::Series;
 use evidence::telemetry::name_subject;
 use evidence::time::{Micros, Window, default_step};
 use ledger::id::EvidenceId;
-use ledger::model::event::{Attribute, Direction, Event, Pin};
+use ledger::model::event::{Direction, Event, EvidenceEvent, IncidentEvent, ItemEvent, Pin};
 use ledger::model::state::State;
 use ledger::rules::alert::{AFTERMATH_SECS, Alert};
 use ledger::view::timeline;
@@ -394,15 +394,19 @@ fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) ->
         ""
     };
     name.extend(subject.map(|subject| format!(" ({subject}{siblings})")));
-    let item = Some(chart.id.into());
     let mut events = vec![
-        Event::AttributeSet { item, attribute: Attribute::Title, value: name, cites: Vec::new() },
-        Event::ChartPinned { pin: Pin { evidence: chart.id, view: String::new() }, pinned: true },
+        Event::Item(ItemEvent::Titled { item: chart.id.into(), title: name }),
+        Event::Evidence(EvidenceEvent::ChartPinned {
+            pin: Pin { evidence: chart.id, view: String::new() },
+            pinned: true,
+        }),
     ];
     // A first look that its server's stop ended may have drawn the same chart.
-    events.extend(state.find_alert_chart().map(|evidence| Event::ChartPinned {
-        pin: Pin { evidence, view: String::new() },
-        pinned: false,
+    events.extend(state.find_alert_chart().map(|evidence| {
+        Event::Evidence(EvidenceEvent::ChartPinned {
+            pin: Pin { evidence, view: String::new() },
+            pinned: false,
+        })
     }));
     let threshold = measurement.threshold;
     let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
@@ -446,7 +450,11 @@ pub(super) fn update_alert(state: &State, change: impl FnOnce(&mut Alert)) -> Ve
     let current = state.incident.as_ref().and_then(|incident| incident.onset);
     let is_from_person = current.is_some() && state.qualify_onset().is_none();
     if onset.is_some() && onset != current && !is_from_person {
-        events.push(Event::IncidentDescribed { title: None, onset, description: None });
+        events.push(Event::Incident(IncidentEvent::Described {
+            title: None,
+            onset,
+            description: None,
+        }));
     }
     events
 }

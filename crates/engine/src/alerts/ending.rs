@@ -12,7 +12,7 @@ use api::changes::ScanStatus;
 use api::error::ApiError;
 use evidence::display::shorten;
 use ledger::id::LedgerId;
-use ledger::model::event::{Event, QueryEnd};
+use ledger::model::event::{Event, EvidenceEvent, QueryEnd};
 use ledger::model::state::State;
 use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::scope::Extent;
@@ -255,10 +255,12 @@ fn settle_status(state: &State, status: FirstLookStatus, omissions: &Omissions) 
 /// Ends the first look's open queries, which makes the servers that run them abort them.
 pub(super) fn list_cancellations(state: &State) -> Vec<Event> {
     let open = state.evidence.keys().filter(|id| state.is_pending(**id));
-    let cancel = |evidence| Event::QueryEnded {
-        evidence,
-        how: QueryEnd::Cancelled,
-        why: "the first look ended before its result".to_owned(),
+    let cancel = |evidence| {
+        Event::Evidence(EvidenceEvent::QueryEnded {
+            evidence,
+            how: QueryEnd::Cancelled,
+            why: "the first look ended before its result".to_owned(),
+        })
     };
     open.copied().filter(|id| state.is_from_first_look(*id)).map(cancel).collect()
 }

@@ -19,7 +19,7 @@ use api::error::ApiError;
 use evidence::query::Query;
 use evidence::reading::Series;
 use ledger::id::EvidenceId;
-use ledger::model::event::{Attribute, Event, QueryEnd};
+use ledger::model::event::{Event, EvidenceEvent, ItemEvent, QueryEnd};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::state::State;
 use ledger::rules::episodes::{Lookback, Shortfall};
@@ -162,11 +162,8 @@ impl LookbackReader<'_> {
             let state = engine.state(ledger).await?;
             let mut request = RunRequest::beside(&state, self.alert_chart, query.clone())?;
             request.link = Some(RunLink::ProbeOf(self.alert_chart));
-            request.describe = Some(Box::new(move |id: EvidenceId| Event::AttributeSet {
-                item: Some(id.into()),
-                attribute: Attribute::Title,
-                value: title.to_owned(),
-                cites: Vec::new(),
+            request.describe = Some(Box::new(move |id: EvidenceId| {
+                Event::Item(ItemEvent::Titled { item: id.into(), title: title.to_owned() })
             }));
             engine.enqueue(&system_actor(), (ledger, &state), &ids::command(), request).await
         };
@@ -197,5 +194,9 @@ impl LookbackReader<'_> {
 fn cancel_slow_query(state: &State, evidence: EvidenceId) -> Option<Event> {
     let why = "the first look could not wait any longer for the alert's history".to_owned();
     let how = QueryEnd::Cancelled;
-    state.is_pending(evidence).then_some(Event::QueryEnded { evidence, how, why })
+    state.is_pending(evidence).then_some(Event::Evidence(EvidenceEvent::QueryEnded {
+        evidence,
+        how,
+        why,
+    }))
 }

@@ -30,8 +30,8 @@ use ledger::access::authorization::{Act, may};
 use ledger::decide::decide;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::Command;
-use ledger::model::event::Event;
+use ledger::model::command::{Command, EvidenceCommand};
+use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::State;
 use ledger::rules::evidence_title::title_evidence;
 use numbers::calculation::{
@@ -275,7 +275,10 @@ impl Engine {
         let incident = self.load_incident(ledger).await?;
         let raw = self.store_bytes(ledger, "application/json", &body).await.map_err(failed)?;
         let add_answer = |events: &mut Vec<Event>| {
-            let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
+            let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) = events.last()
+            else {
+                return;
+            };
             events.push(to_answer(evidence, &reading, &raw, ran));
         };
         let command = [build_command(stream, query, rerun_of)];
@@ -286,7 +289,7 @@ impl Engine {
 }
 
 fn build_command(stream: &StreamKey, query: Query, rerun_of: Option<EvidenceId>) -> Command {
-    Command::AskQuery {
+    Command::Evidence(EvidenceCommand::AskQuery {
         stream: stream.clone(),
         source: SOURCE.to_owned(),
         query,
@@ -295,7 +298,7 @@ fn build_command(stream: &StreamKey, query: Query, rerun_of: Option<EvidenceId>)
         rerun_of,
         control_of: None,
         expects: None,
-    }
+    })
 }
 
 fn instant(at: Micros) -> Window {

@@ -6,7 +6,7 @@ use evidence::time::Micros;
 use ledger::access::absence::{plan_attendance, sets_status};
 use ledger::access::authorization::{Permit, may_write_at};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, TimelineEntryCommand};
+use ledger::model::command::{Command, IncidentCommand, TimelineCommand};
 use ledger::model::event::Event;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
@@ -47,10 +47,8 @@ impl Engine {
     ) -> Option<Event> {
         let may_be_from_webhook = matches!(
             command,
-            Command::ChangeSeverity { .. }
-                | Command::Moment(
-                    TimelineEntryCommand::Correct { .. } | TimelineEntryCommand::Name { .. }
-                )
+            Command::Incident(IncidentCommand::ChangeSeverity { .. })
+                | Command::Timeline(TimelineCommand::Correct { .. } | TimelineCommand::Name { .. })
         );
         if may_be_from_webhook && self.token().is_some() {
             return None;

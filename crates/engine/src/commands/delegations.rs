@@ -8,7 +8,7 @@ use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::decide::Decision;
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::event::Event;
+use ledger::model::event::{Event, IncidentEvent};
 use ledger::model::state::State;
 use ledger::rules::alert::record_delegation_ends;
 use std::collections::BTreeSet;
@@ -37,7 +37,11 @@ impl Engine {
             return Ok(delegations);
         }
         let changes_status = events.iter().any(|event| {
-            matches!(event, Event::StateChanged { .. } | Event::IncidentReopened { .. })
+            matches!(
+                event,
+                Event::Incident(IncidentEvent::StateChanged { .. })
+                    | Event::Incident(IncidentEvent::Reopened { .. })
+            )
         });
         let sources = state.streams.iter().filter_map(|stream| stream.source.as_deref());
         let restricted: BTreeSet<&str> =

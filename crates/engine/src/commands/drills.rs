@@ -6,7 +6,7 @@ use crate::requests::ids;
 use api::error::ApiError;
 use ledger::id::{ActionId, LedgerId, Slug};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, NewIncident};
+use ledger::model::command::{Command, IncidentCommand, NewIncident};
 use ledger::model::drill::DrillRecord;
 use ledger::model::event::Event;
 use ledger::model::state::State;
@@ -21,7 +21,13 @@ impl Engine {
         record: &DrillRecord,
     ) -> Result<Slug, ApiError> {
         let mark = |events: &mut Vec<Event>| events.push(record.to_event());
-        self.open_amended(actor, &ids::command(), &Command::OpenIncident(incident), &mark).await
+        self.open_amended(
+            actor,
+            &ids::command(),
+            &Command::Incident(IncidentCommand::Open(incident)),
+            &mark,
+        )
+        .await
     }
 
     /// The newest drill, unless it has been replaced.

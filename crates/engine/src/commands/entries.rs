@@ -26,7 +26,7 @@ use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::model::actor::Actor;
 use ledger::model::command::{
-    Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand,
+    Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineCommand,
 };
 use ledger::model::event::{
     CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind,
@@ -132,7 +132,11 @@ impl Engine {
     ) -> Result<CommandResult, ApiError> {
         let state = self.state(ledger).await?;
         // Authorize first, because errors below reveal the evidence's content.
-        may(&state, actor, Act::Write(&Command::AddMoments { moments: Vec::new() }))?;
+        may(
+            &state,
+            actor,
+            Act::Write(&Command::Timeline(TimelineCommand::Add { moments: Vec::new() })),
+        )?;
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let operation = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
@@ -202,8 +206,8 @@ impl Engine {
         let second_point = record.run().and_then(|run| {
             step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
         });
-        let is_allowed = |correction: &TimelineEntryCommand| {
-            may(&state, actor, Act::Write(&Command::Moment(correction.clone()))).is_ok()
+        let is_allowed = |correction: &TimelineCommand| {
+            may(&state, actor, Act::Write(&Command::Timeline(correction.clone()))).is_ok()
         };
         let (mut entries, mut ended, mut edited, mut known) =
             (Vec::new(), Vec::new(), Vec::new(), 0);
@@ -225,7 +229,7 @@ impl Engine {
                             text,
                             ..with_line(&state, timeline_entry, (form.evidence, entry.index))
                         };
-                        let edit = TimelineEntryCommand::Correct {
+                        let edit = TimelineCommand::Correct {
                             moment: timeline_entry.id,
                             anew: Box::new(revised),
                         };
@@ -271,10 +275,8 @@ impl Engine {
                     occurred,
                     ..with_line(&state, timeline_entry, (form.evidence, entry.index))
                 };
-                let end = TimelineEntryCommand::Correct {
-                    moment: timeline_entry.id,
-                    anew: Box::new(revised),
-                };
+                let end =
+                    TimelineCommand::Correct { moment: timeline_entry.id, anew: Box::new(revised) };
                 // An upload token may update only the entries of its own stream.
                 if is_allowed(&end) {
                     ended.push((timeline_entry.id, end));
@@ -320,7 +322,7 @@ impl Engine {
         let mut corrections: Vec<_> = ended.into_iter().chain(edited).collect();
         corrections.sort_by_key(|(timeline_entry, _)| *timeline_entry);
         corrections.dedup_by_key(|(timeline_entry, _)| *timeline_entry);
-        let corrections = corrections.into_iter().map(|(_, change)| Command::Moment(change));
+        let corrections = corrections.into_iter().map(|(_, change)| Command::Timeline(change));
         let mut writes = plan_writes(&corrections.collect::<Vec<_>>(), &entries);
         let Some(last) = writes.pop() else {
             return Ok(CommandResult {
@@ -358,7 +360,7 @@ fn plan_writes(corrections: &[Command], new: &[NewTimelineEntry]) -> Vec<Vec<Com
         corrections.chunks(MAX_TIMELINE_ENTRIES).map(<[Command]>::to_vec).collect();
     let mut additions = new
         .chunks(MAX_TIMELINE_ENTRIES)
-        .map(|entries| Command::AddMoments { moments: entries.to_vec() });
+        .map(|entries| Command::Timeline(TimelineCommand::Add { moments: entries.to_vec() }));
     if let Some(last) = writes.last_mut() {
         last.extend(additions.next());
     }

@@ -20,8 +20,11 @@ use ledger::decide::{
 };
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{ActionCommand, Command, CommandResult, SystemCommand, WatchCommand};
-use ledger::model::event::{Event, SourceMode};
+use ledger::model::command::{
+    ActionCommand, Command, CommandResult, EvidenceCommand, IncidentCommand, SystemCommand,
+    TeamCommand, WatchCommand,
+};
+use ledger::model::event::{Event, IncidentEvent, ReportEvent, SourceMode};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::{LifecycleChange, State};
 use ledger::model::trap::TrapCommand;
@@ -77,7 +80,10 @@ impl<'a> Draft<'a> {
         for event in self.events.iter().skip(self.applied) {
             let (state, event) = (self.state.to_mut(), Content::Event(event.clone()));
             let (seq, at) = (state.seq + 1, self.at);
-            apply(state, &Entry { seq, at, wall: at, actor: actor.clone(), event });
+            apply(
+                state,
+                &Entry { seq, at, wall: at, actor: actor.clone(), kind: String::new(), event },
+            );
         }
         self.applied = self.events.len();
         &self.state
@@ -205,7 +211,8 @@ impl Engine {
             amend(&mut events);
             record_supplies(&mut events, actor.nature, Delivery::Typed);
             let mut stored = None;
-            let is_publishing = |event: &Event| matches!(event, Event::PostMortemPublished { .. });
+            let is_publishing =
+                |event: &Event| matches!(event, Event::Report(ReportEvent::Published { .. }));
             if let Some(position) = events.iter().position(is_publishing) {
                 let seq = folded.state.seq;
                 let included = events.iter().take(position + 1).cloned().collect();
@@ -294,15 +301,19 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         match command {
-            Command::TransferCommand { to, .. } => self.check_can_coordinate(to).await,
-            Command::Trap(TrapCommand::Save(trap)) => crate::traps::check_trap(state, trap),
-            Command::Watch(WatchCommand::Pin { evidence, .. }) => {
+            Command::Team(TeamCommand::HandOver { to, .. }) => self.check_can_coordinate(to).await,
+            Command::Evidence(EvidenceCommand::Trap(TrapCommand::Save(trap))) => {
+                crate::traps::check_trap(state, trap)
+            }
+            Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, .. })) => {
                 self.check_watchable(state, *evidence)
             }
             Command::Action(ActionCommand::Assign { assignee: Some(person), .. }) => {
                 self.check_assignee(person).await
             }
-            Command::SetSourceMode { source, mode, .. } if actor.nature == ActorKind::Agent => {
+            Command::Incident(IncidentCommand::SetSourceMode { source, mode, .. })
+                if actor.nature == ActorKind::Agent =>
+            {
                 self.check_agent_may_set_mode(state, source, *mode).await
             }
             _ => Ok(()),
@@ -535,7 +546,9 @@ impl Engine {
         {
             Appended::Written => {
                 incident.advance(folded, &records);
-                if events.iter().any(|event| matches!(event, Event::SourceModeSet { .. })) {
+                if events.iter().any(|event| {
+                    matches!(event, Event::Incident(IncidentEvent::SourceModeSet { .. }))
+                }) {
                     self.sources.refresh_modes().await;
                 }
                 self.update_background_work(&incident.ledger, folded);
@@ -570,11 +583,11 @@ impl Engine {
 fn suggest_slug(command: &Command) -> Option<String> {
     match command {
         // A slug made from the title would show in proxy logs, and as a collision to outsiders.
-        Command::OpenIncident(new) if new.private => {
+        Command::Incident(IncidentCommand::Open(new)) if new.private => {
             Some(format!("p-{:.12}", Uuid::new_v4().simple().to_string()))
         }
         // Without its punctuation, a secret could not be recognized and masked later.
-        Command::OpenIncident(new) => match slug_of(&mask(&new.title)) {
+        Command::Incident(IncidentCommand::Open(new)) => match slug_of(&mask(&new.title)) {
             slug if slug.is_empty() => Some("incident".to_owned()),
             slug => Some(slug),
         },

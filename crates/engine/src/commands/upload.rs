@@ -20,8 +20,8 @@ use futures::StreamExt;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::{BlobRef, Event, Material, TimelineEntryKind};
+use ledger::model::command::{Command, CommandResult, EvidenceCommand};
+use ledger::model::event::{BlobRef, Event, EvidenceEvent, Material, TimelineEntryKind};
 use ledger::model::result_views::assign_file_view;
 use ledger::rules::supplier::{Delivery, record_supplies};
 use std::collections::BTreeSet;
@@ -108,13 +108,13 @@ impl NewUpload {
             Material::File { name: self.name.clone() }
         };
         let title = label.unwrap_or("a file").to_owned();
-        Command::AddEvidence {
+        Command::Evidence(EvidenceCommand::Add {
             stream: self.stream.clone(),
             title: capture_time::append(title, taken_at),
             material,
             raw,
             question: None,
-        }
+        })
     }
 }
 
@@ -142,20 +142,28 @@ impl Uploads for Engine {
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        let Command::AddEvidence { stream, title, material, question, .. } = command else {
+        let Command::Evidence(EvidenceCommand::Add { stream, title, material, question, .. }) =
+            command
+        else {
             return Err(ApiError::Missing);
         };
-        let without_blob = Command::AddEvidence {
+        let without_blob = Command::Evidence(EvidenceCommand::Add {
             stream: stream.clone(),
             title: title.clone(),
             material: material.clone(),
             raw: None,
             question,
-        };
+        });
         // Authorize before writing anything to disk.
         may(&state, actor, Act::Write(&without_blob))?;
         let raw = self.store_bytes(&ledger, media_type, bytes).await.map_err(failed)?;
-        let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
+        let command = Command::Evidence(EvidenceCommand::Add {
+            stream,
+            title,
+            material,
+            raw: Some(raw),
+            question,
+        });
         self.add_stored(actor, &ledger, &command_id, &command, bytes, Delivery::Typed).await
     }
 
@@ -252,13 +260,13 @@ impl Engine {
             let hint = "Upload the file with your own token.";
             return Err(forbid("could not create an upload URL", "only agents need one", hint));
         };
-        let command = Command::AddEvidence {
+        let command = Command::Evidence(EvidenceCommand::Add {
             stream: stream.clone(),
             title: name.to_owned(),
             material: Material::File { name: name.to_owned() },
             raw: None,
             question: None,
-        };
+        });
         may(&state, actor, Act::Write(&command))?;
         self.check_token_scope(actor, &command)?;
         let latest = self.clock.now().plus_secs(UPLOAD_URL_SECS).min(binding.expires());
@@ -374,7 +382,7 @@ impl Engine {
     ) -> Result<CommandResult, ApiError> {
         let view = find_view(head.get(..HEAD_BYTES).unwrap_or(head));
         let amend = |events: &mut Vec<Event>| {
-            if let (Some(view), Some(Event::EvidenceAdded { evidence, .. })) =
+            if let (Some(view), Some(Event::Evidence(EvidenceEvent::Added { evidence, .. }))) =
                 (view, events.first())
             {
                 let assigned = assign_file_view(*evidence, view);
@@ -387,7 +395,7 @@ impl Engine {
             Ok(incident) => self.execute_all(actor, &incident, command_id, commands, &amend).await,
             Err(error) => Err(error),
         };
-        if let Command::AddEvidence { raw: Some(raw), .. } = command {
+        if let Command::Evidence(EvidenceCommand::Add { raw: Some(raw), .. }) = command {
             self.remove_if_unused(ledger, raw, &executed).await;
         }
         Ok(executed?.made)

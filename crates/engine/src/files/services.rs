@@ -17,7 +17,7 @@ use evidence::time::{Micros, read_zone};
 use file_readers::Reader;
 use futures::FutureExt;
 use ledger::id::{CommandId, EvidenceId, Slug};
-use ledger::model::command::{Command, CommandResult};
+use ledger::model::command::{Command, CommandResult, EvidenceCommand};
 use ledger::model::state::State;
 
 #[async_trait]
@@ -94,7 +94,8 @@ impl Files for Engine {
                 "Correct it, or leave it empty.",
             )
         })?;
-        let command = Command::CorrectFile { evidence, kind, taken_at, zone };
+        let command =
+            Command::Evidence(EvidenceCommand::CorrectFile { evidence, kind, taken_at, zone });
         self.execute_batch(session, slug, command_id, Batch::from(command).based_on(base)).await
     }
 }

@@ -17,7 +17,7 @@ use analysis_base::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, TimelineEntryId};
-use ledger::model::event::{Event, Occurred};
+use ledger::model::event::{Event, Occurred, TimelineEvent};
 use ledger::model::state::State;
 use ledger::rules::episodes::{
     AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside,
@@ -486,14 +486,14 @@ pub(super) fn list_consequences(state: &State) -> Vec<Event> {
     let end_entry = |(timeline_entry, cleared): (TimelineEntryId, Micros)| {
         let entry = state.moments.get(&timeline_entry)?;
         let until = Some(cleared.max(entry.occurred.at.plus_secs(1)));
-        Some(Event::MomentCorrected {
+        Some(Event::Timeline(TimelineEvent::Corrected {
             moment: timeline_entry,
             occurred: Occurred { until, open: false, ..entry.occurred },
             text: entry.text.clone(),
             cites: entry.cites.clone(),
             kind: None,
             stream: None,
-        })
+        }))
     };
     let ends = state.list_unreported_ends().into_iter().filter_map(end_entry);
     ends.chain(state.list_verdict_revisions()).collect()

@@ -22,7 +22,7 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::Actor;
-use ledger::model::event::{Attribute, Effect, Event};
+use ledger::model::event::{Effect, Event, ItemEvent};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::redacted::has_redaction_mark;
 use ledger::model::state::{Progress, State};
@@ -276,11 +276,8 @@ impl AlertFollower {
         let mut run = to_run(text);
         // As a probe, it stays out of the lists of results, and is redacted along with the values.
         run.link = Some(RunLink::ProbeOf(values));
-        run.describe = Some(Box::new(|id| Event::AttributeSet {
-            item: Some(id.into()),
-            attribute: Attribute::Title,
-            value: CHECKS_TITLE.to_owned(),
-            cites: Vec::new(),
+        run.describe = Some(Box::new(|id| {
+            Event::Item(ItemEvent::Titled { item: id.into(), title: CHECKS_TITLE.to_owned() })
         }));
         let checks = self.run_to_end(actor, ledger, command_id, run).await?;
         Ok(Runs { values, checks: Some(checks) })

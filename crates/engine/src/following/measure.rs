@@ -21,7 +21,7 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, ActorId, CommandId, LedgerId};
 use ledger::model::actor::Actor;
-use ledger::model::event::{Effect, Event};
+use ledger::model::event::{ActionEvent, Effect, Event};
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::find_current_assessment;
 use ledger::rules::assessment::{Assessment, Judgement};
@@ -143,7 +143,7 @@ impl AlertFollower {
         let derive = |state: &State| {
             let effect = choose_better_metric(state, id).map(Box::new);
             effect
-                .map(|effect| Event::MetricChosen { action: id, effect })
+                .map(|effect| Event::Action(ActionEvent::MetricChosen { action: id, effect }))
                 .into_iter()
                 .collect::<Vec<_>>()
         };
@@ -212,7 +212,10 @@ impl AlertFollower {
             state.list_lanes().judge(&mut assessment, setup.next_action);
             let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
             assessment.count_revision(earlier.as_ref());
-            vec![Event::EffectMeasured { action: id, before, after }, assessment.to_event(id)]
+            vec![
+                Event::Action(ActionEvent::EffectMeasured { action: id, before, after }),
+                assessment.to_event(id),
+            ]
         };
         self.host.record_events(ledger, &actor.id, &derive).await
     }

@@ -10,7 +10,7 @@ use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
-use ledger::model::event::Event;
+use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use ledger::replay::apply::{Content, Entry, apply};
 use ledger::replay::ratings::{Ratings, without_rating};
@@ -176,7 +176,9 @@ impl CachedIncident {
             ratings.add(&entry);
             folded.commands.insert(record.command.clone());
             folded.last_writes.insert(record.actor.clone(), record.at);
-            if let Content::Event(Event::QueryAsked { evidence, .. }) = &entry.event {
+            if let Content::Event(Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
+                &entry.event
+            {
                 folded.pending_runs.insert(*evidence, record.command.clone());
             }
             if is_buffered {

@@ -52,13 +52,20 @@ impl SpareState {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::model::event::Event;
+    use ledger::model::event::{Event, NoteEvent};
     use ledger::replay::apply::{Content, fold};
 
     fn build_entry(seq: u64) -> Entry {
-        let event = Event::PassStarted { pass: 1, title: format!("Pass {seq}") };
+        let event = Event::Note(NoteEvent::PassStarted { pass: 1, title: format!("Pass {seq}") });
         let at = Micros(0);
-        Entry { seq, at, wall: at, actor: "ada".into(), event: Content::Event(event) }
+        Entry {
+            seq,
+            at,
+            wall: at,
+            actor: "ada".into(),
+            kind: String::new(),
+            event: Content::Event(event),
+        }
     }
 
     #[test]

@@ -17,7 +17,7 @@ use evidence::reading::Summary;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::linked_runs::{Diagnosis, RunLink};
 use ledger::model::state::{Progress, Run, State};
 use std::sync::Arc;
@@ -197,7 +197,8 @@ impl DiagnosisTask {
         };
         let derive = |state: &State| {
             let is_new = state.find_diagnosis(self.evidence) != Some(&diagnosis);
-            let event = Event::ResultDiagnosed(Box::new(diagnosis.clone()));
+            let event =
+                Event::Evidence(EvidenceEvent::ResultDiagnosed(Box::new(diagnosis.clone())));
             (is_new && self.check_unredacted(state).is_ok())
                 .then_some(event)
                 .into_iter()

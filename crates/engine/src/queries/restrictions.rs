@@ -8,7 +8,7 @@ use evidence::query::Query;
 use evidence::reading::Outcome;
 use ledger::access::authorization::Audience;
 use ledger::id::ActorId;
-use ledger::model::event::{Event, SourceMode};
+use ledger::model::event::{Event, IncidentEvent, SourceMode};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use sources::Restrictions;
 use sources::clock::is_recent;
@@ -44,11 +44,11 @@ impl Engine {
         admin: &ActorId,
         source: &str,
     ) -> Result<(), ApiError> {
-        let lifted = Event::SourceModeSet {
+        let lifted = Event::Incident(IncidentEvent::SourceModeSet {
             source: self.find_source(source)?.name,
             mode: SourceMode::Normal,
             why: "Lifted by an administrator.".to_owned(),
-        };
+        });
         let restrictions = Restrictions::load(self.store.as_ref()).await.map_err(failed)?;
         for restriction in restrictions.list(source) {
             self.record_events(&restriction.ledger, admin, |_| vec![lifted.clone()]).await?;

@@ -26,8 +26,8 @@ use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, Expectation, SystemCommand};
-use ledger::model::event::{BlobRef, Event, QueryEnd};
+use ledger::model::command::{Command, EvidenceCommand, Expectation, SystemCommand};
+use ledger::model::event::{BlobRef, Event, EvidenceEvent, QueryEnd};
 use ledger::model::linked_runs::{RunLink, record_original};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::simulated::record_simulated;
@@ -213,7 +213,7 @@ impl Engine {
             .map(|(name, value)| format!("{name} {value}"))
             .collect::<Vec<_>>()
             .join(", ");
-        let mut command = Command::AskQuery {
+        let mut command = Command::Evidence(EvidenceCommand::AskQuery {
             stream: stream.clone(),
             source: source.clone(),
             query: query.clone(),
@@ -222,7 +222,7 @@ impl Engine {
             rerun_of,
             control_of: request.control_of,
             expects: request.expects,
-        };
+        });
         // Authorize first, because a policy refusal reveals the source's limits.
         let takes_stream = !self.plan_taking_for(state, actor, &command).is_empty();
         if takes_stream {
@@ -247,7 +247,13 @@ impl Engine {
             // A query that is not sent takes no stream, and only an owner's attempts are recorded.
             if !takes_stream {
                 let reason = not_sent.reason.clone();
-                let attempt = Command::KeepTry { stream, source, query, reason, question };
+                let attempt = Command::Evidence(EvidenceCommand::RecordUnsent {
+                    stream,
+                    source,
+                    query,
+                    reason,
+                    question,
+                });
                 self.execute(actor, ledger, command_id, &attempt).await?;
             }
             let offers = not_sent
@@ -262,7 +268,7 @@ impl Engine {
             query = Box::pin(self.fit_step(actor, &source, query)).await;
             query = refill_intervals(typed, query, scrape_secs);
         }
-        if let Command::AskQuery { query: recorded, .. } = &mut command {
+        if let Command::Evidence(EvidenceCommand::AskQuery { query: recorded, .. }) = &mut command {
             recorded.clone_from(&query);
         }
         // No list shows a probe.
@@ -275,9 +281,14 @@ impl Engine {
         let task = self.tasks().spawn_drained("query", async move {
             let claim = engine.claim_run(&incident.ledger, &command_id).await?;
             let add_links = move |events: &mut Vec<Event>| {
-                let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
+                let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
+                    events.last()
+                else {
+                    return;
+                };
                 if let Some(link) = link {
-                    events.insert(0, Event::QueryLinked { evidence, link });
+                    events
+                        .insert(0, Event::Evidence(EvidenceEvent::QueryLinked { evidence, link }));
                 }
                 events.extend(original.map(|original| record_original(evidence, original)));
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
@@ -334,7 +345,14 @@ impl Engine {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
-        self.execute(actor, ledger, command_id, &Command::CancelQuery { evidence }).await.map(drop)
+        self.execute(
+            actor,
+            ledger,
+            command_id,
+            &Command::Evidence(EvidenceCommand::CancelQuery { evidence }),
+        )
+        .await
+        .map(drop)
     }
 
     fn start(

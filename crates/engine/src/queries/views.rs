@@ -13,7 +13,7 @@ use evidence::time::Window;
 use ledger::decide::decide_system;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::command::SystemCommand;
-use ledger::model::event::{BlobRef, Event};
+use ledger::model::event::{BlobRef, Event, EvidenceEvent};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::result_views::STORED_ROWS;
 use ledger::model::state::State;
@@ -92,7 +92,8 @@ impl Engine {
         };
         for event in answer.map(|answer| decide_system(&state, answer)).unwrap_or_default() {
             let (seq, at, event) = (state.seq + 1, state.at, Content::Event(event));
-            let entry = Entry { seq, at, wall: at, actor: system_actor().id, event };
+            let entry =
+                Entry { seq, at, wall: at, actor: system_actor().id, kind: String::new(), event };
             apply(Arc::make_mut(&mut state), &entry);
         }
         let Some(record) = state.evidence.get(&id) else { return Ok(()) };
@@ -124,7 +125,7 @@ impl Engine {
                 return Vec::new();
             }
             let evidence = EvidenceId::next(&latest.evidence);
-            let asked = Event::QueryAsked {
+            let asked = Event::Evidence(EvidenceEvent::QueryAsked {
                 evidence,
                 stream: record.stream.clone(),
                 source: SOURCE.to_owned(),
@@ -133,9 +134,16 @@ impl Engine {
                 question: None,
                 rerun_of: None,
                 control_of: None,
-            };
+            });
             let answered = to_answer(evidence, &reading, &raw, query.window);
-            vec![Event::QueryLinked { evidence, link: RunLink::ProbeOf(id) }, asked, answered]
+            vec![
+                Event::Evidence(EvidenceEvent::QueryLinked {
+                    evidence,
+                    link: RunLink::ProbeOf(id),
+                }),
+                asked,
+                answered,
+            ]
         };
         self.record_events(ledger, &system_actor().id, derive).await?;
         let state = self.state(ledger).await?;
@@ -148,7 +156,7 @@ impl Engine {
 
 /// The answer to a query that Inquest computed itself.
 pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BlobRef, ran: Window) -> Event {
-    Event::QueryAnswered {
+    Event::Evidence(EvidenceEvent::QueryAnswered {
         evidence: id,
         summary: Box::new(reading.summary()),
         raw: Some(raw.clone()),
@@ -157,5 +165,5 @@ pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BlobRef, ran: W
         status: None,
         source_build: None,
         replayed: None,
-    }
+    })
 }

@@ -84,10 +84,9 @@ fn describe_events(state: &State, scope: &RedactionScope) -> Option<String> {
     for (count, noun) in [(notes.count(), "note"), (entries.count(), "timeline entry")] {
         parts.extend((count > 0).then(|| format_count(count, noun)));
     }
-    let attributes = state.attributes.iter().chain(state.item_attributes.values().flatten());
-    let changed = attributes.filter(|(_, value)| is_changed(&value.stamp));
-    let labels: BTreeSet<_> = changed.map(|(attribute, _)| attribute.label()).collect();
-    parts.extend(labels.into_iter().map(str::to_owned));
+    let writes = state.field_writes.of_incident().chain(state.field_writes.of_all_items());
+    let changed = writes.filter(|write| is_changed(&write.stamp));
+    parts.extend(changed.map(|write| write.label.to_string()).collect::<BTreeSet<_>>());
     let summary = format!("erases text from {}", format_count(events.len(), "event"));
     (!events.is_empty())
         .then(|| name_all(&format!("{summary}, including:"), parts).unwrap_or(summary))

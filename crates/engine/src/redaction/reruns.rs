@@ -7,7 +7,7 @@ use analysis_base::metrics::episode_comparison::is_widening;
 use evidence::query::Query;
 use evidence::query::zero_fill::strip_zero_fill;
 use ledger::id::{ActionId, EvidenceId};
-use ledger::model::event::Event;
+use ledger::model::event::{ActionEvent, Event, EvidenceEvent};
 use ledger::model::state::{Evidence, State};
 use ledger::replay::apply::Content;
 use ledger_format::{Record, decode};
@@ -36,10 +36,14 @@ impl Reruns {
             return;
         }
         match decode::<Event>(record).event {
-            Content::Event(Event::QueryAsked { evidence, .. }) => {
+            Content::Event(Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) => {
                 self.widened.insert(evidence);
             }
-            Content::Event(Event::EffectMeasured { action, before, after }) => {
+            Content::Event(Event::Action(ActionEvent::EffectMeasured {
+                action,
+                before,
+                after,
+            })) => {
                 self.measured.extend([(before.evidence, action), (after.evidence, action)]);
             }
             _ => {}

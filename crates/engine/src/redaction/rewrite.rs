@@ -5,7 +5,10 @@
 use super::derived::Reach;
 use crate::alerts::Leads;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::model::event::{Attribute, CitationKind, Cite, Event, Measurement};
+use ledger::model::event::{
+    ActionEvent, Attribute, CitationKind, Cite, Event, EvidenceEvent, FindingEvent,
+    HypothesisEvent, Measurement, TimelineEvent,
+};
 use ledger::model::redacted::REDACTED;
 use ledger::proof::ProofView;
 use ledger::replay::apply::Content;
@@ -64,21 +67,28 @@ impl<'a> Rewriter<'a> {
         let is_probe = |id: &EvidenceId| self.reach.probes.contains(id);
         let words = std::slice::from_ref(&self.words);
         match event {
-            Event::QueryAsked { evidence, .. } if is_probe(evidence) => words,
-            Event::ResultDiagnosed(diagnosis) if diagnosis.probes.iter().any(is_probe) => words,
+            Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. }) if is_probe(evidence) => {
+                words
+            }
+            Event::Evidence(EvidenceEvent::ResultDiagnosed(diagnosis))
+                if diagnosis.probes.iter().any(is_probe) =>
+            {
+                words
+            }
             _ if self.phrases.is_empty() => &[],
             // A pattern can be turned into a search, or recorded.
-            Event::QueryAsked { query, .. } | Event::QueryNotSent { query, .. }
+            Event::Evidence(EvidenceEvent::QueryAsked { query, .. })
+            | Event::Evidence(EvidenceEvent::QueryNotSent { query, .. })
                 if query.ask.exploration().is_some() =>
             {
                 &self.phrases
             }
-            Event::FindingRecorded { cites, .. }
-            | Event::FindingAmended { cites, .. }
-            | Event::HunchNoted { cites, .. }
-            | Event::HypothesisProposed { cites, .. }
-            | Event::MomentAdded { cites, .. }
-            | Event::MomentCorrected { cites, .. }
+            Event::Finding(FindingEvent::Recorded { cites, .. })
+            | Event::Finding(FindingEvent::Amended { cites, .. })
+            | Event::Hypothesis(HypothesisEvent::HunchNoted { cites, .. })
+            | Event::Hypothesis(HypothesisEvent::Proposed { cites, .. })
+            | Event::Timeline(TimelineEvent::Added { cites, .. })
+            | Event::Timeline(TimelineEvent::Corrected { cites, .. })
                 if cites.iter().any(|cite| is_among(cite, &self.reach.deleted)) =>
             {
                 &self.phrases
@@ -90,28 +100,38 @@ impl<'a> Rewriter<'a> {
     fn erase_copies(&self, event: &Event, record: &Record) -> Option<Record> {
         let is_erased = |id: &EvidenceId| self.reach.erased.contains(id);
         match event {
-            Event::QueryAsked { evidence, .. } if self.reach.quoting.contains(evidence) => record
-                .edit_body(|body| {
+            Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })
+                if self.reach.quoting.contains(evidence) =>
+            {
+                record.edit_body(|body| {
                     erase(body, &["/query/ask/text"]);
                     replace(body, "/query/ask/explore", Value::Null);
-                }),
-            Event::QueryAnswered { evidence, .. } if is_erased(evidence) => {
+                })
+            }
+            Event::Evidence(EvidenceEvent::QueryAnswered { evidence, .. })
+                if is_erased(evidence) =>
+            {
                 record.edit_body(|body| {
                     erase(body, SUMMARY_FIELDS);
                     replace(body, "/summary/headline/unit", "".into());
                     replace(body, "/summary/remarks", Value::Array(Vec::new()));
                 })
             }
-            Event::WatchRead { evidence, .. } if is_erased(evidence) => record.edit_body(|body| {
-                erase(body, READING_FIELDS);
-                replace(body, "/headline/unit", "".into());
-            }),
-            Event::ResultDiagnosed(diagnosis) if diagnosis.probes.iter().any(is_erased) => record
-                .edit_body(|body| {
+            Event::Evidence(EvidenceEvent::WatchRead { evidence, .. }) if is_erased(evidence) => {
+                record.edit_body(|body| {
+                    erase(body, READING_FIELDS);
+                    replace(body, "/headline/unit", "".into());
+                })
+            }
+            Event::Evidence(EvidenceEvent::ResultDiagnosed(diagnosis))
+                if diagnosis.probes.iter().any(is_erased) =>
+            {
+                record.edit_body(|body| {
                     erase(body, &["/explanation"]);
                     replace(body, "/correction", Value::Null);
-                }),
-            Event::EffectMeasured { before, after, .. }
+                })
+            }
+            Event::Action(ActionEvent::EffectMeasured { before, after, .. })
                 if is_erased(&before.evidence) || is_erased(&after.evidence) =>
             {
                 record.edit_body(|body| number_series(body, [before, after]))
@@ -123,7 +143,8 @@ impl<'a> Rewriter<'a> {
             } if self.reach.actions.contains(action) => {
                 record.edit_body(|body| erase(body, &["/value/series"]))
             }
-            Event::MomentAdded { text, cites, .. } | Event::MomentCorrected { text, cites, .. } => {
+            Event::Timeline(TimelineEvent::Added { text, cites, .. })
+            | Event::Timeline(TimelineEvent::Corrected { text, cites, .. }) => {
                 let mut cites =
                     cites.iter().filter(|cite| is_among(cite, &self.reach.erased)).peekable();
                 cites.peek()?;

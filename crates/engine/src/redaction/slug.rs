@@ -7,7 +7,7 @@ use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::secrets::mask;
 use ledger::id::{LedgerId, Slug, slug_of};
-use ledger::model::event::Event;
+use ledger::model::event::{Event, IncidentEvent};
 use ledger::replay::apply::Content;
 use ledger_format::decode;
 use ledger_format::redaction::Secret;
@@ -16,7 +16,7 @@ impl Engine {
     /// Renames the incident if any part of `text` went into its slug.
     pub(super) async fn redact_slug(&self, ledger: &LedgerId, text: &str) -> Result<(), ApiError> {
         let first = self.store.read_after(ledger, 0, 1).await.map_err(failed)?;
-        let Some(Content::Event(Event::IncidentOpened { title, .. })) =
+        let Some(Content::Event(Event::Incident(IncidentEvent::Opened { title, .. }))) =
             first.first().map(|record| decode::<Event>(record).event)
         else {
             return Ok(());

@@ -11,7 +11,7 @@ use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::model::command::SystemCommand;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::State;
 use ledger::model::trap::RaisedTrap;
 use std::sync::Arc;
@@ -50,11 +50,11 @@ impl Candidates {
         let to_event = |KnownTrap { trap, origin }: &KnownTrap| {
             let is_foreign = matches!(origin, TrapOrigin::OtherIncident { .. });
             let warning = if is_foreign { String::new() } else { trap.warning.clone() };
-            Event::TrapRaised(RaisedTrap {
+            Event::Evidence(EvidenceEvent::TrapRaised(RaisedTrap {
                 evidence: self.evidence,
                 trap: trap.id.clone(),
                 warning,
-            })
+            }))
         };
         raised.map(to_event).collect()
     }

@@ -11,7 +11,10 @@ use futures::{FutureExt, StreamExt};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
+use ledger::model::command::{
+    Command, CommandResult, EvidenceCommand, IncidentCommand, NewIncident, NewStream, NoteCommand,
+    TeamCommand, WatchCommand,
+};
 use ledger::model::event::{Material, QueryEnd, TimelineEntryKind};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use sources::clock::Clock;
@@ -72,7 +75,11 @@ impl Fixture {
             private: false,
         };
         let slug = engine
-            .open_incident(&actor, &"open-incident".into(), &Command::OpenIncident(incident))
+            .open_incident(
+                &actor,
+                &"open-incident".into(),
+                &Command::Incident(IncidentCommand::Open(incident)),
+            )
             .await
             .unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();
@@ -96,7 +103,12 @@ impl Fixture {
         let state = self.engine.state(&self.ledger).await.unwrap();
         let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
         self.engine
-            .execute(&actor, &self.ledger, &ids::command(), &Command::Join { role })
+            .execute(
+                &actor,
+                &self.ledger,
+                &ids::command(),
+                &Command::Team(TeamCommand::Join { role }),
+            )
             .await
             .unwrap();
         actor.id
@@ -178,13 +190,13 @@ impl Fixture {
 
     async fn paste(&self, command: &str, text: &str) -> EvidenceId {
         let (stream, material) = (StreamKey::from("metrics"), Material::Paste);
-        let paste = Command::AddEvidence {
+        let paste = Command::Evidence(EvidenceCommand::Add {
             stream,
             title: "a paste".into(),
             material,
             raw: None,
             question: None,
-        };
+        });
         let adding = self.engine.add_attachment(
             &self.ada,
             &self.slug,
@@ -264,20 +276,20 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
 #[tokio::test]
 async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     let fixture = Fixture::new().await;
-    let to_agent = Command::TransferCommand {
+    let to_agent = Command::Team(TeamCommand::HandOver {
         to: fixture.add_member("robot", ActorKind::Agent).await,
         streams_to: None,
-    };
+    });
     let error = fixture
         .engine
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent)
         .await
         .unwrap_err();
     assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
-    let to_person = Command::TransferCommand {
+    let to_person = Command::Team(TeamCommand::HandOver {
         to: fixture.add_member("grace", ActorKind::Person).await,
         streams_to: None,
-    };
+    });
     fixture
         .engine
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person)
@@ -291,7 +303,8 @@ async fn execute_refuses_to_watch_a_stressed_source() {
     let evidence = fixture.run_query().await;
     fixture.wait_for_outcome(&fixture.engine, evidence).await;
     let stressed = start_engine_with(&fixture.data, "policy = { stressed = true }\n").await;
-    let watch = Command::Watch(WatchCommand::Pin { evidence, every_secs: 60 });
+    let watch =
+        Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs: 60 }));
     let error = stressed
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &watch)
         .await
@@ -423,7 +436,8 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     let fixture = Fixture::new().await;
     let Fixture { engine, ledger, .. } = &fixture;
     let evidence = fixture.paste("first-paste", "served in 87 ms\n").await;
-    let note = Command::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") };
+    let note =
+        Command::Note(NoteCommand::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") });
     engine.execute(fixture.actor(), ledger, &ids::command(), &note).await.unwrap();
     let state = engine.state(ledger).await.unwrap();
     let late = engine.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
@@ -508,13 +522,11 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
 
 #[tokio::test]
 async fn a_sweep_keeps_the_content_of_a_published_version() {
-    use ledger::model::command::DocumentCommand;
+    use ledger::model::command::ReportCommand;
     use ledger::model::event::Profile;
     let fixture = Fixture::new().await;
-    let publish = Command::Document(DocumentCommand::Publish {
-        profile: Profile::Internal,
-        why: String::new(),
-    });
+    let publish =
+        Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: String::new() });
     fixture
         .engine
         .execute(fixture.actor(), &fixture.ledger, &ids::command(), &publish)
@@ -534,7 +546,10 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
         let fixture = Fixture::new().await;
         let evidence = fixture.run_query().await;
         fixture.wait_for_outcome(&fixture.engine, evidence).await;
-        let pin = Command::Watch(WatchCommand::Pin { evidence, every_secs: 60 });
+        let pin = Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin {
+            evidence,
+            every_secs: 60,
+        }));
         fixture
             .engine
             .execute(fixture.actor(), &fixture.ledger, &ids::command(), &pin)

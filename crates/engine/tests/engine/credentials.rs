@@ -14,7 +14,7 @@ use engine::{
 };
 use ledger::access::agents::SeatRole;
 use ledger::id::{ActorId, Slug};
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream, TeamCommand};
 use ledger::model::event::Role;
 use ledger::model::state::State;
 use sources::Sources;
@@ -139,7 +139,7 @@ impl Fixture {
     }
 
     async fn open(&self, session: &Session, title: &str) -> Slug {
-        let command = Command::OpenIncident(describe_incident(title));
+        let command = Command::Incident(IncidentCommand::Open(describe_incident(title)));
         self.engine.create_incident(session, ids::command(), command).await.unwrap()
     }
 
@@ -192,7 +192,7 @@ async fn it_writes_nothing_until_it_joins_and_then_works_as_its_owners_agent() {
     let reader = agent.seat(&slug).await.unwrap();
     assert_eq!((&reader.role, &reader.role_after_joining), (&SeatRole::Reader, &SeatRole::Alone));
     assert!(query(&reader, "metrics").await.is_err());
-    let join = Command::Join { role: Role::Reader };
+    let join = Command::Team(TeamCommand::Join { role: Role::Reader });
     assert!(
         reader.engine.execute_command(&reader.session, &slug, ids::command(), join).await.is_err()
     );
@@ -213,8 +213,10 @@ async fn it_writes_nothing_until_it_joins_and_then_works_as_its_owners_agent() {
 #[tokio::test]
 async fn it_sees_a_private_incident_only_while_its_owner_does() {
     let fixture = Fixture::new().await;
-    let open =
-        Command::OpenIncident(NewIncident { private: true, ..describe_incident("Payroll outage") });
+    let open = Command::Incident(IncidentCommand::Open(NewIncident {
+        private: true,
+        ..describe_incident("Payroll outage")
+    }));
     let slug = fixture.engine.create_incident(&fixture.ada, ids::command(), open).await.unwrap();
     let agent = fixture.connect(&fixture.ben).await;
     assert_eq!(find_payroll(&agent, &slug).await, [false; 3]);
@@ -282,8 +284,10 @@ async fn it_follows_its_owners_groups_and_last_sign_in() {
 #[tokio::test]
 async fn an_administrators_agent_has_none_of_their_rights() {
     let fixture = Fixture::new().await;
-    let open =
-        Command::OpenIncident(NewIncident { private: true, ..describe_incident("Payroll outage") });
+    let open = Command::Incident(IncidentCommand::Open(NewIncident {
+        private: true,
+        ..describe_incident("Payroll outage")
+    }));
     let private = fixture.engine.create_incident(&fixture.ben, ids::command(), open).await.unwrap();
     let issued = fixture.issue(&fixture.ada).await;
     let agent = fixture.authenticate(&issued.secret).await.unwrap();

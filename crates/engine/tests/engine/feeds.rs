@@ -11,7 +11,9 @@ use engine::{Engine, Parts};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{AnyId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{
+    Command, EvidenceCommand, IncidentCommand, NewIncident, NewStream, RetractionCommand,
+};
 use ledger::model::event::{Material, TimelineEntryKind};
 use sources::Sources;
 use sources::clock::Clock;
@@ -61,7 +63,7 @@ impl Incident {
             nature: ActorKind::Person,
             via: AuthMethod::Account { admin: false },
         };
-        let command = Command::OpenIncident(NewIncident {
+        let command = Command::Incident(IncidentCommand::Open(NewIncident {
             title: "Under test".to_owned(),
             severity: 2,
             onset: None,
@@ -74,7 +76,7 @@ impl Incident {
             }],
             solo: true,
             private: false,
-        });
+        }));
         let slug = engine.open_incident(&ada, &ids::command(), &command).await.unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();
         Self { engine, ledger, ada, _folder: root }
@@ -144,13 +146,13 @@ impl Incident {
         writer.write(text.as_bytes()).await.unwrap();
         let raw = Some(writer.finish(false).await.unwrap().0);
         let material = Material::File { name: "file".to_owned() };
-        let command = Command::AddEvidence {
+        let command = Command::Evidence(EvidenceCommand::Add {
             stream: "logs".into(),
             title: "A file".to_owned(),
             material,
             raw,
             question: None,
-        };
+        });
         match self.execute(command).await[..] {
             [AnyId::EvidenceId(id)] => id,
             ref other => panic!("{other:?}"),
@@ -222,12 +224,12 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
     let stub = search_engine(lines.clone()).await;
     let incident = Incident::open(&stub.url).await;
     let first = incident.import_deployments().await;
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: TimelineEntryId(2).into(),
         reasons: vec![first.into()],
         why: "A test.".to_owned(),
         believed: String::new(),
-    };
+    });
     incident.execute(retract).await;
     assert_eq!(
         incident.refresh_feed(first).await.unwrap(),

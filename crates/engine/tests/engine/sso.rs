@@ -13,7 +13,7 @@ use engine::requests::ids;
 use engine::{Engine, Parts, command_line_session};
 use futures::future::join_all;
 use ledger::id::{ActorId, Slug};
-use ledger::model::command::{Command, NewIncident};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, TeamCommand};
 use ledger::model::event::Role;
 use sources::Sources;
 use sources::clock::Clock;
@@ -74,7 +74,7 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
     // Links are dated by the system clock, and must be newer than the incident.
     engine.clock.set(START.plus_secs(-1000 * DAY));
     let (_, coordinator) = sign_in(engine, "1", "staff").await;
-    let open = Command::OpenIncident(NewIncident {
+    let open = Command::Incident(IncidentCommand::Open(NewIncident {
         title: "Leaked keys".into(),
         severity: 2,
         onset: None,
@@ -83,7 +83,7 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
         streams: Vec::new(),
         solo: false,
         private: true,
-    });
+    }));
     let slug = engine.create_incident(&coordinator, ids::command(), open).await.unwrap();
     let link = engine.create_join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
     (coordinator, slug, link.address.trim_start_matches("/join/").to_owned())
@@ -197,7 +197,7 @@ async fn a_link_hides_the_private_title_from_a_removed_member() {
     assert_eq!(engine.preview_invitation(&invited, &secret).await.unwrap().title, "Leaked keys");
     engine.join_with_account(&invited, &secret).await.unwrap();
     let member = invited.me.as_ref().unwrap().actor.id.clone();
-    let remove = Command::SetMember { member, role: None };
+    let remove = Command::Team(TeamCommand::SetMember { member, role: None });
     engine.execute_command(&coordinator, &slug, ids::command(), remove).await.unwrap();
     assert!(engine.preview_invitation(&invited, &secret).await.is_err());
     assert!(engine.join_with_account(&invited, &secret).await.is_err());

@@ -13,7 +13,10 @@ use engine::requests::ids;
 use engine::{Caller, Engine, Parts, is_budget_exhausted};
 use futures::future::join_all;
 use ledger::id::{ActorId, CommandId, Slug};
-use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
+use ledger::model::command::{
+    Command, CommandResult, EvidenceCommand, IncidentCommand, NewIncident, NewStream, TeamCommand,
+    WatchCommand,
+};
 use ledger::model::event::Role;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
@@ -76,7 +79,14 @@ async fn open_incident(engine: &Engine, session: &Session, title: &str) -> Slug 
         solo: false,
         private: false,
     };
-    engine.create_incident(session, ids::command(), Command::OpenIncident(incident)).await.unwrap()
+    engine
+        .create_incident(
+            session,
+            ids::command(),
+            Command::Incident(IncidentCommand::Open(incident)),
+        )
+        .await
+        .unwrap()
 }
 
 fn investigator() -> AgentRole {
@@ -84,7 +94,7 @@ fn investigator() -> AgentRole {
 }
 
 fn assign(stream: &str, owner: &ActorId) -> Command {
-    Command::OwnStream { stream: stream.into(), owner: Some(owner.clone()) }
+    Command::Team(TeamCommand::OwnStream { stream: stream.into(), owner: Some(owner.clone()) })
 }
 
 #[track_caller]
@@ -245,7 +255,10 @@ async fn a_token_cannot_create_access_that_outlasts_it() {
     let (agent, _) = fixture.connect(&fixture.ada, Some(investigator())).await;
     fixture.query(&agent, "metrics").await.unwrap();
     let watch = WatchCommand::Pin { evidence: "E-1".parse().unwrap(), every_secs: 60 };
-    assert_refused(fixture.execute(&agent, Command::Watch(watch)).await, forbidden);
+    assert_refused(
+        fixture.execute(&agent, Command::Evidence(EvidenceCommand::Watch(watch))).await,
+        forbidden,
+    );
     let unbound = Caller { engine: fixture.engine.clone(), ..agent };
     assert_eq!(fixture.query(&unbound, "metrics").await.err(), Some(ApiError::SignIn));
 }

@@ -4,7 +4,7 @@ use super::*;
 use crate::test_store::TestStore;
 use evidence::query::{Query, QuerySpec};
 use ledger::id::LedgerId;
-use ledger::model::event::{Event, Material};
+use ledger::model::event::{Event, EvidenceEvent, IncidentEvent, Material};
 use ledger::replay::apply::{Content, Entry, apply};
 use sources::parse_response;
 use std::collections::BTreeMap;
@@ -36,14 +36,14 @@ impl Fixture {
         };
         let (title, description, labels) =
             ("Requests wait".to_owned(), String::new(), BTreeMap::new());
-        fixture.apply_event(Event::IncidentOpened {
+        fixture.apply_event(Event::Incident(IncidentEvent::Opened {
             title,
             severity: 1,
             onset,
             description,
             labels,
             solo: true,
-        });
+        }));
         fixture
     }
 
@@ -53,6 +53,7 @@ impl Fixture {
             at: DAY,
             wall: DAY,
             actor: "ana".into(),
+            kind: String::new(),
             event: Content::Event(event),
         };
         apply(&mut self.state, &entry);
@@ -64,7 +65,7 @@ impl Fixture {
             ask: QuerySpec::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None },
             window,
         };
-        self.apply_event(Event::QueryAsked {
+        self.apply_event(Event::Evidence(EvidenceEvent::QueryAsked {
             evidence,
             stream: "metrics".into(),
             source: "prometheus".to_owned(),
@@ -73,7 +74,7 @@ impl Fixture {
             question: None,
             rerun_of: None,
             control_of: None,
-        });
+        }));
         (evidence, query)
     }
 
@@ -94,7 +95,7 @@ impl Fixture {
         let mut writer = self.blobs.begin(&self.ledger, "application/json").await.unwrap();
         writer.write(body.as_bytes()).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
-        self.apply_event(Event::QueryAnswered {
+        self.apply_event(Event::Evidence(EvidenceEvent::QueryAnswered {
             evidence,
             summary: Box::new(
                 parse_response(&query, 200, "application/json", body.as_bytes(), usize::MAX)
@@ -106,7 +107,7 @@ impl Fixture {
             status: Some(200),
             source_build: None,
             replayed: None,
-        });
+        }));
     }
 
     /// Records request timers whose queue time and local time are both `ms`.
@@ -144,14 +145,14 @@ impl Fixture {
         let evidence = EvidenceId::next(&self.state.evidence);
         let (title, material) =
             ("Thread dump".to_owned(), Material::File { name: name.to_owned() });
-        self.apply_event(Event::EvidenceAdded {
+        self.apply_event(Event::Evidence(EvidenceEvent::Added {
             evidence,
             stream: "responders".into(),
             title,
             material,
             raw: Some(raw),
             question: None,
-        });
+        }));
         evidence
     }
 

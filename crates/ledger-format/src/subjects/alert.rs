@@ -1,12 +1,15 @@
-//! The attributes of alerts.
+//! The stored form of the events about alerts.
 
+use super::{Form, Kind};
 use crate::attribute::Stored;
-use ledger::model::event::Event;
+use ledger::model::event::{AlertEvent, Event};
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) const KINDS: &[Kind] = &[];
+
+pub(super) fn encode(event: &AlertEvent) -> Form {
+    match *event {}
 }
 
-pub(super) fn encode(_event: &Event) -> Option<Stored> {
+pub(super) fn decode(_stored: &Stored) -> Option<Event> {
     None
 }

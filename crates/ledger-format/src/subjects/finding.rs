@@ -1,12 +1,27 @@
-//! The attributes of findings.
+//! The stored form of the events about findings and their fixes.
 
+use super::{Form, Kind};
 use crate::attribute::Stored;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, FindingEvent};
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) const KINDS: &[Kind] = &[
+    Kind::new("finding.recorded", "Recorded"),
+    Kind::new("finding.completed", "Completed"),
+    Kind::new("finding.amended", "Amended"),
+    Kind::new("finding.mended", "Fixed"),
+    Kind::new("mend.checked", "FixChecked"),
+];
+
+pub(super) fn encode(event: &FindingEvent) -> Form {
+    match event {
+        FindingEvent::Recorded { .. } => Form::Kind("finding.recorded"),
+        FindingEvent::Completed { .. } => Form::Kind("finding.completed"),
+        FindingEvent::Amended { .. } => Form::Kind("finding.amended"),
+        FindingEvent::Fixed { .. } => Form::Kind("finding.mended"),
+        FindingEvent::FixChecked { .. } => Form::Kind("mend.checked"),
+    }
 }
 
-pub(super) fn encode(_event: &Event) -> Option<Stored> {
+pub(super) fn decode(_stored: &Stored) -> Option<Event> {
     None
 }

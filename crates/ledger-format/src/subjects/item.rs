@@ -1,12 +1,21 @@
-//! The attributes of any item.
+//! The stored form of the events about what any item can have.
 
-use crate::attribute::Stored;
-use ledger::model::event::Event;
+use super::{Form, Kind};
+use crate::attribute::{Name, Stored};
+use ledger::model::event::{Event, ItemEvent};
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) const KINDS: &[Kind] =
+    &[Kind::new("comment.made", "CommentMade"), Kind::new("text.edited", "TextEdited")];
+
+pub(super) fn encode(event: &ItemEvent) -> Form {
+    match event {
+        ItemEvent::CommentMade { .. } => Form::Kind("comment.made"),
+        ItemEvent::TextEdited { .. } => Form::Kind("text.edited"),
+        ItemEvent::Titled { item, title } => Stored::from_text(Name::Title, title).on(*item).into(),
+    }
 }
 
-pub(super) fn encode(_event: &Event) -> Option<Stored> {
-    None
+pub(super) fn decode(stored: &Stored) -> Option<Event> {
+    let item = stored.item?;
+    (stored.name == Name::Title).then(|| ItemEvent::Titled { item, title: stored.text() }.into())
 }

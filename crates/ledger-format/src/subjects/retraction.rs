@@ -1,12 +1,19 @@
-//! The attributes of retractions.
+//! The stored form of the events about retractions and reaffirmations.
 
+use super::{Form, Kind};
 use crate::attribute::Stored;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, RetractionEvent};
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) const KINDS: &[Kind] =
+    &[Kind::new("claim.retracted", "Retracted"), Kind::new("claims.affirmed", "Affirmed")];
+
+pub(super) fn encode(event: &RetractionEvent) -> Form {
+    match event {
+        RetractionEvent::Retracted { .. } => Form::Kind("claim.retracted"),
+        RetractionEvent::Affirmed { .. } => Form::Kind("claims.affirmed"),
+    }
 }
 
-pub(super) fn encode(_event: &Event) -> Option<Stored> {
+pub(super) fn decode(_stored: &Stored) -> Option<Event> {
     None
 }

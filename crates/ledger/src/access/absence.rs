@@ -11,7 +11,10 @@
 use crate::access::solo::{is_idle_opener, list_manual_writes};
 use crate::id::ActorId;
 use crate::model::actor::{Actor, ActorKind, AuthMethod, SYSTEM_ACTOR};
-use crate::model::command::{ActionCommand, Command};
+use crate::model::command::{
+    ActionCommand, Command, EvidenceCommand, FindingCommand, HypothesisCommand, IncidentCommand,
+    NoteCommand, QuestionCommand, TimelineCommand,
+};
 use crate::model::event::{Attribute, Event};
 use crate::model::state::{LifecycleChange, Stamp, State};
 use evidence::time::Micros;
@@ -49,7 +52,9 @@ pub(super) fn is_coordinator_away(state: &State, now: Micros) -> bool {
 pub fn sets_status(command: &Command) -> bool {
     matches!(
         command,
-        Command::WriteStand { .. } | Command::ChangeState { .. } | Command::Resolve { .. }
+        Command::Note(NoteCommand::WriteStatus { .. })
+            | Command::Incident(IncidentCommand::ChangeState { .. })
+            | Command::Incident(IncidentCommand::Resolve { .. })
     )
 }
 
@@ -63,7 +68,7 @@ pub fn plan_attendance(
 ) -> Option<Event> {
     let coordinator = &state.incident.as_ref()?.coordinator;
     // An open page marks questions as seen by itself.
-    let is_automatic = matches!(command, Command::SeeQuestion { .. })
+    let is_automatic = matches!(command, Command::Question(QuestionCommand::See { .. }))
         || matches!(actor.via, AuthMethod::Upload { .. });
     if actor.nature != ActorKind::Person || is_automatic {
         return None;
@@ -86,18 +91,18 @@ fn leaves_stamp(command: &Command) -> bool {
     sets_status(command)
         || matches!(
             command,
-            Command::WriteImpact { .. }
-                | Command::WriteParagraph { .. }
-                | Command::AskQuestion { .. }
-                | Command::AskQuery { .. }
-                | Command::AddEvidence { .. }
-                | Command::AddMoments { .. }
-                | Command::RecordFinding { .. }
-                | Command::NoteHunch { .. }
-                | Command::ProposeHypothesis { hunch: None, .. }
-                | Command::StartPass { .. }
-                | Command::CloseIncident { .. }
-                | Command::ReopenIncident { .. }
+            Command::Note(NoteCommand::WriteImpact { .. })
+                | Command::Note(NoteCommand::WriteParagraph { .. })
+                | Command::Question(QuestionCommand::Ask { .. })
+                | Command::Evidence(EvidenceCommand::AskQuery { .. })
+                | Command::Evidence(EvidenceCommand::Add { .. })
+                | Command::Timeline(TimelineCommand::Add { .. })
+                | Command::Finding(FindingCommand::Record { .. })
+                | Command::Hypothesis(HypothesisCommand::NoteHunch { .. })
+                | Command::Hypothesis(HypothesisCommand::Propose { hunch: None, .. })
+                | Command::Note(NoteCommand::StartPass { .. })
+                | Command::Incident(IncidentCommand::Close { .. })
+                | Command::Incident(IncidentCommand::Reopen { .. })
                 | Command::Action(ActionCommand::Propose { .. } | ActionCommand::Decide { .. })
         )
 }

@@ -13,7 +13,7 @@
 
 use crate::access::solo::works_alone;
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Event, Role};
+use crate::model::event::{Attribute, Event, Role, TeamEvent};
 use crate::model::state::{State, Stream};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -171,7 +171,9 @@ pub fn needs_stream(state: &State, agent: &ActorId, owner: &ActorId) -> bool {
 pub fn plan_leaving(state: &State, agent: &ActorId) -> Vec<Event> {
     (state.streams.iter())
         .filter(|stream| stream.owner.as_ref() == Some(agent))
-        .map(|stream| Event::StreamOwned { stream: stream.key.clone(), owner: None })
+        .map(|stream| {
+            Event::Team(TeamEvent::StreamOwned { stream: stream.key.clone(), owner: None })
+        })
         .collect()
 }
 
@@ -204,12 +206,15 @@ pub(crate) fn advise_on_second_stream(wanted: Option<&Stream>) -> String {
 /// Whether `events` give a person's own agent a second stream, or one that its role cannot use.
 pub(crate) fn gives_too_many_streams(state: &State, events: &[Event]) -> bool {
     let is_freed = |held: &Stream| {
-        events.contains(&Event::StreamOwned { stream: held.key.clone(), owner: None })
+        events.contains(&Event::Team(TeamEvent::StreamOwned {
+            stream: held.key.clone(),
+            owner: None,
+        }))
     };
     let mut served = BTreeSet::new();
     for event in events {
-        if let Event::StreamOwned { owner: Some(agent), .. }
-        | Event::StreamOpened { owner: Some(agent), .. } = event
+        if let Event::Team(TeamEvent::StreamOwned { owner: Some(agent), .. })
+        | Event::Team(TeamEvent::StreamOpened { owner: Some(agent), .. }) = event
             && state.find_agent_owner(agent).is_some()
         {
             let keeps_one = (state.streams.iter())

@@ -7,19 +7,16 @@ use crate::access::absence::{
     AWAY_MINUTES, is_coordinator_away, is_open_to_takeover, sets_status, was_taken_over_from,
 };
 use crate::access::solo::was_replaced;
-use crate::id::{ActionId, ActorId, AnyId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
+use crate::id::{ActionId, ActorId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::model::command::{
-    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, HypothesisCommand,
-    NewStream, NewTimelineEntry, QuestionCommand, ReportField, ResolutionCommand, StreamCommand,
-    TimelineEntryCommand, WatchCommand,
+    Command, EvidenceCommand, HypothesisCommand, IncidentCommand, NewStream, NewTimelineEntry,
+    TeamCommand,
 };
 use crate::model::event::{Material, Role, TimelineEntryKind};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{EvidenceKind, State};
-use crate::model::trap::TrapCommand;
 use crate::model::webhook::WEBHOOK_STREAM;
-use evidence::query::calculation::SOURCE;
 use evidence::time::Micros;
 use seat::Seat;
 
@@ -28,7 +25,7 @@ mod describe;
 mod seat;
 
 pub use audience::Audience;
-pub(crate) use describe::describe_act;
+pub(crate) use describe::{EDITING_INCIDENT, describe_act, describe_edit};
 
 /// An operation that requires authorization.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -118,7 +115,7 @@ impl AccessLevel {
 
 /// Who may perform an operation.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Rule<'a> {
+pub(crate) enum Rule<'a> {
     /// Any authenticated caller except an upload token or a removed guest.
     Anybody,
     Account,
@@ -175,172 +172,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
         Act::MakeUploadToken(_) => Rule::Contribute,
         Act::SetLevel => Rule::Judge,
         Act::GetHelp(stream) => Rule::Ask(stream),
-        Act::Write(command) => match command {
-            Command::OpenIncident(_) => Rule::PersonWithAccount,
-            Command::Join { role } => Rule::Join(*role),
-            // The onset is a result of the investigation.
-            Command::DescribeIncident { title: None, description: None, .. } => Rule::Direct,
-            Command::DescribeIncident { .. }
-            | Command::ChangeState { .. }
-            | Command::ChangeSeverity { .. }
-            | Command::CloseIncident { .. }
-            | Command::ReopenIncident { .. }
-            | Command::EditIncident { .. }
-            | Command::Resolve { .. }
-            | Command::SetMember { .. }
-            | Command::TransferCommand { .. }
-            | Command::StartSolo
-            | Command::SetVisibility { .. }
-            | Command::EndSolo { .. }
-            | Command::ShowKafkaViews { .. }
-            | Command::Stream(StreamCommand::DeclineRequest { .. }) => Rule::Coordinate,
-            Command::StartPass { .. }
-            | Command::EndPass(_)
-            | Command::ReassignQuestion { .. }
-            | Command::WriteImpact { .. }
-            | Command::WriteStand { .. }
-            | Command::SetSourceMode { .. }
-            | Command::SetNextStep { .. }
-            | Command::Stream(StreamCommand::Dismiss { .. })
-            | Command::SetUpdateDue { .. } => Rule::Direct,
-            Command::Action(command) => rule_for_action(command),
-            Command::Document(command) => rule_for_document(command),
-            Command::Hypothesis(_, command) => rule_for_hypothesis(command),
-            Command::Moment(command) => rule_for_timeline_entry(command),
-            // Rewording an action would let an agent change what a person approved.
-            Command::EditText { item: AnyId::ActionId(_), .. } => Rule::Judge,
-            Command::AffirmClaims { .. }
-            | Command::DemoteHypothesis { .. }
-            | Command::ProposeCause { .. }
-            | Command::ScorePrediction { .. }
-            | Command::ExcuseAbsence { .. }
-            | Command::ExplainContradiction { .. }
-            | Command::Resolution(
-                ResolutionCommand::NameFixes(_) | ResolutionCommand::ChoosePeriods(_),
-            )
-            | Command::Mend(FixCommand::Check { .. }) => Rule::Judge,
-            Command::Trap(TrapCommand::Save(_)) => Rule::Contribute,
-            Command::Trap(TrapCommand::Mute { .. }) => Rule::Judge,
-            Command::Trap(TrapCommand::Share { .. }) => Rule::PersonWithAccount,
-            Command::OpenStream(stream) => Rule::OpenStream(stream),
-            Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
-            Command::AskQuery { source, query, .. }
-                if source == SOURCE && query.ask.is_calculation() =>
-            {
-                Rule::Contribute
-            }
-            Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => Rule::Ask(stream),
-            Command::Watch(WatchCommand::Pin { evidence, .. }) => Rule::Watch(*evidence),
-            Command::Watch(WatchCommand::End { .. }) => Rule::EndWatch,
-            Command::CancelQuery { evidence } => Rule::Cancel(*evidence),
-            Command::AddEvidence { stream, material, .. } => Rule::AddEvidence(stream, material),
-            Command::SeeQuestion { question } | Command::TakeQuestion { question } => {
-                Rule::TakeQuestion(*question)
-            }
-            Command::CloseQuestion { question, .. } => Rule::CloseQuestion(*question),
-            Command::AskQuestion { .. }
-            | Command::AnswerQuestion { .. }
-            | Command::RecordFinding { .. }
-            | Command::CompleteFinding { .. }
-            | Command::AmendFinding { .. }
-            | Command::Mend(FixCommand::Mend { .. })
-            | Command::RetractClaim { .. }
-            | Command::EditText { .. }
-            | Command::PinChart { .. }
-            | Command::NoteHunch { .. }
-            | Command::ProposeHypothesis { .. }
-            | Command::AddRefuters { .. }
-            | Command::LookFor { .. }
-            | Command::RelateHypothesis { .. }
-            | Command::RateEvidence { .. }
-            | Command::ExpectAnswer { .. }
-            | Command::SealPrediction(_)
-            | Command::NoteContradiction { .. }
-            | Command::SetTitle { .. }
-            | Command::DismissLead { .. }
-            | Command::MarkImpact { .. }
-            | Command::NameAnalysis { .. }
-            | Command::ChooseProof { .. }
-            | Command::SetUnit { .. }
-            | Command::CorrectFile { .. }
-            | Command::Stream(StreamCommand::Request { .. })
-            | Command::Question(_, QuestionCommand::Dispute { .. })
-            | Command::FollowUp(
-                FollowUpCommand::Record { .. }
-                | FollowUpCommand::Assign { .. }
-                | FollowUpCommand::Prioritize { .. }
-                | FollowUpCommand::Close { .. },
-            )
-            | Command::WriteParagraph { .. }
-            | Command::ReviseParagraph { .. } => Rule::Contribute,
-            // `decide` also requires the right to close the question.
-            Command::Question(_, QuestionCommand::Withdraw { .. }) => Rule::Contribute,
-            Command::AddMoments { moments: entries } => Rule::AddMoments(entries),
-        },
-    }
-}
-
-fn rule_for_action(command: &ActionCommand) -> Rule<'_> {
-    match command {
-        ActionCommand::Decide { .. } => Rule::Coordinate,
-        ActionCommand::Assign { action, assignee } => Rule::Assign(*action, assignee.as_ref()),
-        ActionCommand::Done { .. }
-        | ActionCommand::Correct { .. }
-        | ActionCommand::Confirm { .. }
-        | ActionCommand::ReportOutcome { .. } => Rule::Judge,
-        ActionCommand::Propose { .. }
-        | ActionCommand::Expect { .. }
-        | ActionCommand::ChooseMetric { .. }
-        | ActionCommand::Measure { .. } => Rule::Contribute,
-    }
-}
-
-fn rule_for_document(command: &DocumentCommand) -> Rule<'_> {
-    match command {
-        DocumentCommand::SetAlias { .. } => Rule::Coordinate,
-        DocumentCommand::Publish { .. }
-        | DocumentCommand::Sign { .. }
-        | DocumentCommand::Edit(_) => Rule::Judge,
-        DocumentCommand::Write { .. }
-        | DocumentCommand::Pin { .. }
-        | DocumentCommand::Comment { .. }
-        | DocumentCommand::Suggest(_)
-        | DocumentCommand::ChooseAppendices(_) => Rule::Contribute,
-        DocumentCommand::SetField { field, .. } => match field {
-            ReportField::Title
-            | ReportField::RootCause
-            | ReportField::CustomerTitle
-            | ReportField::CustomerText => Rule::Judge,
-            ReportField::Owner | ReportField::KeyFigures | ReportField::Resolution => {
-                Rule::Contribute
-            }
-        },
-    }
-}
-
-fn rule_for_hypothesis(command: &HypothesisCommand) -> Rule<'_> {
-    match command {
-        HypothesisCommand::Merge { .. } | HypothesisCommand::Conclude { .. } => Rule::Judge,
-        HypothesisCommand::Support(_)
-        | HypothesisCommand::RuleOut(_)
-        | HypothesisCommand::Unlink(_)
-        | HypothesisCommand::AddStep(_)
-        | HypothesisCommand::WriteSteps(_)
-        | HypothesisCommand::Reopen { .. }
-        | HypothesisCommand::MarkContributing { .. }
-        | HypothesisCommand::Supersede { .. }
-        | HypothesisCommand::DraftConclusion { .. } => Rule::Contribute,
-    }
-}
-
-fn rule_for_timeline_entry(command: &TimelineEntryCommand) -> Rule<'_> {
-    match command {
-        TimelineEntryCommand::Correct { moment: entry, .. } => Rule::CorrectMoment(*entry),
-        TimelineEntryCommand::SetAside { .. } => Rule::Judge,
-        TimelineEntryCommand::Name { .. }
-        | TimelineEntryCommand::SetType { .. }
-        | TimelineEntryCommand::Merge { .. }
-        | TimelineEntryCommand::MarkFurtherOnset { .. } => Rule::Contribute,
+        Act::Write(command) => command.rule(),
     }
 }
 
@@ -401,8 +233,10 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
 
 /// Authorizes `act`, or returns a refusal with the reason and a next step.
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
-    let is_invited =
-        matches!((&actor.via, act), (AuthMethod::Link { .. }, Act::Write(Command::Join { .. })));
+    let is_invited = matches!(
+        (&actor.via, act),
+        (AuthMethod::Link { .. }, Act::Write(Command::Team(TeamCommand::Join { .. })))
+    );
     if !is_invited && !Audience::of(state).includes(actor) {
         return Err(missing("the incident", "it does not exist", "Check the URL."));
     }
@@ -620,19 +454,26 @@ fn is_takeover(state: &State, actor: &Actor, act: Act<'_>) -> bool {
 }
 
 fn is_self_appointment(actor: &Actor, act: Act<'_>) -> bool {
-    matches!(act, Act::Write(Command::TransferCommand { to, .. }) if *to == actor.id)
+    matches!(act, Act::Write(Command::Team(TeamCommand::HandOver { to, .. })) if *to == actor.id)
 }
 
 /// A webhook goes on raising the severity after a member has replaced its account as coordinator.
 fn is_escalation(state: &State, actor: &Actor, act: Act<'_>) -> bool {
-    let Act::Write(Command::ChangeSeverity { severity, .. }) = act else { return false };
+    let Act::Write(Command::Incident(IncidentCommand::ChangeSeverity { severity, .. })) = act
+    else {
+        return false;
+    };
     state.incident.as_ref().is_some_and(|incident| *severity < incident.severity)
         && (was_replaced(state, &actor.id) || was_taken_over_from(state, &actor.id))
 }
 
 /// Whether the actor scores a prediction that they made, and that nobody else has scored.
 fn scores_own_prediction(state: &State, actor: &Actor, act: Act<'_>) -> bool {
-    let Act::Write(Command::ScorePrediction { prediction, .. }) = act else { return false };
+    let Act::Write(Command::Hypothesis(HypothesisCommand::ScorePrediction { prediction, .. })) =
+        act
+    else {
+        return false;
+    };
     state.predictions.get(prediction).is_some_and(|found| {
         found.sealed.by == actor.id && found.scores.iter().all(|score| score.stamp.by == actor.id)
     })
@@ -766,10 +607,14 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "opening a stream requires an account, and only the coordinator can open one for someone else",
             "Open it without an owner or with yourself as owner, or ask the coordinator.",
         ),
-        (Rule::PersonWithAccount, _) if matches!(act, Act::Write(Command::Trap(_))) => (
-            "only a person with an account can change the traps of other incidents",
-            "Ask one to review it on the Traps page.",
-        ),
+        (Rule::PersonWithAccount, _)
+            if matches!(act, Act::Write(Command::Evidence(EvidenceCommand::Trap(_)))) =>
+        {
+            (
+                "only a person with an account can change the traps of other incidents",
+                "Ask one to review it on the Traps page.",
+            )
+        }
         (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => (
             "the creator of an incident becomes its coordinator, which an agent cannot be",
             "Let a person open it.",
@@ -781,10 +626,17 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "a member with an account can take over only from an alert token's owner who has not worked on the incident, and only if it is not private",
             "Ask the coordinator or an administrator to hand over.",
         ),
-        (Rule::Judge, _) if matches!(act, Act::Write(Command::ScorePrediction { .. })) => (
-            "an agent can score only its own prediction, and only until a person has scored it",
-            "Record what you measured as a finding, and ask a person to decide.",
-        ),
+        (Rule::Judge, _)
+            if matches!(
+                act,
+                Act::Write(Command::Hypothesis(HypothesisCommand::ScorePrediction { .. }))
+            ) =>
+        {
+            (
+                "an agent can score only its own prediction, and only until a person has scored it",
+                "Record what you measured as a finding, and ask a person to decide.",
+            )
+        }
         (Rule::Judge, _) => (
             "this requires human judgement, so an agent cannot do it",
             "Record the supporting evidence as a finding and ask a person to decide.",

@@ -5,7 +5,7 @@
 //! and owns Logs, and his brief says why he did not get Metrics.
 
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Event, Role};
+use crate::model::event::{Attribute, Event, Role, TeamEvent};
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -126,7 +126,10 @@ pub fn plan_arrival(
         } else if restricted.contains(&key) {
             missed.insert(key, Obstacle::Source);
         } else if owner.is_none_or(|owner| incident.solo && *owner == incident.coordinator) {
-            events.push(Event::StreamOwned { stream: key, owner: Some(person.clone()) });
+            events.push(Event::Team(TeamEvent::StreamOwned {
+                stream: key,
+                owner: Some(person.clone()),
+            }));
         } else {
             missed.insert(key, Obstacle::Owned);
         }

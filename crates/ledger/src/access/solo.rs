@@ -20,8 +20,8 @@ use crate::access::invitations::has_invited;
 use crate::access::team::can_start_solo;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
-use crate::model::command::Command;
-use crate::model::event::{Attribute, Event, Role, TimelineEntryKind};
+use crate::model::command::{Command, TeamCommand};
+use crate::model::event::{Attribute, Event, Role, TeamEvent, TimelineEntryKind};
 use crate::model::state::{LifecycleChange, Stamp, State, Stream, TimelineEntry};
 use crate::model::webhook;
 use evidence::time::Micros;
@@ -48,7 +48,10 @@ pub fn plan_taking(state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Even
     if let Some(owner) = state.find_agent_owner(&actor.id) {
         return plan_taking_by_agent(state, actor, &owner, stream);
     }
-    let take = Command::OwnStream { stream: stream.clone(), owner: Some(actor.id.clone()) };
+    let take = Command::Team(TeamCommand::OwnStream {
+        stream: stream.clone(),
+        owner: Some(actor.id.clone()),
+    });
     let Ok(permit) = may(state, actor, Act::Write(&take)) else { return Vec::new() };
     let may_take = actor.nature == ActorKind::Person
         && matches!(actor.via, AuthMethod::Account { .. } | AuthMethod::Link { .. })
@@ -84,10 +87,10 @@ fn plan_changes(state: &State, person: &ActorId, key: &StreamKey) -> Vec<Event> 
     if change == Change::CoordinateSolo {
         let from = incident.coordinator.clone();
         replaced = Some(from.clone());
-        events.push(Event::CommandHandedOver { from, to: person.clone() });
+        events.push(Event::Team(TeamEvent::CommandHandedOver { from, to: person.clone() }));
     }
     if change != Change::Nothing {
-        events.push(Event::SoloStarted {});
+        events.push(Event::Team(TeamEvent::SoloStarted {}));
         events.push(Event::AttributeSet {
             item: None,
             attribute: Attribute::SoloStart,
@@ -96,7 +99,10 @@ fn plan_changes(state: &State, person: &ActorId, key: &StreamKey) -> Vec<Event> 
         });
     }
     if state.stream(key).is_some_and(|stream| is_free(stream)) {
-        events.push(Event::StreamOwned { stream: key.clone(), owner: Some(person.clone()) });
+        events.push(Event::Team(TeamEvent::StreamOwned {
+            stream: key.clone(),
+            owner: Some(person.clone()),
+        }));
     }
     events
 }
@@ -222,18 +228,14 @@ pub(crate) fn find_first_manual_write(state: &State) -> Option<Micros> {
 }
 
 pub(super) fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
-    use Attribute::{Alert, AlertGaps, FirstPass, FirstPassLeads};
-    let attributes = (state.attributes.iter())
-        .filter(|(attribute, _)| {
-            !matches!(attribute, Alert | AlertGaps | FirstPass | FirstPassLeads)
-        })
-        .map(|(_, value)| &value.stamp);
+    let fields = state.field_writes.of_incident().filter(|write| write.is_manual);
     let changes = state.lifecycle.iter().filter(|entry| !is_automatic(&entry.change));
     let decisions = state.actions.values().filter_map(|action| action.decided.as_ref());
     let evidence = (state.evidence.values())
         .filter(|record| record.run().is_some() || record.stream.0 != webhook::WEBHOOK_STREAM);
     let entries = state.moments.values().filter(move |entry| !cites_notification(state, entry));
-    attributes
+    fields
+        .map(|write| &write.stamp)
         .chain(changes.map(|entry| &entry.stamp))
         .chain(state.impact.iter().chain(&state.stand).map(|text| &text.stamp))
         .chain(state.questions.values().map(|question| &question.asked))
@@ -287,9 +289,9 @@ pub fn plan_undo(state: &State) -> Option<Vec<Command>> {
     find_solo_start(state)?;
     let start: SoloStart =
         serde_json::from_str(state.attribute(None, Attribute::SoloStart)?).ok()?;
-    let mut commands = vec![Command::EndSolo { streams_to: None }];
+    let mut commands = vec![Command::Team(TeamCommand::EndSolo { streams_to: None })];
     if let Some(to) = start.replaced.filter(|previous| state.members.contains_key(previous)) {
-        commands.push(Command::TransferCommand { to, streams_to: None });
+        commands.push(Command::Team(TeamCommand::HandOver { to, streams_to: None }));
     }
     Some(commands)
 }

@@ -10,26 +10,26 @@ use crate::model::state::{
 use crate::text::{citations, is_ambiguous};
 use evidence::reading::Outcome;
 
-pub(super) const MAX_TITLE_CHARS: usize = 200;
+pub(crate) const MAX_TITLE_CHARS: usize = 200;
 /// Applies to claims, questions and reasons.
-pub(super) const MAX_SENTENCE_CHARS: usize = 2_000;
-pub(super) const MAX_PARAGRAPH_CHARS: usize = 20_000;
+pub(crate) const MAX_SENTENCE_CHARS: usize = 2_000;
+pub(crate) const MAX_PARAGRAPH_CHARS: usize = 20_000;
 
 impl Context<'_> {
-    pub(super) fn invalid(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+    pub(crate) fn invalid(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
         self.refuse(RefusalKind::Invalid, why, next_step)
     }
 
-    pub(super) fn conflict(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+    pub(crate) fn conflict(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
         self.refuse(RefusalKind::Conflict, why, next_step)
     }
 
-    pub(super) fn missing(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+    pub(crate) fn missing(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
         self.refuse(RefusalKind::Missing, why, next_step)
     }
 
     /// Trims required text and checks its length in characters.
-    pub(super) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
+    pub(crate) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = self.optional_text(name, text, limit)?;
         if text.is_empty() {
             return Err(self.invalid(format!("{name} is empty"), format!("Write {name}.")));
@@ -38,7 +38,7 @@ impl Context<'_> {
     }
 
     /// Like [`Self::text`], but allows empty text.
-    pub(super) fn optional_text(
+    pub(crate) fn optional_text(
         &self,
         name: &str,
         text: &str,
@@ -53,13 +53,32 @@ impl Context<'_> {
         Ok(text.to_owned())
     }
 
+    /// Like [`Self::optional_text`], for the optional field with this label.
+    pub(crate) fn field_text(
+        &self,
+        label: &str,
+        text: &str,
+        limit: usize,
+    ) -> Result<String, Refusal> {
+        self.optional_text(&format!("the {label}"), text, limit)
+    }
+
+    pub(crate) fn invalid_field(
+        &self,
+        label: &str,
+        text: &str,
+        next_step: impl Into<String>,
+    ) -> Refusal {
+        self.invalid(format!("\"{text}\" is not a valid {label}"), next_step)
+    }
+
     /// Accepts an item in any condition, even a retracted one.
-    pub(super) fn require_item(&self, id: impl Into<AnyId>) -> Result<(), Refusal> {
+    pub(crate) fn require_item(&self, id: impl Into<AnyId>) -> Result<(), Refusal> {
         let id = id.into();
         if self.state.has(id) { Ok(()) } else { Err(self.not_found(id)) }
     }
 
-    pub(super) fn stream(&self, key: &StreamKey) -> Result<&Stream, Refusal> {
+    pub(crate) fn stream(&self, key: &StreamKey) -> Result<&Stream, Refusal> {
         self.state.stream(key).map(AsRef::as_ref).ok_or_else(|| {
             let existing = self
                 .state
@@ -77,12 +96,12 @@ impl Context<'_> {
         })
     }
 
-    pub(super) fn question(&self, id: QuestionId) -> Result<&Question, Refusal> {
+    pub(crate) fn question(&self, id: QuestionId) -> Result<&Question, Refusal> {
         self.state.questions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up a question and requires that it is not closed.
-    pub(super) fn open_question(&self, id: QuestionId) -> Result<&Question, Refusal> {
+    pub(crate) fn open_question(&self, id: QuestionId) -> Result<&Question, Refusal> {
         let question = self.question(id)?;
         match &question.closed {
             None => Ok(question),
@@ -93,18 +112,18 @@ impl Context<'_> {
         }
     }
 
-    pub(super) fn finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
+    pub(crate) fn finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
         self.state.findings.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up a finding and requires that it is not retracted.
-    pub(super) fn active_finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
+    pub(crate) fn active_finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
         let finding = self.finding(id)?;
         self.require_active(id)?;
         Ok(finding)
     }
 
-    pub(super) fn require_active(&self, claim: impl Into<AnyId>) -> Result<(), Refusal> {
+    pub(crate) fn require_active(&self, claim: impl Into<AnyId>) -> Result<(), Refusal> {
         let claim = claim.into();
         match self.state.fallen.get(&claim) {
             None => Ok(()),
@@ -115,16 +134,16 @@ impl Context<'_> {
         }
     }
 
-    pub(super) fn paragraph(&self, id: ParagraphId) -> Result<&Paragraph, Refusal> {
+    pub(crate) fn paragraph(&self, id: ParagraphId) -> Result<&Paragraph, Refusal> {
         self.state.paragraphs.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
-    pub(super) fn evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
+    pub(crate) fn evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         self.state.evidence.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up evidence that can support a claim: it already has a result and is not retracted.
-    pub(super) fn usable_evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
+    pub(crate) fn usable_evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         let found = self.evidence(id)?;
         if self.state.fallen.contains_key(&id.into()) {
             let why = format!("{id} was retracted");
@@ -155,7 +174,7 @@ impl Context<'_> {
     }
 
     /// Requires at least one ID, checks each with [`Self::usable_evidence`] and removes duplicates.
-    pub(super) fn require_evidence(
+    pub(crate) fn require_evidence(
         &self,
         ids: &[EvidenceId],
         next_step: &str,
@@ -173,13 +192,13 @@ impl Context<'_> {
         Ok(found)
     }
 
-    pub(super) fn is_failed_query(&self, id: EvidenceId) -> bool {
+    pub(crate) fn is_failed_query(&self, id: EvidenceId) -> bool {
         let summary = self.state.evidence.get(&id).and_then(|found| found.summary());
         summary.is_some_and(|summary| summary.outcome == Outcome::CouldNotAsk)
     }
 
     /// Like [`Self::require_evidence`], but also refuses a list of only failed queries.
-    pub(super) fn require_successful_evidence(
+    pub(crate) fn require_successful_evidence(
         &self,
         ids: &[EvidenceId],
         next_step: &str,
@@ -200,7 +219,7 @@ impl Context<'_> {
     /// Evidence, findings and hypotheses are cited as support. Retracted claims and runs without a
     /// result are only mentioned, so text rewritten after a retraction no longer depends on the
     /// retracted claim.
-    pub(super) fn resolve_citations(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
+    pub(crate) fn resolve_citations(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
         let mut cites = Vec::new();
         for (id, line) in citations(text) {
             let how = match id {
@@ -226,7 +245,7 @@ impl Context<'_> {
         Ok(cites)
     }
 
-    pub(super) fn not_found(&self, id: AnyId) -> Refusal {
+    pub(crate) fn not_found(&self, id: AnyId) -> Refusal {
         let next_step = nearest(self.state, id).map_or_else(
             || "This incident has no items of that kind yet.".to_owned(),
             |near| format!("Check the ID; the closest match is {near}. To write it without citing, put it between backticks."),

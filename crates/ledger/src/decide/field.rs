@@ -1,7 +1,7 @@
 //! Decides the optional fields of an incident and its items. An empty value clears a field.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, edit};
+use super::{Context, Decision};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
@@ -15,7 +15,7 @@ const MAX_KEY_FIGURES: usize = 4;
 const MAX_STEP_LIST_CHARS: usize = 100_000;
 
 /// Returns no event if the value is unchanged. An `item` of `None` stands for the incident.
-pub(super) fn set(
+pub(crate) fn set(
     context: &Context<'_>,
     item: Option<AnyId>,
     attribute: Attribute,
@@ -24,14 +24,14 @@ pub(super) fn set(
     if let Some(id) = item {
         context.require_item(id)?;
         if !attribute.applies_to(item) {
-            return Err(Refusal::misplaced(attribute, id));
+            return Err(Refusal::misplaced(attribute.label(), id));
         }
     }
     let label = attribute.label();
     let value = context.optional_text(&format!("the {label}"), value, max_chars(attribute))?;
     if !value.is_empty() {
         check_format(context, attribute, &value)
-            .map_err(|hint| context.invalid(format!("\"{value}\" is not a valid {label}"), hint))?;
+            .map_err(|hint| context.invalid_field(label, &value, hint))?;
     }
     let cites = if attribute.is_prose() { context.resolve_citations(&value)? } else { Vec::new() };
     let current = context.state.authored_attribute(item, attribute);
@@ -47,7 +47,7 @@ pub(super) fn set(
     Ok(Event::AttributeSet { item, attribute, value, cites }.into())
 }
 
-pub(super) fn set_flag(
+pub(crate) fn set_flag(
     context: &Context<'_>,
     item: AnyId,
     attribute: Attribute,
@@ -56,7 +56,7 @@ pub(super) fn set_flag(
     set(context, Some(item), attribute, if is_set { "true" } else { "" })
 }
 
-pub(super) fn set_json(
+pub(crate) fn set_json(
     context: &Context<'_>,
     item: AnyId,
     attribute: Attribute,
@@ -65,23 +65,11 @@ pub(super) fn set_json(
     set(context, Some(item), attribute, &json!(value).to_string())
 }
 
-pub(super) fn set_title(
-    context: &Context<'_>,
-    item: AnyId,
-    title: &str,
-) -> Result<Decision, Refusal> {
-    let decision = set(context, Some(item), Attribute::Title, title)?;
-    if !decision.events.is_empty() {
-        edit::check_may_reword(context, item)?;
-    }
-    Ok(decision)
-}
-
-pub(super) fn show_kafka_views(context: &Context<'_>, is_shown: bool) -> Result<Decision, Refusal> {
+pub(crate) fn show_kafka_views(context: &Context<'_>, is_shown: bool) -> Result<Decision, Refusal> {
     set(context, None, Attribute::KafkaViews, if is_shown { "show" } else { "hide" })
 }
 
-pub(super) fn dismiss_lead(
+pub(crate) fn dismiss_lead(
     context: &Context<'_>,
     key: &str,
     is_dismissed: bool,
@@ -90,7 +78,7 @@ pub(super) fn dismiss_lead(
     set(context, None, attribute, key)
 }
 
-pub(super) fn correct_file(
+pub(crate) fn correct_file(
     context: &Context<'_>,
     evidence: EvidenceId,
     kind: &str,

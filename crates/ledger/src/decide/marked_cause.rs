@@ -17,7 +17,10 @@
 use super::{Context, Decision};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
 use crate::model::actor::{ActorKind, SYSTEM_ACTOR};
-use crate::model::event::{Attribute, Event, Observed, Part};
+use crate::model::event::{
+    Attribute, Event, EvidenceEvent, HypothesisEvent, ItemEvent, NoteEvent, Observed, Part,
+    QuestionEvent, RetractionEvent,
+};
 use crate::model::publication::section_text;
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Hypothesis, State};
@@ -61,7 +64,7 @@ struct Objection {
 
 /// Turns an agent's objections to a marked root cause into contradictions, and refuses its other
 /// changes to that cause. A person's decision is returned unchanged.
-pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decision, Refusal> {
+pub(crate) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decision, Refusal> {
     let state = context.state;
     // Dismissed hypotheses count too. They keep their mark, so an agent that undid a person's
     // dismissal would change the cause.
@@ -87,7 +90,11 @@ pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decis
                 continue;
             }
             let Objection { text, sides } = objection;
-            event = Event::ContradictionNoted { contradiction: id, text, sides };
+            event = Event::Hypothesis(HypothesisEvent::ContradictionNoted {
+                contradiction: id,
+                text,
+                sides,
+            });
         }
         apply_draft(context, &mut draft, &event);
         protected.events.push(event);
@@ -115,7 +122,10 @@ pub fn object_to_answer(state: &State, answer: &Event) -> Vec<Event> {
     let mut draft = state.clone();
     let record = |draft: &mut State, event: &Event| {
         let (seq, at, event) = (draft.seq + 1, draft.at, Content::Event(event.clone()));
-        apply(draft, &Entry { seq, at, wall: at, actor: SYSTEM_ACTOR.into(), event });
+        apply(
+            draft,
+            &Entry { seq, at, wall: at, actor: SYSTEM_ACTOR.into(), kind: String::new(), event },
+        );
     };
     record(&mut draft, answer);
     let mut events = Vec::new();
@@ -125,13 +135,13 @@ pub fn object_to_answer(state: &State, answer: &Event) -> Vec<Event> {
             continue;
         }
         for finding in rulings {
-            let contradiction = Event::ContradictionNoted {
+            let contradiction = Event::Hypothesis(HypothesisEvent::ContradictionNoted {
                 contradiction: ContradictionId::next(&draft.contradictions),
                 text: format!(
                     "An agent's query verifies {finding}, which rules out the root cause {cause}."
                 ),
                 sides: vec![cause.into(), finding.into()],
-            };
+            });
             record(&mut draft, &contradiction);
             events.push(contradiction);
         }
@@ -150,21 +160,31 @@ pub fn object_to_answer(state: &State, answer: &Event) -> Vec<Event> {
 fn cannot_change_cause(event: &Event) -> bool {
     matches!(
         event,
-        Event::QueryAsked { .. }
-            | Event::QueryNotSent { .. }
-            | Event::EvidenceAdded { .. }
-            | Event::QuestionAsked { .. }
-            | Event::QuestionSeen { .. }
-            | Event::QuestionTaken { .. }
-            | Event::ParagraphWritten { .. }
-            | Event::CommentMade { .. }
+        Event::Evidence(EvidenceEvent::QueryAsked { .. })
+            | Event::Evidence(EvidenceEvent::QueryNotSent { .. })
+            | Event::Evidence(EvidenceEvent::Added { .. })
+            | Event::Question(QuestionEvent::Asked { .. })
+            | Event::Question(QuestionEvent::Seen { .. })
+            | Event::Question(QuestionEvent::Taken { .. })
+            | Event::Note(NoteEvent::ParagraphWritten { .. })
+            | Event::Item(ItemEvent::CommentMade { .. })
     )
 }
 
-pub(super) fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
+pub(crate) fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
     let (seq, at) = (draft.seq + 1, context.now);
     let actor = context.permit.actor().id.clone();
-    apply(draft, &Entry { seq, at, wall: at, actor, event: Content::Event(event.clone()) });
+    apply(
+        draft,
+        &Entry {
+            seq,
+            at,
+            wall: at,
+            actor,
+            kind: String::new(),
+            event: Content::Event(event.clone()),
+        },
+    );
 }
 
 /// The objection that `event` raises against a marked cause, if any. Ruling the cause out is an
@@ -186,12 +206,18 @@ fn find_objection(
             text: format!("An agent says that {value} rules out the root cause {cause}."),
             sides: vec![(*cause).into(), value.parse().ok()?],
         }),
-        Event::RefuterLookedFor { question, observed: Observed::Yes, evidence } => {
+        Event::Hypothesis(HypothesisEvent::RefuterLookedFor {
+            question,
+            observed: Observed::Yes,
+            evidence,
+        }) => {
             let cause = draft.questions.get(question)?.refutes?;
             let is_marked = given.hypotheses.contains_key(&cause);
             is_marked.then(|| Objection::from_failed_test(draft, cause, *question, evidence))
         }
-        Event::ClaimRetracted { claim, killed_by: refuted_by, why, .. } => {
+        Event::Retraction(RetractionEvent::Retracted {
+            claim, killed_by: refuted_by, why, ..
+        }) => {
             let mut retracted = draft.clone();
             apply_draft(context, &mut retracted, event);
             let cause = given.find_change(&GivenCause::of(&retracted))?;

@@ -16,6 +16,8 @@ pub struct Entry<E = Event> {
     /// The server's wall clock at recording time.
     pub wall: Micros,
     pub actor: ActorId,
+    /// The name under which the event is stored, for messages. Empty if it is not stored.
+    pub kind: String,
     pub event: Content<E>,
 }
 

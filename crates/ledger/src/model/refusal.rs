@@ -1,7 +1,6 @@
 //! The error type for rejected commands.
 
 use crate::id::AnyId;
-use crate::model::event::Attribute;
 use serde::{Deserialize, Serialize};
 
 /// Why a command was refused. Nothing was written.
@@ -43,8 +42,8 @@ impl Refusal {
     }
 
     /// Refuses a field that does not exist for the kind of `item`.
-    pub fn misplaced(field: Attribute, item: AnyId) -> Self {
-        let why = format!("the {} cannot be set on {item}", field.label());
+    pub fn misplaced(label: &str, item: AnyId) -> Self {
+        let why = format!("the {label} cannot be set on {item}");
         let what = format!("editing {}", item.mention());
         Self::new(RefusalKind::Invalid, what, why, "Choose another item.")
     }

@@ -6,41 +6,40 @@ use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
-use crate::model::event::{
-    Cite, IncidentState, Milestone, Occurred, Part, Pin, Provenance, QuestionEnd, Role, SourceMode,
-    TimelineEntryKind,
-};
+use crate::model::event::{Cite, IncidentState, Milestone, Part, Pin, Role, SourceMode};
 use crate::model::linked_runs::{Diagnosis, RunLink};
 use crate::model::trap::Traps;
-use evidence::query::Query;
-use evidence::reading::Reason;
-use evidence::time::{Micros, Window};
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-mod action;
 mod attribute;
-mod claim;
-mod document;
-mod hypothesis;
+mod field_writes;
 mod lifecycle;
-mod merge;
-mod prediction;
-mod run;
-mod watch;
 
-pub use action::{Action, Assignment, Done};
+pub use crate::subjects::action::{Action, ActionFacts, Assignment, Done};
+pub use crate::subjects::alert::Alerts;
+pub use crate::subjects::evidence::watch::{Watch, WatchReading};
+pub use crate::subjects::evidence::{
+    Answered, Evidence, EvidenceFacts, EvidenceKind, Progress, Run, UnsentQuery,
+};
+pub use crate::subjects::finding::{Finding, Fix};
+pub use crate::subjects::hypothesis::contradiction::{Contradiction, Explanation};
+pub use crate::subjects::hypothesis::prediction::{Prediction, PredictionScore};
+pub use crate::subjects::hypothesis::{Hypothesis, HypothesisFacts, Refuter, RefuterTest};
+pub use crate::subjects::incident::{Incident, Redaction, Settings};
+pub use crate::subjects::item::Comment;
+pub use crate::subjects::note::{NoteFacts, Paragraph, Pass, PassEnded, Version};
+pub use crate::subjects::question::{Answer, Question};
+pub use crate::subjects::report::{FollowUp, Published, ReportFacts};
+pub use crate::subjects::retraction::{Affirmation, Retraction};
+pub use crate::subjects::team::{Member, Stream, Team};
+pub use crate::subjects::timeline::{TimelineEntry, TimelineFacts};
 pub use attribute::Attributes;
 pub(crate) use attribute::{is_web_url, parse_key_figure};
-pub use claim::{Affirmation, Finding, Fix, Retraction};
-pub use document::{Comment, FollowUp, Published, Redaction};
-pub use hypothesis::{Hypothesis, Refuter, RefuterTest};
+pub use field_writes::{FieldWrite, FieldWrites};
 pub use lifecycle::{LifecycleChange, LifecycleEntry};
-pub use prediction::{Contradiction, Explanation, Prediction, PredictionScore};
-pub use run::{Answered, Evidence, EvidenceKind, Progress, Run};
-pub(crate) use watch::MAX_WATCH_READINGS;
-pub use watch::{Watch, WatchReading};
 
 /// An incident as of one sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -132,6 +131,29 @@ pub struct State {
     /// Automatic timeline entries, in recording order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lifecycle: Vec<LifecycleEntry>,
+    /// The short names of items.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub titles: BTreeMap<AnyId, Arc<AuthoredText>>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub settings: Arc<Settings>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub team: Arc<Team>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub evidence_facts: Arc<EvidenceFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub timeline: Arc<TimelineFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub alerts: Arc<Alerts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub action_facts: Arc<ActionFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub hypothesis_facts: Arc<HypothesisFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub note: Arc<NoteFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub report: Arc<ReportFacts>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub field_writes: FieldWrites,
 }
 
 /// The sequence number, recording time and author of an event.
@@ -143,182 +165,10 @@ pub struct Stamp {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Incident {
-    pub title: String,
-    /// From 1 (most severe) to 5.
-    pub severity: u8,
-    /// When the problem began.
-    pub onset: Option<Micros>,
-    pub description: String,
-    /// Labels of the originating alert.
-    pub labels: BTreeMap<String, String>,
-    /// Solo mode: the coordinator may also run queries.
-    pub solo: bool,
-    pub solo_ended: Option<Stamp>,
-    pub state: IncidentState,
-    pub state_since: Micros,
-    /// Set, with the reason, while the incident is closed.
-    pub closed: Option<(Stamp, String)>,
-    pub opened: Stamp,
-    pub coordinator: ActorId,
-}
-
-/// A line of investigation with at most one source and one owner.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stream {
-    pub key: StreamKey,
-    pub name: String,
-    /// Name of a configured source.
-    pub source: Option<String>,
-    pub owner: Option<ActorId>,
-    pub opened: Stamp,
-}
-
-/// A round of questions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pass {
-    /// Starts at 1.
-    pub number: u32,
-    pub title: String,
-    pub started: Stamp,
-    pub ended: Option<PassEnded>,
-}
-
-/// The summary written at the end of a pass.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PassEnded {
-    pub stamp: Stamp,
-    /// The understanding at that time.
-    pub believed: String,
-    /// The claims retracted during the pass. May be empty.
-    pub fell: String,
-    /// Next steps. May be empty.
-    pub next: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Question {
-    pub id: QuestionId,
-    pub stream: StreamKey,
-    pub text: String,
-    /// Defaults to the incident's window.
-    pub window: Option<Window>,
-    /// Given by the author or derived from the evidence.
-    pub component: Option<String>,
-    /// Given by the author or derived from the evidence.
-    pub metric: Option<String>,
-    pub pass: u32,
-    pub asked: Stamp,
-    /// When the stream's owner first viewed it.
-    pub seen: Option<Stamp>,
-    /// Who is working on it, and since when.
-    pub taken: Option<Stamp>,
-    /// Oldest first.
-    pub answers: Vec<Answer>,
-    /// Set if the question is a refuter.
-    pub refutes: Option<HypothesisId>,
-    /// The answer that each hypothesis predicts.
-    pub expected: BTreeMap<HypothesisId, String>,
-    /// The resolution and reason.
-    pub closed: Option<(Stamp, QuestionEnd, String)>,
-}
-
-impl Question {
-    /// Leaves out each text that its author corrected by answering again with the same evidence.
-    pub fn current_answers(&self) -> impl Iterator<Item = &Answer> {
-        let corrects = |later: &Answer, answer: &Answer| {
-            later.stamp.seq > answer.stamp.seq
-                && later.stamp.by == answer.stamp.by
-                && answer.evidence.iter().all(|id| later.evidence.contains(id))
-        };
-        self.answers.iter().filter(move |answer| {
-            answer.finding.is_some() || !self.answers.iter().any(|later| corrects(later, answer))
-        })
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
-    pub stamp: Stamp,
-    pub finding: Option<FindingId>,
-    pub evidence: Vec<EvidenceId>,
-    pub text: String,
-}
-
-/// A paragraph of the note.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Paragraph {
-    pub id: ParagraphId,
-    pub pass: u32,
-    pub written: Stamp,
-    /// Oldest first.
-    pub versions: Vec<Version>,
-    /// Sequence numbers of the versions that have no successor. More than one means a conflict.
-    pub heads: Vec<u64>,
-}
-
-/// A paragraph version, identified by its event's sequence number.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Version {
-    pub stamp: Stamp,
-    /// The versions that were edited to produce this one.
-    pub bases: Vec<u64>,
-    pub text: String,
-    pub cites: Vec<Cite>,
-}
-
-/// A timeline entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TimelineEntry {
-    pub id: TimelineEntryId,
-    pub occurred: Occurred,
-    pub text: String,
-    pub cites: Vec<Cite>,
-    pub stream: Option<StreamKey>,
-    #[serde(
-        default,
-        alias = "change",
-        deserialize_with = "TimelineEntryKind::deserialize_kind_or_flag",
-        skip_serializing_if = "TimelineEntryKind::is_default"
-    )]
-    pub kind: TimelineEntryKind,
-    /// Origin of an imported entry.
-    #[serde(default, skip_serializing_if = "Provenance::is_empty")]
-    pub told: Provenance,
-    pub recorded: Stamp,
-    /// Previous times and texts, oldest first.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub earlier: Vec<(Stamp, Occurred, String)>,
-    /// The latest correction.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub corrected: Option<Stamp>,
-}
-
-/// A query that was rejected before it was sent.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnsentQuery {
-    pub stamp: Stamp,
-    pub stream: StreamKey,
-    /// Name of a configured source.
-    pub source: String,
-    pub query: Query,
-    pub reason: Reason,
-    pub question: Option<QuestionId>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuthoredText {
     pub stamp: Stamp,
     pub text: String,
     pub cites: Vec<Cite>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Member {
-    pub role: Role,
-    /// Joined through a link.
-    pub by_link: bool,
-    pub since: Micros,
 }
 
 /// An event that could not be applied. Shown to users rather than dropped.
@@ -411,4 +261,9 @@ impl State {
     pub fn stream(&self, key: &StreamKey) -> Option<&Arc<Stream>> {
         self.streams.iter().find(|stream| stream.key == *key)
     }
+}
+
+/// Lets the state's JSON leave out a field that says nothing.
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }

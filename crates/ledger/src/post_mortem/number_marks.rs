@@ -98,6 +98,11 @@ impl MarkedText<'_> {
             }
             Place::Thing(id) => {
                 self.mark_item(state, id);
+                if let Some(title) =
+                    state.titles.get_mut(&id).filter(|title| title.text == self.text)
+                {
+                    Arc::make_mut(title).text = self.write(Syntax::Plain);
+                }
                 if let Some(attributes) = state.item_attributes.get_mut(&id) {
                     self.mark_attributes(attributes);
                 }
@@ -150,10 +155,6 @@ impl MarkedText<'_> {
     }
 
     fn mark_attributes(&self, attributes: &mut Attributes) {
-        let title = find(attributes, Attribute::Title);
-        if let Some(title) = title.filter(|title| title.text == self.text) {
-            Arc::make_mut(title).text = self.write(Syntax::Plain);
-        }
         if let Some(steps) = find(attributes, Attribute::Steps) {
             let marked = Step::replace_text(&steps.text, self.text, &self.write(Syntax::Markdown));
             Arc::make_mut(steps).text = marked;

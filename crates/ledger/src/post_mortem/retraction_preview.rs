@@ -7,7 +7,7 @@ use super::draft::outline_draft;
 use crate::id::{ActorId, AnyId, RetractionId};
 use crate::model::actor::Names;
 use crate::model::entry::{Content, Entry};
-use crate::model::event::{Attribute, Event, Profile};
+use crate::model::event::{Attribute, Event, Profile, RetractionEvent};
 use crate::model::state::State;
 use crate::replay::apply::apply;
 use crate::rules::retraction_impact::RetractionImpact;
@@ -70,18 +70,19 @@ pub fn preview_retraction(
 }
 
 fn simulate_retraction(state: &State, actor: &ActorId, claim: AnyId) -> State {
-    let event = Event::ClaimRetracted {
+    let event = Event::Retraction(RetractionEvent::Retracted {
         retraction: RetractionId::next(&state.retractions),
         claim,
         killed_by: Vec::new(),
         why: String::new(),
         believed: String::new(),
-    };
+    });
     let entry = Entry {
         seq: state.seq.saturating_add(1),
         at: state.at,
         wall: state.at,
         actor: actor.clone(),
+        kind: String::new(),
         event: Content::Event(event),
     };
     let mut after = state.clone();

@@ -1,23 +1,11 @@
 //! Building blocks for sections.
 
 use super::{Block, Section};
-use crate::model::event::Part;
 use crate::model::state::AuthoredText;
 use crate::text::Prose;
 use std::sync::Arc;
 
-pub fn heading(part: Part) -> &'static str {
-    match part {
-        Part::Summary => "Summary",
-        Part::Impact => "Impact",
-        Part::WhatHappened => "What happened",
-        Part::Findings => "Findings",
-        Part::Hypotheses => "Root cause",
-        Part::Actions => "Fix",
-        Part::NotKnown => "What could not be checked",
-        Part::FollowUps => "Follow-ups",
-    }
-}
+pub use crate::model::event::heading;
 
 pub(super) fn section(anchor: &str, heading: &str, blocks: Vec<Block>) -> Section {
     Section { anchor: anchor.to_owned(), heading: heading.to_owned(), blocks }

@@ -2,7 +2,7 @@
 
 use super::{CitedEvidence, Claim};
 use crate::id::{AnyId, EvidenceId};
-use crate::model::command::Command;
+use crate::model::command::{Command, EvidenceCommand};
 use crate::model::event::Attribute;
 pub use crate::model::proof_view::ProofView;
 use crate::model::state::State;
@@ -24,7 +24,7 @@ impl ProofView {
 
     /// `owner` is that of [`Claim::find_owner`].
     pub fn to_command(&self, owner: AnyId) -> Command {
-        Command::ChooseProof { owner, view: Box::new(self.clone()) }
+        Command::Evidence(EvidenceCommand::ChooseProof { owner, view: Box::new(self.clone()) })
     }
 }
 

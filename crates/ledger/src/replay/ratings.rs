@@ -5,7 +5,7 @@
 //! All clients receive the same log, with the rating values removed.
 
 use crate::id::{ActorId, EvidenceId, HypothesisId};
-use crate::model::event::{Event, Rating};
+use crate::model::event::{Event, HypothesisEvent, Rating};
 use crate::model::state::State;
 use crate::replay::apply::{Content, Entry};
 use serde::{Deserialize, Serialize};
@@ -18,8 +18,11 @@ pub struct Ratings(pub BTreeMap<HypothesisId, BTreeMap<EvidenceId, BTreeMap<Acto
 impl Ratings {
     /// Records the entry's rating, if it has one.
     pub fn add(&mut self, entry: &Entry) {
-        if let Content::Event(Event::EvidenceRated { hypothesis, evidence, rating: Some(rating) }) =
-            &entry.event
+        if let Content::Event(Event::Hypothesis(HypothesisEvent::EvidenceRated {
+            hypothesis,
+            evidence,
+            rating: Some(rating),
+        })) = &entry.event
         {
             self.0
                 .entry(*hypothesis)
@@ -77,7 +80,9 @@ impl Ratings {
 /// Removes the rating before an entry is sent to clients, which fetch visible ratings separately.
 #[must_use]
 pub fn without_rating(mut entry: Entry) -> Entry {
-    if let Content::Event(Event::EvidenceRated { rating, .. }) = &mut entry.event {
+    if let Content::Event(Event::Hypothesis(HypothesisEvent::EvidenceRated { rating, .. })) =
+        &mut entry.event
+    {
         *rating = None;
     }
     entry

@@ -19,6 +19,7 @@ pub(crate) use firings::Span;
 use crate::id::{EvidenceId, TimelineEntryId};
 use crate::model::event::{
     Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+    TimelineEvent,
 };
 use crate::model::state::{State, is_web_url};
 use crate::rules::episodes::Lane;
@@ -158,7 +159,7 @@ impl Alert {
         let timeline_entry = own.map_or(TimelineEntryId::next(&state.moments), |entry| entry.id);
         if own.is_none() {
             let start = Occurred::point(self.started, Precision::Second);
-            events.push(Event::MomentAdded {
+            events.push(Event::Timeline(TimelineEvent::Added {
                 moment: timeline_entry,
                 occurred: Occurred { until: self.ended, ..start },
                 text: format!("{} fired", escape_markdown(&self.name)),
@@ -166,10 +167,14 @@ impl Alert {
                 stream: None,
                 kind: TimelineEntryKind::Alert,
                 told: Provenance::default(),
-            });
+            }));
         }
         let milestone = Milestone::Detected;
-        events.push(Event::MilestoneNamed { milestone, moment: Some(timeline_entry), also: true });
+        events.push(Event::Timeline(TimelineEvent::MilestoneNamed {
+            milestone,
+            moment: Some(timeline_entry),
+            also: true,
+        }));
         events
     }
 }

@@ -5,7 +5,6 @@
 
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::SYSTEM_ACTOR;
-use crate::model::event::Attribute;
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::proof::is_same_query;
@@ -84,7 +83,7 @@ pub fn find_given_title(state: &State, id: EvidenceId) -> Option<&str> {
 /// of its query and time, so it keeps the newest of their titles.
 pub fn find_typed_title(state: &State, id: EvidenceId) -> Option<&str> {
     let find_own = |id: EvidenceId| {
-        let title = state.authored_attribute(Some(id.into()), Attribute::Title)?;
+        let title = state.titles.get(&id.into())?;
         (title.stamp.by.0 != SYSTEM_ACTOR).then_some(title)
     };
     let inherit = || {
@@ -100,7 +99,7 @@ pub fn find_typed_title(state: &State, id: EvidenceId) -> Option<&str> {
                     .find_run(earlier)
                     .is_some_and(|run| run.query.window.overlaps(query.window))
         };
-        let titles = state.item_attributes.keys().filter_map(|item| match item {
+        let titles = state.titles.keys().filter_map(|item| match item {
             AnyId::EvidenceId(earlier) => find_own(*earlier).filter(|_| is_replaced(*earlier)),
             _ => None,
         });

@@ -14,7 +14,7 @@ use super::{find_relapse, milestone_times};
 use crate::id::TimelineEntryId;
 use crate::model::event::{
     Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance,
-    TimelineEntryKind,
+    TimelineEntryKind, TimelineEvent,
 };
 use crate::model::state::{State, TimelineEntry};
 use crate::rules::alert::MIN_SCAN_SECS;
@@ -221,7 +221,7 @@ pub(crate) fn add_further_onset(
 ) -> Vec<Event> {
     let (kind, provenance) = (TimelineEntryKind::Moment, Provenance::default());
     vec![
-        Event::MomentAdded {
+        Event::Timeline(TimelineEvent::Added {
             moment: entry,
             occurred,
             text,
@@ -229,7 +229,7 @@ pub(crate) fn add_further_onset(
             stream: None,
             kind,
             told: provenance,
-        },
+        }),
         set_on_entry(entry, Attribute::EntryType, EntryType::Impact.as_str()),
         mark_further_onset(entry, true),
     ]

@@ -5,7 +5,7 @@ pub mod rows;
 pub mod trigger;
 
 use crate::id::{FindingId, HypothesisId};
-use crate::model::command::{Command, HypothesisCommand};
+use crate::model::command::{Command, HypothesisChange, HypothesisCommand};
 use crate::model::event::Attribute;
 use crate::model::state::{Finding, State};
 use trigger::find_step_time;
@@ -38,12 +38,15 @@ impl Step {
 impl Command {
     /// Replaces the steps of a hypothesis. An empty list removes them.
     pub fn write_steps(hypothesis: HypothesisId, steps: &[Step]) -> Self {
-        Self::Hypothesis(hypothesis, HypothesisCommand::WriteSteps(steps.to_vec()))
+        Command::Hypothesis(HypothesisCommand::Change(
+            hypothesis,
+            HypothesisChange::WriteSteps(steps.to_vec()),
+        ))
     }
 
     /// Adds a step that has a finding, in the order of the roles.
     pub fn add_step(hypothesis: HypothesisId, step: Step) -> Self {
-        Self::Hypothesis(hypothesis, HypothesisCommand::AddStep(step))
+        Command::Hypothesis(HypothesisCommand::Change(hypothesis, HypothesisChange::AddStep(step)))
     }
 }
 

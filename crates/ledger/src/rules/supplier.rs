@@ -2,7 +2,7 @@
 
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::model::actor::{ActorKind, Names};
-use crate::model::event::{Attribute, Event, Material, Role};
+use crate::model::event::{Attribute, Event, EvidenceEvent, Material, Role};
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::model::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
 use crate::rules::evidence_behind;
@@ -126,7 +126,7 @@ pub fn record_supplies(events: &mut Vec<Event>, kind: ActorKind, delivery: Deliv
     let mut unrecorded = Vec::new();
     for event in events.iter() {
         match event {
-            Event::EvidenceAdded { evidence, .. } => unrecorded.push(*evidence),
+            Event::Evidence(EvidenceEvent::Added { evidence, .. }) => unrecorded.push(*evidence),
             Event::AttributeSet { item, attribute: Attribute::Supply, .. } => {
                 unrecorded.retain(|evidence| *item != Some((*evidence).into()));
             }

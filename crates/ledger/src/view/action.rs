@@ -1,6 +1,5 @@
 //! Views of actions and their measured effects.
 
-use crate::decide::is_metric;
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
 use crate::model::actor::Names;
 use crate::model::event::{Effect, Measurement, Score};
@@ -9,6 +8,7 @@ use crate::rules::action_status::{is_picked_afterwards, judge_action};
 use crate::rules::{
     Verdict, current_verdict, effect_windows, latest_possible_time, measured_windows, score_of,
 };
+use crate::subjects::action::commands::is_metric;
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::id::EvidenceId;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand, HypothesisCommand, RetractionCommand};
 use ledger::model::refusal::RefusalKind;
 use ledger::post_mortem::{findings_file, lint};
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
@@ -20,12 +20,12 @@ fn sign(fixture: &Fixture, id: EvidenceId) -> ResultKind {
 }
 
 fn retract(fixture: &mut Fixture, claim: EvidenceId, refuting: EvidenceId) {
-    let command = Command::RetractClaim {
+    let command = Command::Retraction(RetractionCommand::Retract {
         claim: claim.into(),
         reasons: vec![refuting.into()],
         why: "Another cluster's numbers.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), command);
 }
 
@@ -126,7 +126,9 @@ fn result_with_a_value_needs_no_control() {
 fn waiver_needs_a_reason_and_is_overridden_by_a_control() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
-    let excuse = |why: &str| Command::ExcuseAbsence { evidence: zero, why: why.into() };
+    let excuse = |why: &str| {
+        Command::Evidence(EvidenceCommand::ExcuseAbsence { evidence: zero, why: why.into() })
+    };
     assert!(fixture.try_execute(&person("max"), &excuse(" ")).is_err(), "a reason is needed");
     fixture.execute(&person("max"), excuse("The counter was added yesterday and has never moved."));
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::NoKnownEvent));
@@ -166,20 +168,20 @@ fn an_attempt_to_refute_counts_once_a_control_has_passed() {
         component: None,
         window: None,
     };
-    let propose = Command::ProposeHypothesis {
+    let propose = Command::Hypothesis(HypothesisCommand::Propose {
         hunch: None,
         text: "Broker A fails without an error.".into(),
         refuters: vec![refuter],
-    };
+    });
     fixture.execute(&person("max"), propose);
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let question = *fixture.state.questions.last_key_value().expect("the refuter's question").0;
-    let looked = Command::LookFor {
+    let looked = Command::Hypothesis(HypothesisCommand::LookFor {
         question,
         observed: ledger::model::event::Observed::No,
         evidence: vec![zero],
         text: String::new(),
-    };
+    });
     let hint = fixture.execute(&person("max"), looked).hint;
     assert!(hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")));
     let state = |fixture: &Fixture| {

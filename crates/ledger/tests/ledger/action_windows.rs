@@ -5,7 +5,9 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, EvidenceId};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
+use ledger::model::command::{
+    ActionCommand, Command, EvidenceCommand, NewTimelineEntry, ReportCommand, TimelineCommand,
+};
 use ledger::model::event::{
     Direction, Effect, Measurement, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
 };
@@ -85,7 +87,7 @@ fn measure(
     let [first, second] = windows.map(|window| {
         let spec =
             QuerySpec::PromqlRange { text: "errors".into(), step_secs: 15, piece_secs: None };
-        let command = Command::AskQuery {
+        let command = Command::Evidence(EvidenceCommand::AskQuery {
             stream: "metrics".into(),
             source: "prometheus".into(),
             query: Query { ask: spec, window },
@@ -94,7 +96,7 @@ fn measure(
             rerun_of: None,
             control_of: None,
             expects: None,
-        };
+        });
         fixture.execute(&person("max"), command);
         let id = *fixture.state.evidence.keys().last().expect("a run");
         fixture.execute_system(&answer(id, Outcome::Value, "1", fixture.now));
@@ -189,7 +191,7 @@ fn an_improvement_names_a_later_change_and_a_differing_report() {
         ..NewTimelineEntry::at(Occurred::point(at(secs), Precision::Second), "Deploy".to_owned())
     };
     let entries = vec![change(1_005), change(1_200), change(1_700)];
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     let report = report_outcome(A1, Some(StatedOutcome::NoEffect));
     fixture.execute(&person("max"), report);
     let doubts = format!("another change followed at {}; reported: No effect", at(1_200).clock());
@@ -218,8 +220,8 @@ fn management_reads_no_id_and_no_respelled_name_beside_an_action() {
     };
     let mut fixture = with_actions("errors", &[1_000]);
     measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 41, "0").expect("measured");
-    let alias = DocumentCommand::SetAlias { name: "errors".into(), alias: "failures".into() };
-    fixture.execute(&person("carla"), Command::Document(alias));
+    let alias = ReportCommand::SetAlias { name: "errors".into(), alias: "failures".into() };
+    fixture.execute(&person("carla"), Command::Report(alias));
     let report = describe_report(&fixture);
     assert!(report.contains("a median of") && !report.contains("errors"), "{report}");
 

@@ -7,7 +7,10 @@ use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, EvidenceId, PredictionId};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{ActionCommand, Command, Expectation, NewPrediction, SystemCommand};
+use ledger::model::command::{
+    ActionCommand, Command, EvidenceCommand, Expectation, HypothesisCommand, NewPrediction,
+    RetractionCommand, SystemCommand,
+};
 use ledger::model::event::{Direction, Effect, Measurement, Score};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::rules::{Unmeasured, Verdict, verdict_of};
@@ -81,7 +84,7 @@ fn run_query(fixture: &mut Fixture, spec: QuerySpec, window: Window) -> Evidence
 }
 
 fn submit(fixture: &mut Fixture, spec: QuerySpec, window: Window) -> EvidenceId {
-    let command = Command::AskQuery {
+    let command = Command::Evidence(EvidenceCommand::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
         query: Query { ask: spec, window },
@@ -90,7 +93,7 @@ fn submit(fixture: &mut Fixture, spec: QuerySpec, window: Window) -> EvidenceId 
         rerun_of: None,
         control_of: None,
         expects: None,
-    };
+    });
     fixture.execute(&person("max"), command);
     let id = *fixture.state.evidence.last_key_value().expect("a run").0;
     fixture.advance_secs(1);
@@ -336,12 +339,12 @@ fn retracting_a_measurement_flags_the_action() {
     let (why, believed) = ("The exporter counted twice.".to_owned(), String::new());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim {
+        Command::Retraction(RetractionCommand::Retract {
             claim: EvidenceId(2).into(),
             reasons: vec![refuting.into()],
             why,
             believed,
-        },
+        }),
     );
     assert_eq!(chip(&fixture.state, A1.into()).expect("A-1").standing, ItemStatus::CitesFallen);
 }
@@ -367,7 +370,7 @@ fn after_window_cannot_be_queried_until_it_ends() {
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     fixture.now = DONE;
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
-    let command = Command::AskQuery {
+    let command = Command::Evidence(EvidenceCommand::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
         query: Query { ask: sample_spec(), window: window(120, 720) },
@@ -376,7 +379,7 @@ fn after_window_cannot_be_queried_until_it_ends() {
         rerun_of: None,
         control_of: None,
         expects: None,
-    };
+    });
     fixture.now = DONE.plus_secs(719);
     let refusal =
         fixture.try_execute(&person("max"), &command).expect_err("the window ends in one second");
@@ -535,18 +538,23 @@ fn page_lists_predictions_scored_with_its_measurements() {
     let about = "produce requests after the stop".to_owned();
     fixture.execute(
         &person("max"),
-        Command::SealPrediction(NewPrediction {
+        Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
             stream: "metrics".into(),
             expects,
             concerns: None,
             about,
-        }),
+        })),
     );
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let (prediction, evidence, why) = (PredictionId(1), vec![EvidenceId(2)], String::new());
     fixture.execute(
         &person("max"),
-        Command::ScorePrediction { prediction, score: Score::Hit, evidence, why },
+        Command::Hypothesis(HypothesisCommand::ScorePrediction {
+            prediction,
+            score: Score::Hit,
+            evidence,
+            why,
+        }),
     );
     assert_eq!(page(&fixture).predictions, [(prediction, Score::Hit)]);
 }
@@ -561,10 +569,10 @@ fn page_lists_contradictions_of_its_metrics() {
     let text = "For 17:43 one reads 344 ms, the other at least 354 ms.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::NoteContradiction {
+        Command::Hypothesis(HypothesisCommand::NoteContradiction {
             text: text.clone(),
             sides: vec![latency.into(), other.into()],
-        },
+        }),
     );
     assert_eq!(
         page(&fixture).contradictions.into_iter().map(|row| row.text.0).collect::<Vec<_>>(),

@@ -3,7 +3,10 @@
 use crate::fixture::{Fixture, START, person, query, record, report_outcome};
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command, ReportField};
+use ledger::model::command::{
+    ActionCommand, Command, EvidenceCommand, HypothesisCommand, IncidentCommand, ItemCommand,
+    ReportField, RetractionCommand,
+};
 use ledger::model::event::{Attribute, Direction, Effect, Measurement, Pin, StatedOutcome};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
 use ledger::view::chip::{ItemStatus, chip};
@@ -19,12 +22,12 @@ fn refuse(fixture: &mut Fixture, command: &Command) -> String {
 }
 
 fn retract(claim: FindingId, reason: impl Into<AnyId>) -> Command {
-    Command::RetractClaim {
+    Command::Retraction(RetractionCommand::Retract {
         claim: claim.into(),
         reasons: vec![reason.into()],
         why: "Wrong pool.".into(),
         believed: String::new(),
-    }
+    })
 }
 
 fn with_rollback() -> Fixture {
@@ -57,28 +60,37 @@ fn a_field_is_set_once_and_cleared_by_an_empty_value() {
 fn an_invalid_field_is_refused_with_its_cause() {
     let mut fixture = with_rollback();
     fixture.run_query(Outcome::Value, "1");
-    let edit = Command::EditIncident {
+    let edit = Command::Incident(IncidentCommand::Edit {
         title: "Batches fail".into(),
         onset: None,
         description: String::new(),
         call_link: "javascript:alert(1)".into(),
-    };
-    let correct = Command::CorrectFile {
+    });
+    let correct = Command::Evidence(EvidenceCommand::CorrectFile {
         evidence: EvidenceId(1),
         kind: String::new(),
         taken_at: Some(fixture.now.plus_secs(3_600)),
         zone: String::new(),
-    };
+    });
     for (command, cause) in [
         (edit, "is not a valid call link"),
         (ReportField::KeyFigures.to_command("12%"), "is not a valid list of key figures"),
-        (Command::SetNextStep { text: "See F-9".into() }, "F-9 is not in this incident"),
         (
-            Command::SetTitle { item: EvidenceId(2).into(), title: "Short".into() },
+            Command::Incident(IncidentCommand::SetNextStep { text: "See F-9".into() }),
+            "F-9 is not in this incident",
+        ),
+        (
+            Command::Item(ItemCommand::SetTitle {
+                item: EvidenceId(2).into(),
+                title: "Short".into(),
+            }),
             "E-2 is not in this incident",
         ),
         (
-            Command::ChooseProof { owner: ROLLBACK.into(), view: Box::default() },
+            Command::Evidence(EvidenceCommand::ChooseProof {
+                owner: ROLLBACK.into(),
+                view: Box::default(),
+            }),
             "cannot be set on A-1",
         ),
         (correct, "is not a valid capture time"),
@@ -96,16 +108,18 @@ fn kafka_views_follow_the_evidence_until_the_coordinator_chooses() {
     assert!(!shows_kafka_views(&fixture.state));
     fixture.run_past_query("kafka_server_replicamanager_leadercount", 1, None, Outcome::Value);
     assert!(shows_kafka_views(&fixture.state));
-    set(&mut fixture, Command::ShowKafkaViews { is_shown: false });
+    set(&mut fixture, Command::Incident(IncidentCommand::ShowKafkaViews { is_shown: false }));
     assert!(!shows_kafka_views(&fixture.state));
 }
 
 #[test]
 fn pins_keep_their_order_and_need_a_result() {
     let mut fixture = Fixture::open();
-    let pin = |number, pinned| Command::PinChart {
-        pin: Pin { evidence: EvidenceId(number), view: String::new() },
-        pinned,
+    let pin = |number, pinned| {
+        Command::Evidence(EvidenceCommand::PinChart {
+            pin: Pin { evidence: EvidenceId(number), view: String::new() },
+            pinned,
+        })
     };
     for _ in 0..3 {
         fixture.run_query(Outcome::Value, "1");
@@ -125,8 +139,14 @@ fn rewording_keeps_the_old_text_and_moves_the_dependencies() {
     let [old, new] =
         ["Pool A is full.", "Pool B is full."].map(|text| fixture.record_finding(text));
     let item = HypothesisId(1).into();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "A leak, F-1".into() });
-    fixture.execute(&person("max"), Command::EditText { item, text: "A leak, F-2".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "A leak, F-1".into() }),
+    );
+    fixture.execute(
+        &person("max"),
+        Command::Item(ItemCommand::EditText { item, text: "A leak, F-2".into() }),
+    );
     assert_eq!(fixture.state.edits[&item][0].1, "A leak, F-1");
     for (finding, flagged) in [(old, false), (new, true)] {
         fixture.execute(&person("max"), retract(finding, EvidenceId(1)));
@@ -197,14 +217,16 @@ fn a_metric_chosen_afterwards_is_labelled_and_final_once_measured() {
 fn only_the_coordinator_rewords_an_approved_action() {
     let mut fixture = Fixture::open();
     let item: AnyId = ROLLBACK.into();
-    let edit = |text: &str| Command::EditText { item, text: text.into() };
+    let edit = |text: &str| Command::Item(ItemCommand::EditText { item, text: text.into() });
     let propose =
         ActionCommand::Propose { text: "Roll back".into(), how: String::new(), effect: None };
     fixture.execute(&person("max"), Command::Action(propose));
     fixture.execute(&person("max"), edit("Roll back one host"));
     let approve = ActionCommand::Decide { action: ROLLBACK, approve: true, why: String::new() };
     fixture.execute(&person("carla"), Command::Action(approve));
-    for command in [edit("Restart"), Command::SetTitle { item, title: "Restart".into() }] {
+    for command in
+        [edit("Restart"), Command::Item(ItemCommand::SetTitle { item, title: "Restart".into() })]
+    {
         let refusal = fixture.try_execute(&person("max"), &command).expect_err("a refusal");
         assert!(refusal.why.starts_with("only the coordinator"));
         fixture.execute(&person("carla"), command);
@@ -217,10 +239,19 @@ fn dismissed_leads_add_up_and_are_restored_one_by_one() {
     let mut fixture = Fixture::open();
     let before = fixture.state.seq;
     for key in ["cpu", "disk", "cpu"] {
-        set(&mut fixture, Command::DismissLead { key: key.into(), is_dismissed: true });
+        set(
+            &mut fixture,
+            Command::Incident(IncidentCommand::DismissLead { key: key.into(), is_dismissed: true }),
+        );
     }
     for key in ["cpu", "never dismissed"] {
-        set(&mut fixture, Command::DismissLead { key: key.into(), is_dismissed: false });
+        set(
+            &mut fixture,
+            Command::Incident(IncidentCommand::DismissLead {
+                key: key.into(),
+                is_dismissed: false,
+            }),
+        );
     }
     assert_eq!(["cpu", "disk"].map(|key| fixture.state.is_lead_dismissed(key)), [false, true]);
     assert_eq!(fixture.state.seq, before + 3);

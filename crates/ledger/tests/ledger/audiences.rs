@@ -4,7 +4,10 @@ use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, DocumentCommand, NewRefuter, ReportField};
+use ledger::model::command::{
+    Command, HypothesisCommand, IncidentCommand, NewRefuter, NoteCommand, ReportCommand,
+    ReportField, RetractionCommand,
+};
 use ledger::model::event::{IncidentState, Part, Profile};
 use ledger::post_mortem::published::restore_customer_text;
 use ledger::post_mortem::{
@@ -27,7 +30,7 @@ fn fixture() -> Fixture {
     let text = "The release broke db_main.".into();
     fixture.execute(
         &person("carla"),
-        Command::ProposeHypothesis { hunch: None, text, refuters: vec![test] },
+        Command::Hypothesis(HypothesisCommand::Propose { hunch: None, text, refuters: vec![test] }),
     );
     fixture
 }
@@ -50,7 +53,7 @@ fn export(fixture: &Fixture, profile: Profile) -> String {
 fn write(fixture: &mut Fixture, part: Part, text: &str) {
     fixture.execute(
         &person("carla"),
-        Command::Document(DocumentCommand::Write { part, text: text.into() }),
+        Command::Report(ReportCommand::Write { part, text: text.into() }),
     );
 }
 
@@ -91,8 +94,8 @@ fn asides_that_the_reader_cannot_look_up_are_removed() {
 fn aliases_apply_to_escaped_text() {
     let mut fixture = fixture();
     write(&mut fixture, Part::Summary, "On db_main we tested it (H-1).");
-    let alias = DocumentCommand::SetAlias { name: "db_main".into(), alias: "storage".into() };
-    fixture.execute(&person("carla"), Command::Document(alias));
+    let alias = ReportCommand::SetAlias { name: "db_main".into(), alias: "storage".into() };
+    fixture.execute(&person("carla"), Command::Report(alias));
     assert_contains(&export(&fixture, Profile::Management), "On storage we tested it.");
 }
 
@@ -101,12 +104,12 @@ fn every_audience_sees_a_retraction() {
     let mut fixture = fixture();
     write(&mut fixture, Part::Impact, "A disk failed (F-1).");
     accept_draft(&mut fixture);
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: FindingId(1).into(),
         reasons: vec![EvidenceId(2).into()],
         why: "Wrong host.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_contains(
         &export(&fixture, Profile::Internal),
@@ -145,13 +148,19 @@ fn the_draft_for_customers_has_no_root_cause() {
 #[test]
 fn customers_read_only_what_a_person_accepted_and_as_it_was_then() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteImpact { text: "Orders fail.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteImpact { text: "Orders fail.".into() }),
+    );
     assert!(!export(&fixture, Profile::Customer).contains("Orders"));
     let accept = ReportField::CustomerText.to_command("Sorry.");
     let agent = Actor { nature: ActorKind::Agent, ..person("max") };
     assert!(fixture.try_execute(&agent, &accept).is_err());
     accept_draft(&mut fixture);
-    fixture.execute(&person("carla"), Command::WriteImpact { text: "db_main is down.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteImpact { text: "db_main is down.".into() }),
+    );
     let text = export(&fixture, Profile::Customer);
     assert!(text.contains("What happened\n\nOrders fail.") && !text.contains("main"), "{text}");
 }
@@ -159,15 +168,18 @@ fn customers_read_only_what_a_person_accepted_and_as_it_was_then() {
 #[test]
 fn only_a_version_that_an_earlier_release_published_has_the_draft() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteStand { text: "Orders fail.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteStatus { text: "Orders fail.".into() }),
+    );
     let has_draft = |fixture: &Fixture| {
         let mut state = fixture.state.clone();
         restore_customer_text(&mut state);
         render(build(&state, Profile::Customer, &[])).contains("Orders fail.")
     };
     assert!(has_draft(&fixture));
-    let publish = DocumentCommand::Publish { profile: Profile::Management, why: String::new() };
-    fixture.execute(&person("carla"), Command::Document(publish));
+    let publish = ReportCommand::Publish { profile: Profile::Management, why: String::new() };
+    fixture.execute(&person("carla"), Command::Report(publish));
     assert_eq!(fixture.state.published[0].upto + 1, fixture.state.seq);
     assert!(!has_draft(&fixture));
 }
@@ -175,11 +187,17 @@ fn only_a_version_that_an_earlier_release_published_has_the_draft() {
 #[test]
 fn the_draft_of_an_earlier_release_dates_an_outdated_status() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteStand { text: "Rolling back.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteStatus { text: "Rolling back.".into() }),
+    );
     fixture.now = fixture.now.plus_secs(600);
     fixture.execute(
         &person("carla"),
-        Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
+        Command::Incident(IncidentCommand::ChangeState {
+            state: IncidentState::Resolved,
+            why: String::new(),
+        }),
     );
     restore_customer_text(&mut fixture.state);
     let text = render(build(&fixture.state, Profile::Customer, &[]));
@@ -203,7 +221,7 @@ fn the_brief_names_owners_and_phrases_tests_as_questions() {
 fn an_id_does_not_reveal_its_item_to_management() {
     let mut fixture = fixture();
     let text = "Acme is slow".to_owned();
-    fixture.execute(&person("carla"), Command::NoteHunch { text });
+    fixture.execute(&person("carla"), Command::Hypothesis(HypothesisCommand::NoteHunch { text }));
     write(&mut fixture, Part::Summary, "We tested H-2.");
     let exported = export(&fixture, Profile::Management);
     assert_contains(&exported, "We tested H-2.");
@@ -224,8 +242,8 @@ fn a_question_without_an_answer_is_not_called_impossible_to_check() {
 fn an_alias_is_plain_text() {
     let mut fixture = fixture();
     write(&mut fixture, Part::Summary, "On db1 we ran `ping db1`.");
-    let alias = DocumentCommand::SetAlias { name: "db1".into(), alias: "*main* [db]".into() };
-    fixture.execute(&person("carla"), Command::Document(alias));
+    let alias = ReportCommand::SetAlias { name: "db1".into(), alias: "*main* [db]".into() };
+    fixture.execute(&person("carla"), Command::Report(alias));
     assert_contains(
         &export(&fixture, Profile::Management),
         r"On \*main\* \[db\] we ran `ping *main* [db]`.",

@@ -3,7 +3,7 @@
 use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::model::event::{Event, RewrittenEvent};
+use ledger::model::event::{Event, IncidentEvent, NoteEvent, RewrittenEvent};
 use ledger::model::system_event::SystemEvent;
 use ledger::replay::apply::Content;
 use ledger_format::redaction::redact;
@@ -152,8 +152,11 @@ fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
         actor: "carla".into(),
         command: "redaction".into(),
     };
-    let event =
-        Event::TextRedacted { rewritten, bodies: Vec::new(), why: "It contained a name.".into() };
+    let event = Event::Incident(IncidentEvent::TextRedacted {
+        rewritten,
+        bodies: Vec::new(),
+        why: "It contained a name.".into(),
+    });
     records.push(seal(envelope, &event, [7; 32]).expect("it fits a record"));
     records
 }
@@ -229,8 +232,9 @@ fn a_version_from_the_future_is_unreadable() {
 
 #[test]
 fn a_body_above_64_kib_is_too_large() {
-    let written =
-        |length: usize| Event::ImpactWritten { text: "a".repeat(length), cites: Vec::new() };
+    let written = |length: usize| {
+        Event::Note(NoteEvent::ImpactWritten { text: "a".repeat(length), cites: Vec::new() })
+    };
     let envelope = || Envelope {
         prev_hash: GENESIS,
         ledger: "l".into(),
@@ -297,9 +301,9 @@ proptest! {
     }
 
     #[test]
-    fn decoding_never_panics(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
+    fn decoding_never_panics(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::list_kinds().count()) {
         let mut record = chain(&events(0)).remove(0);
-        record.kind = Event::KINDS.get(kind).map_or("unknown", |(kind, _)| kind).into();
+        record.kind = Event::list_kinds().nth(kind).map_or("unknown", |(kind, _)| kind).into();
         record.body = Some(body);
         decode::<Event>(&record);
     }

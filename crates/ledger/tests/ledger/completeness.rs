@@ -2,7 +2,9 @@
 
 use crate::fixture::{Fixture, names, person};
 use ledger::id::{FindingId, HypothesisId};
-use ledger::model::command::{Command, HypothesisCommand};
+use ledger::model::command::{
+    Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand, RetractionCommand,
+};
 use ledger::model::event::Profile;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report};
 use ledger::rules::steps::{Step, StepRole};
@@ -48,24 +50,30 @@ fn any_use() -> impl Strategy<Value = Use> {
 fn list_commands(finding: FindingId, usage: Use) -> Vec<Command> {
     match usage {
         Use::Nothing => Vec::new(),
-        Use::Retract => vec![Command::RetractClaim {
+        Use::Retract => vec![Command::Retraction(RetractionCommand::Retract {
             claim: finding.into(),
             reasons: Vec::new(),
             why: "It was another host.".into(),
             believed: String::new(),
-        }],
+        })],
         Use::Supports(hypothesis) => {
-            vec![Command::Hypothesis(hypothesis, HypothesisCommand::Support(finding))]
+            vec![Command::Hypothesis(HypothesisCommand::Change(
+                hypothesis,
+                HypothesisChange::Support(finding),
+            ))]
         }
         Use::RulesOut(hypothesis) => {
-            vec![Command::Hypothesis(hypothesis, HypothesisCommand::RuleOut(finding))]
+            vec![Command::Hypothesis(HypothesisCommand::Change(
+                hypothesis,
+                HypothesisChange::RuleOut(finding),
+            ))]
         }
         Use::Step { hypothesis, role, has_own_text, has_title } => {
             let text = if has_own_text { "It broke." } else { "" };
             let title = if has_title { "A title" } else { "" };
             vec![
                 Command::add_step(hypothesis, Step::new(role, None, Some(finding), text)),
-                Command::SetTitle { item: finding.into(), title: title.into() },
+                Command::Item(ItemCommand::SetTitle { item: finding.into(), title: title.into() }),
             ]
         }
     }
@@ -81,9 +89,9 @@ proptest! {
     ) {
         let mut fixture = Fixture::open();
         let carla = person("carla");
-        fixture.execute(&carla, Command::WriteImpact { text: impact });
+        fixture.execute(&carla, Command::Note(NoteCommand::WriteImpact { text: impact }));
         for text in ["The disk is full", "The network is slow"] {
-            fixture.execute(&carla, Command::NoteHunch { text: text.into() });
+            fixture.execute(&carla, Command::Hypothesis(HypothesisCommand::NoteHunch { text: text.into() }));
         }
         for (position, (words, usage)) in findings.into_iter().enumerate() {
             // Only punctuation tells the findings apart, as a sign or `<` may in real ones.

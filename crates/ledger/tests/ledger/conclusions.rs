@@ -3,7 +3,10 @@
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{FindingId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, IncidentCommand, ItemCommand,
+    NoteCommand, RetractionCommand,
+};
 use ledger::model::event::Profile;
 use ledger::post_mortem::report::{Content, Report};
 use ledger::post_mortem::{Lint, NumberPoints, build_report, lint};
@@ -20,7 +23,10 @@ const TITLE: &str = "A release filled the cache";
 /// H-1 has the steps F-1 to F-3, and neither a test nor a rival.
 fn explained() -> Fixture {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "A release went out.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "A release went out.".into() }),
+    );
     for (role, text) in [
         (StepRole::Trigger, "A release went out."),
         (StepRole::Cause, "Memory is at its limit."),
@@ -33,12 +39,18 @@ fn explained() -> Fixture {
 }
 
 fn conclude(text: &str) -> Command {
-    Command::Hypothesis(H1, HypothesisCommand::Conclude { text: text.into() })
+    Command::Hypothesis(HypothesisCommand::Change(
+        H1,
+        HypothesisChange::Conclude { text: text.into() },
+    ))
 }
 
 fn concluded() -> Fixture {
     let mut fixture = explained();
-    fixture.execute(&person("carla"), Command::SetTitle { item: H1.into(), title: TITLE.into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Item(ItemCommand::SetTitle { item: H1.into(), title: TITLE.into() }),
+    );
     fixture.execute(&person("carla"), conclude(CONCLUSION));
     fixture
 }
@@ -48,7 +60,12 @@ fn retract(fixture: &mut Fixture, finding: FindingId) {
     let (why, believed) = ("It was another host.".to_owned(), String::new());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim { claim: finding.into(), reasons, why, believed },
+        Command::Retraction(RetractionCommand::Retract {
+            claim: finding.into(),
+            reasons,
+            why,
+            believed,
+        }),
     );
 }
 
@@ -109,7 +126,7 @@ fn rewording_keeps_the_time_of_the_mark_and_rewords_a_status_that_only_quotes_it
 fn rewording_leaves_a_status_to_which_a_person_has_added() {
     let mut fixture = concluded();
     let text = format!("{} We are rolling back.", read_status(&fixture));
-    fixture.execute(&person("carla"), Command::WriteStand { text });
+    fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteStatus { text }));
     let written = fixture.state.stand.clone();
     fixture.execute(&person("carla"), conclude("The cache overflowed."));
     assert_eq!(fixture.state.stand, written);
@@ -128,7 +145,10 @@ fn a_blank_conclusion_marks_nothing() {
 fn a_conclusion_that_is_ruled_out_no_longer_titles_the_report() {
     let mut fixture = concluded();
     let finding = fixture.record_finding("The cache is empty.");
-    fixture.execute(&person("carla"), Command::Hypothesis(H1, HypothesisCommand::RuleOut(finding)));
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::RuleOut(finding))),
+    );
     assert_ne!(build(&fixture, Profile::Internal).title, TITLE);
 }
 
@@ -193,7 +213,10 @@ fn an_action_after_the_conclusion_raises_the_question_of_the_status() {
 #[test]
 fn the_wall_has_the_conclusion_once_and_the_next_step() {
     let mut fixture = concluded();
-    fixture.execute(&person("carla"), Command::SetNextStep { text: "Roll back.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::SetNextStep { text: "Roll back.".into() }),
+    );
     let wall = build_wall(&fixture.state, &names());
     assert_eq!(format!("{wall:?}").matches(CONCLUSION).count(), 1, "{wall:?}");
     assert_eq!(wall.next_step.expect("a next step").text, "Roll back.");
@@ -203,14 +226,22 @@ fn the_wall_has_the_conclusion_once_and_the_next_step() {
 fn a_superseded_hypothesis_is_no_rival_once_its_findings_are_steps_of_its_successor() {
     let mut fixture = concluded();
     let carla = person("carla");
-    fixture.execute(&carla, Command::NoteHunch { text: "Nothing deletes old files.".into() });
+    fixture.execute(
+        &carla,
+        Command::Hypothesis(HypothesisCommand::NoteHunch {
+            text: "Nothing deletes old files.".into(),
+        }),
+    );
     let part = *fixture.state.hypotheses.last_key_value().expect("a hypothesis").0;
     let finding = fixture.record_finding("The cleaner is off");
     let step = Step::new(StepRole::Cause, None, Some(finding), "");
     fixture.execute(&carla, Command::add_step(part, step.clone()));
     fixture.execute(
         &carla,
-        Command::Hypothesis(part, HypothesisCommand::Supersede { successor: Some(H1) }),
+        Command::Hypothesis(HypothesisCommand::Change(
+            part,
+            HypothesisChange::Supersede { successor: Some(H1) },
+        )),
     );
     let is_listed = |fixture: &Fixture| {
         format!("{:?}", build(fixture, Profile::Internal)).contains("- **Superseded:**")

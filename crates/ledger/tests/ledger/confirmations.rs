@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, by_link, person};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::command::{Command, NewTimelineEntry, TimelineCommand};
 use ledger::model::event::{EntryType, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::rules::episodes::{AlertRule, Doubt, Episode, History, RuleQuery, RuleStatus};
 
@@ -20,7 +20,10 @@ pub fn open_unconfirmed() -> Fixture {
         kind: TimelineEntryKind::Alert,
         ..NewTimelineEntry::at(fired, "DiskFull")
     };
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![alert] }),
+    );
 
     let (mut rule, mut history) = (AlertRule::default(), History::default());
     (rule.alerts, rule.is_surveyed, rule.query) = (vec![RULE], true, Some(RuleQuery::default()));
@@ -35,12 +38,12 @@ pub fn open_unconfirmed() -> Fixture {
 
 fn add_entry(fixture: &mut Fixture, author: &Actor) {
     let entry = NewTimelineEntry::at(Occurred::point(fixture.now, Precision::Second), "It works");
-    fixture.execute(author, Command::AddMoments { moments: vec![entry] });
+    fixture.execute(author, Command::Timeline(TimelineCommand::Add { moments: vec![entry] }));
 }
 
 fn set_type(fixture: &mut Fixture, actor: &Actor, entry_type: EntryType) {
-    let command = TimelineEntryCommand::SetType { moment: RECOVERY, entry_type: Some(entry_type) };
-    fixture.execute(actor, Command::Moment(command));
+    let command = TimelineCommand::SetType { moment: RECOVERY, entry_type: Some(entry_type) };
+    fixture.execute(actor, Command::Timeline(command));
     assert_eq!(fixture.state.entry_type(RECOVERY), Some(entry_type));
 }
 

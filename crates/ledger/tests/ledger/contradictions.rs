@@ -3,18 +3,26 @@
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
-use ledger::model::command::{Command, NewRefuter};
+use ledger::model::command::{
+    Command, HypothesisCommand, NewRefuter, QuestionCommand, RetractionCommand,
+};
 use ledger::rules::{HypothesisState, state_of};
 use ledger::view::investigation::investigation_view;
 
 const X1: ContradictionId = ContradictionId(1);
 
 fn note(sides: Vec<AnyId>) -> Command {
-    Command::NoteContradiction { text: "Clients wait minutes, the broker says 54 s.".into(), sides }
+    Command::Hypothesis(HypothesisCommand::NoteContradiction {
+        text: "Clients wait minutes, the broker says 54 s.".into(),
+        sides,
+    })
 }
 
 fn explain(text: &str) -> Command {
-    Command::ExplainContradiction { contradiction: X1, text: text.into() }
+    Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+        contradiction: X1,
+        text: text.into(),
+    })
 }
 
 fn open_count(fixture: &Fixture) -> usize {
@@ -43,13 +51,13 @@ fn contradiction_is_listed_until_explained() {
 fn contradiction_needs_two_distinct_claims() {
     let mut fixture = Fixture::open();
     let reading = fixture.run_query(Outcome::Value, "9 min");
-    let asked = Command::AskQuestion {
+    let asked = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "How long do clients wait?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), asked);
     for sides in [
         vec![],
@@ -68,12 +76,12 @@ fn explanation_needs_no_citation_if_a_side_is_retracted() {
         [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: broker.into(),
         reasons: vec![refuting.into()],
         why: "Its clock had stopped.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     fixture.execute(&person("carla"), explain("The broker's reading was retracted."));
     assert_eq!(open_count(&fixture), 0);
@@ -90,11 +98,11 @@ fn open_contradiction_marks_a_hypothesis_contradicted() {
     };
     fixture.execute(
         &person("max"),
-        Command::ProposeHypothesis {
+        Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: "The disk is slow.".into(),
             refuters: vec![refuter],
-        },
+        }),
     );
     let hypothesis = HypothesisId(1);
     let state = |fixture: &Fixture| {
@@ -117,12 +125,12 @@ fn retracting_its_evidence_flags_an_explanation() {
     fixture
         .execute(&person("carla"), explain(&format!("The client counts its retries: {support}.")));
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: support.into(),
         reasons: vec![refuting.into()],
         why: "Another client.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     let page = ledger::view::contradiction::contradiction_page(
         &fixture.state,

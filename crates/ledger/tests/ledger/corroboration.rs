@@ -3,7 +3,9 @@
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, FindingId, StreamKey};
-use ledger::model::command::{Command, NewStream};
+use ledger::model::command::{
+    Command, EvidenceCommand, HypothesisCommand, NewStream, RetractionCommand, TeamCommand,
+};
 use ledger::model::event::{Material, Profile};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, findings_file};
 use ledger::rules::corroboration_of;
@@ -11,13 +13,13 @@ use ledger::rules::corroboration_of;
 fn add_statement(fixture: &mut Fixture, stream: &str) -> EvidenceId {
     let material =
         Material::Statement { who: "operations".into(), said_at: fixture.now, first_hand: true };
-    let command = Command::AddEvidence {
+    let command = Command::Evidence(EvidenceCommand::Add {
         stream: stream.into(),
         title: "What they saw".into(),
         material,
         raw: None,
         question: None,
-    };
+    });
     fixture.execute(&person("max"), command);
     *fixture.state.evidence.last_key_value().expect("added").0
 }
@@ -43,9 +45,9 @@ fn streams_on_the_same_source_count_once() {
         source: Some("prometheus".into()),
         owner: Some("max".into()),
     };
-    fixture.execute(&person("max"), Command::OpenStream(stream));
+    fixture.execute(&person("max"), Command::Team(TeamCommand::OpenStream(stream)));
     let first = fixture.run_query(Outcome::Value, "1");
-    let again = Command::AskQuery {
+    let again = Command::Evidence(EvidenceCommand::AskQuery {
         stream: "metrics-again".into(),
         source: "prometheus".into(),
         query: crate::fixture::query("up"),
@@ -54,7 +56,7 @@ fn streams_on_the_same_source_count_once() {
         rerun_of: None,
         control_of: None,
         expects: None,
-    };
+    });
     fixture.execute(&person("max"), again);
     let second = fixture.answer_latest_query("max");
     fixture.execute(&person("max"), record("It stalls.", vec![first, second]));
@@ -89,19 +91,19 @@ fn open_contradiction_counts_against_a_claim() {
     let client = add_statement(&mut fixture, "war-room");
     fixture.execute(
         &person("carla"),
-        Command::NoteContradiction {
+        Command::Hypothesis(HypothesisCommand::NoteContradiction {
             text: "9 min or 54 s?".into(),
             sides: vec![finding.into(), client.into()],
-        },
+        }),
     );
     assert_eq!(
         corroboration_of(&fixture.state, finding.into()).against,
         vec![StreamKey::from("war-room")]
     );
-    let explain = Command::ExplainContradiction {
+    let explain = Command::Hypothesis(HypothesisCommand::ExplainContradiction {
         contradiction: ledger::id::ContradictionId(1),
         text: format!("The client counts its retries: {client}."),
-    };
+    });
     fixture.execute(&person("carla"), explain);
     assert!(corroboration_of(&fixture.state, finding.into()).against.is_empty());
 }
@@ -114,12 +116,12 @@ fn retracted_evidence_gives_no_support() {
     let statement = add_statement(&mut fixture, "war-room");
     fixture.execute(&person("max"), record("It stalls.", vec![run, statement]));
     let finding = last_finding(&fixture);
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: run.into(),
         reasons: vec![refuting.into()],
         why: "Other host.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(
         corroboration_of(&fixture.state, finding.into()).streams,

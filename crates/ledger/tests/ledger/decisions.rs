@@ -8,9 +8,13 @@ use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
-use ledger::model::command::{Command, NewStream, NewTimelineEntry, SystemCommand};
+use ledger::model::command::{
+    Command, EvidenceCommand, FindingCommand, IncidentCommand, NewStream, NewTimelineEntry,
+    NoteCommand, QuestionCommand, RetractionCommand, SystemCommand, TimelineCommand,
+};
 use ledger::model::event::{
-    Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role,
+    Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd,
+    QuestionEvent, Role, TeamEvent,
 };
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::{EvidenceKind, Progress};
@@ -49,30 +53,32 @@ fn event(entry: &Entry) -> &Event {
 }
 
 fn ask(text: &str) -> Command {
-    Command::AskQuestion {
+    Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: text.into(),
         window: None,
         component: None,
         metric: None,
-    }
+    })
 }
 
 fn retract(refuted_by: Vec<EvidenceId>) -> Command {
-    Command::RetractClaim {
+    Command::Retraction(RetractionCommand::Retract {
         claim: FindingId(1).into(),
         reasons: refuted_by.into_iter().map(Into::into).collect(),
         why: "The metric always reads zero.".into(),
         believed: String::new(),
-    }
+    })
 }
 
 fn close() -> Command {
-    Command::CloseIncident { why: "rewritten producer deployed".into() }
+    Command::Incident(IncidentCommand::Close { why: "rewritten producer deployed".into() })
 }
 
 fn build_entry(occurred: Occurred) -> Command {
-    Command::AddMoments { moments: vec![NewTimelineEntry::at(occurred, "Broker A blocks")] }
+    Command::Timeline(TimelineCommand::Add {
+        moments: vec![NewTimelineEntry::at(occurred, "Broker A blocks")],
+    })
 }
 
 #[test]
@@ -110,7 +116,7 @@ fn commands_require_an_opened_incident() {
     assert_refused(
         &mut Fixture::empty(),
         "max",
-        Command::WriteParagraph { text: "x".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "x".into() }),
         RefusalKind::Missing,
         "not open yet",
     );
@@ -122,11 +128,15 @@ fn first_write_adds_the_actor_as_a_member() {
     let joined = events_of(&mut fixture, "lena", ask("Is it full?"));
     assert_eq!(
         joined[0],
-        Event::MemberJoined { member: "lena".into(), role: Role::Investigator, by_link: false }
+        Event::Team(TeamEvent::MemberJoined {
+            member: "lena".into(),
+            role: Role::Investigator,
+            by_link: false
+        })
     );
     assert!(matches!(
         events_of(&mut fixture, "lena", ask("Is it empty?"))[..],
-        [Event::QuestionAsked { .. }]
+        [Event::Question(QuestionEvent::Asked { .. })]
     ));
 }
 
@@ -155,7 +165,14 @@ fn an_event_that_cannot_be_read_makes_the_incident_read_only() {
         Content::Unreadable { kind: "hypothesis.raised".into(), version: 1, why: "unknown".into() };
     apply(
         &mut fixture.state,
-        &Entry { seq: 99, at: fixture.now, wall: fixture.now, actor: "max".into(), event },
+        &Entry {
+            seq: 99,
+            at: fixture.now,
+            wall: fixture.now,
+            actor: "max".into(),
+            kind: String::new(),
+            event,
+        },
     );
     assert_refused(&mut fixture, "max", ask("Is it full?"), RefusalKind::ReadOnly, "cannot read 1");
 }
@@ -164,16 +181,26 @@ fn an_event_that_cannot_be_read_makes_the_incident_read_only() {
 fn texts_have_limits() {
     let mut fixture = Fixture::open();
     let cases = [
-        (Command::StartPass { title: "x".repeat(201) }, "201 characters, at most 200"),
+        (
+            Command::Note(NoteCommand::StartPass { title: "x".repeat(201) }),
+            "201 characters, at most 200",
+        ),
         (ask(&"x".repeat(2_001)), "2001 characters, at most 2000"),
         (record(&"ä".repeat(2_001), Vec::new()), "2001 characters, at most 2000"),
-        (Command::WriteStand { text: "x".repeat(20_001) }, "20001 characters, at most 20000"),
-        (Command::WriteParagraph { text: " \n ".into() }, "empty"),
+        (
+            Command::Note(NoteCommand::WriteStatus { text: "x".repeat(20_001) }),
+            "20001 characters, at most 20000",
+        ),
+        (Command::Note(NoteCommand::WriteParagraph { text: " \n ".into() }), "empty"),
     ];
     for (command, why) in cases {
         assert_refused(
             &mut fixture,
-            if matches!(command, Command::RecordFinding { .. }) { "max" } else { "carla" },
+            if matches!(command, Command::Finding(FindingCommand::Record { .. })) {
+                "max"
+            } else {
+                "carla"
+            },
             command,
             RefusalKind::Invalid,
             why,
@@ -186,7 +213,10 @@ fn unknown_id_is_refused_with_a_suggestion() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let refusal = fixture
-        .try_execute(&person("max"), &Command::WriteParagraph { text: "see F-12".into() })
+        .try_execute(
+            &person("max"),
+            &Command::Note(NoteCommand::WriteParagraph { text: "see F-12".into() }),
+        )
         .expect_err("no F-12");
     assert_eq!(refusal.kind, RefusalKind::Missing);
     assert!(refusal.why.contains("F-12") && refusal.todo.contains("F-1."), "{refusal:?}");
@@ -194,7 +224,10 @@ fn unknown_id_is_refused_with_a_suggestion() {
 
 #[test]
 fn an_id_in_code_is_not_looked_up() {
-    Fixture::open().execute(&person("max"), Command::WriteParagraph { text: "see `F-12`".into() });
+    Fixture::open().execute(
+        &person("max"),
+        Command::Note(NoteCommand::WriteParagraph { text: "see `F-12`".into() }),
+    );
 }
 
 #[test]
@@ -204,7 +237,7 @@ fn evidence_and_findings_are_support_and_questions_are_mentions() {
     fixture.execute(&person("max"), ask("Is it full?"));
     let result = fixture.execute(
         &person("max"),
-        Command::WriteParagraph { text: "F-1, from E-1:4, asked in Q-1".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "F-1, from E-1:4, asked in Q-1".into() }),
     );
     let cites: Vec<(String, Option<u32>, CitationKind)> =
         result.cites.iter().map(|cite| (cite.id.to_string(), cite.line, cite.how)).collect();
@@ -222,8 +255,10 @@ fn retracted_claim_is_cited_as_a_mention() {
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(&person("max"), retract(vec![refuting]));
-    let result = fixture
-        .execute(&person("carla"), Command::WriteParagraph { text: "F-1 was retracted".into() });
+    let result = fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteParagraph { text: "F-1 was retracted".into() }),
+    );
     assert_eq!(result.cites[0].how, CitationKind::Mentions);
 }
 
@@ -232,21 +267,21 @@ fn finding_also_answers_its_question() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
     let evidence = fixture.run_query(Outcome::Value, "500");
-    let command = Command::RecordFinding {
+    let command = Command::Finding(FindingCommand::Record {
         stream: "metrics".into(),
         text: "It is full.".into(),
         evidence: vec![evidence],
         question: Some(QuestionId(1)),
         severity: None,
         observed: None,
-    };
+    });
     let events = events_of(&mut fixture, "max", command);
-    let answered = Event::QuestionAnswered {
+    let answered = Event::Question(QuestionEvent::Answered {
         question: QuestionId(1),
         finding: Some(FindingId(1)),
         evidence: vec![evidence],
         text: String::new(),
-    };
+    });
     assert_eq!(events[1], answered);
 }
 
@@ -279,7 +314,10 @@ fn finding_cannot_attach_a_run_without_a_result() {
         RefusalKind::Conflict,
         "E-1 has no result yet",
     );
-    fixture.execute(&person("max"), Command::CancelQuery { evidence: pending });
+    fixture.execute(
+        &person("max"),
+        Command::Evidence(EvidenceCommand::CancelQuery { evidence: pending }),
+    );
     assert_refused(
         &mut fixture,
         "max",
@@ -354,13 +392,13 @@ fn specific_question_gets_no_hint() {
 fn reversed_window_is_refused() {
     let mut fixture = Fixture::open();
     let window = Window { start: START, end: START.plus_secs(-1) };
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "Full?".into(),
         window: Some(window),
         component: None,
         metric: None,
-    };
+    });
     assert_refused(&mut fixture, "carla", command, RefusalKind::Invalid, "before it begins");
 }
 
@@ -368,11 +406,11 @@ fn reversed_window_is_refused() {
 fn an_answer_needs_evidence() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    let command = Command::AnswerQuestion {
+    let command = Command::Question(QuestionCommand::Answer {
         question: QuestionId(1),
         evidence: Vec::new(),
         text: "Yes.".into(),
-    };
+    });
     assert_refused(&mut fixture, "max", command, RefusalKind::Invalid, "no evidence");
 }
 
@@ -380,8 +418,9 @@ fn an_answer_needs_evidence() {
 fn a_question_closes_as_answered_only_with_an_answer() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    let close =
-        |how, why: &str| Command::CloseQuestion { question: QuestionId(1), how, why: why.into() };
+    let close = |how, why: &str| {
+        Command::Question(QuestionCommand::Close { question: QuestionId(1), how, why: why.into() })
+    };
     assert_refused(
         &mut fixture,
         "max",
@@ -410,7 +449,7 @@ fn a_question_closes_as_answered_only_with_an_answer() {
 fn only_the_first_view_of_a_question_is_recorded() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    let see = || Command::SeeQuestion { question: QuestionId(1) };
+    let see = || Command::Question(QuestionCommand::See { question: QuestionId(1) });
     assert_eq!(events_of(&mut fixture, "max", see()).len(), 1);
     assert_eq!(events_of(&mut fixture, "max", see()), []);
 }
@@ -419,10 +458,16 @@ fn only_the_first_view_of_a_question_is_recorded() {
 fn reassigning_a_question_resets_seen_and_taken() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
+    fixture.execute(
+        &person("max"),
+        Command::Question(QuestionCommand::Take { question: QuestionId(1) }),
+    );
     fixture.execute(
         &person("carla"),
-        Command::ReassignQuestion { question: QuestionId(1), stream: "war-room".into() },
+        Command::Question(QuestionCommand::Reassign {
+            question: QuestionId(1),
+            stream: "war-room".into(),
+        }),
     );
     let question = &fixture.state.questions[&QuestionId(1)];
     assert_eq!(
@@ -434,15 +479,17 @@ fn reassigning_a_question_resets_seen_and_taken() {
 #[test]
 fn query_needs_the_streams_source_text_and_a_step() {
     let mut fixture = Fixture::open();
-    let ask = |stream: &str, source: &str, query: Query| Command::AskQuery {
-        stream: stream.into(),
-        source: source.into(),
-        query,
-        policy: String::new(),
-        question: None,
-        rerun_of: None,
-        control_of: None,
-        expects: None,
+    let ask = |stream: &str, source: &str, query: Query| {
+        Command::Evidence(EvidenceCommand::AskQuery {
+            stream: stream.into(),
+            source: source.into(),
+            query,
+            policy: String::new(),
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+        })
     };
     assert_refused(
         &mut fixture,
@@ -489,7 +536,8 @@ fn rerun_requires_an_existing_run() {
 fn result_after_cancellation_is_marked_late() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
-    fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
+    fixture
+        .execute(&person("max"), Command::Evidence(EvidenceCommand::CancelQuery { evidence: run }));
     let at = fixture.now;
     assert_eq!(fixture.execute_system(&answer(run, Outcome::Value, "1", at)).len(), 1);
     let EvidenceKind::Run(run) = &fixture.state.evidence[&run].what else { panic!("a run") };
@@ -521,12 +569,14 @@ fn answered_run_ignores_further_system_commands() {
 #[test]
 fn material_is_validated() {
     let mut fixture = Fixture::open();
-    let add = |material| Command::AddEvidence {
-        stream: "war-room".into(),
-        title: "It".into(),
-        material,
-        raw: None,
-        question: None,
+    let add = |material| {
+        Command::Evidence(EvidenceCommand::Add {
+            stream: "war-room".into(),
+            title: "It".into(),
+            material,
+            raw: None,
+            question: None,
+        })
     };
     let code = |lines| Material::Code {
         repository: "broker".into(),
@@ -613,11 +663,11 @@ fn finding_cannot_be_retracted_twice() {
 fn an_amendment_keeps_both_texts_and_the_evidence() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is ful.");
-    let amend = Command::AmendFinding {
+    let amend = Command::Finding(FindingCommand::Amend {
         finding: FindingId(1),
         text: "It is full.".into(),
         why: Amendment::Slip,
-    };
+    });
     fixture.execute(&person("max"), amend);
     let finding = &fixture.state.findings[&FindingId(1)];
     assert_eq!(
@@ -631,23 +681,26 @@ fn an_amendment_keeps_both_texts_and_the_evidence() {
 fn finding_cannot_cite_itself() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
-    let amend = Command::AmendFinding {
+    let amend = Command::Finding(FindingCommand::Amend {
         finding: FindingId(1),
         text: "F-1 says so.".into(),
         why: Amendment::Slip,
-    };
+    });
     assert_refused(&mut fixture, "max", amend, RefusalKind::Invalid, "cannot cite itself");
 }
 
 #[test]
 fn concurrent_paragraph_edits_are_both_kept() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
+    fixture
+        .execute(&person("max"), Command::Note(NoteCommand::WriteParagraph { text: "one".into() }));
     let base = fixture.state.seq;
-    let save = |bases: &[u64], text: &str| Command::ReviseParagraph {
-        paragraph: ParagraphId(1),
-        bases: bases.to_vec(),
-        text: text.into(),
+    let save = |bases: &[u64], text: &str| {
+        Command::Note(NoteCommand::ReviseParagraph {
+            paragraph: ParagraphId(1),
+            bases: bases.to_vec(),
+            text: text.into(),
+        })
     };
     fixture.execute(&person("max"), save(&[base], "two"));
     fixture.execute(&person("carla"), save(&[base], "three"));
@@ -663,10 +716,14 @@ fn concurrent_paragraph_edits_are_both_kept() {
 #[test]
 fn revision_requires_valid_bases() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
+    fixture
+        .execute(&person("max"), Command::Note(NoteCommand::WriteParagraph { text: "one".into() }));
     for bases in [vec![], vec![1]] {
-        let save =
-            Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "two".into() };
+        let save = Command::Note(NoteCommand::ReviseParagraph {
+            paragraph: ParagraphId(1),
+            bases,
+            text: "two".into(),
+        });
         assert_refused(&mut fixture, "max", save, RefusalKind::Invalid, "not based on a version");
     }
 }
@@ -705,7 +762,7 @@ fn an_update_is_due_in_the_future() {
     assert_refused(
         &mut fixture,
         "carla",
-        Command::SetUpdateDue { at: Some(START.plus_secs(-1)) },
+        Command::Incident(IncidentCommand::SetUpdateDue { at: Some(START.plus_secs(-1)) }),
         RefusalKind::Invalid,
         "has passed",
     );
@@ -723,7 +780,10 @@ fn closed_incident_refuses_new_claims() {
         RefusalKind::Conflict,
         "is closed",
     );
-    fixture.execute(&person("carla"), Command::ReopenIncident { why: "one more episode".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::Reopen { why: "one more episode".into() }),
+    );
     fixture.execute(&person("max"), record("It is full.", vec![evidence]));
 }
 

@@ -3,7 +3,10 @@
 
 use crate::fixture::{Fixture, names, person};
 use ledger::id::{ActionId, AnyId, ContradictionId, FindingId, HypothesisId, ParagraphId};
-use ledger::model::command::{ActionCommand, Command, NewRefuter};
+use ledger::model::command::{
+    ActionCommand, Command, FindingCommand, HypothesisCommand, NewRefuter, NoteCommand,
+    RetractionCommand,
+};
 use ledger::model::event::{Amendment, Profile};
 use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::rules::drafts::draft_summary;
@@ -27,7 +30,10 @@ fn explained() -> Fixture {
         window: None,
     }];
     let text = "The cache is full.".into();
-    fixture.execute(&person("max"), Command::ProposeHypothesis { hunch: None, text, refuters });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::Propose { hunch: None, text, refuters }),
+    );
     for (role, text) in
         [(StepRole::Trigger, "Pricing was deployed."), (StepRole::Cause, "Keys never expire.")]
     {
@@ -38,7 +44,10 @@ fn explained() -> Fixture {
 }
 
 fn dispute() -> Command {
-    Command::NoteContradiction { text: "The errors came first.".into(), sides: vec![F1.into()] }
+    Command::Hypothesis(HypothesisCommand::NoteContradiction {
+        text: "The errors came first.".into(),
+        sides: vec![F1.into()],
+    })
 }
 
 fn disputed() -> Fixture {
@@ -49,11 +58,19 @@ fn disputed() -> Fixture {
 
 fn retract() -> Command {
     let (why, believed) = ("It came later.".into(), String::new());
-    Command::RetractClaim { claim: F1.into(), reasons: Vec::new(), why, believed }
+    Command::Retraction(RetractionCommand::Retract {
+        claim: F1.into(),
+        reasons: Vec::new(),
+        why,
+        believed,
+    })
 }
 
 fn uphold(text: &str) -> Command {
-    Command::ExplainContradiction { contradiction: X1, text: text.into() }
+    Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+        contradiction: X1,
+        text: text.into(),
+    })
 }
 
 fn propose(fixture: &mut Fixture, text: &str) {
@@ -103,7 +120,11 @@ fn the_author_and_the_coordinator_get_a_task() {
 #[test]
 fn each_ending_removes_every_mark_and_task_and_tells_the_objector() {
     let text = "Locations was deployed.".into();
-    let amend = Command::AmendFinding { finding: F1, text, why: Amendment::SharperReading };
+    let amend = Command::Finding(FindingCommand::Amend {
+        finding: F1,
+        text,
+        why: Amendment::SharperReading,
+    });
     for (who, ending, kind, news) in [
         ("max", retract(), Kind::Retraction, "Retracted by Max"),
         ("max", amend, Kind::DisputeEnded, "Amended by Max after a dispute"),
@@ -145,7 +166,7 @@ fn an_accepted_status_is_out_of_date_when_a_dispute_begins_and_when_it_ends() {
         [(dispute(), "F-1 was disputed"), (uphold("It holds."), "X-1 was settled")]
     {
         let text = draft_summary(&fixture.state).status.expect("a draft");
-        fixture.execute(&person("carla"), Command::WriteStand { text });
+        fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteStatus { text }));
         assert_eq!(draft_summary(&fixture.state).stale.status, None);
         fixture.execute(&person("lena"), change);
         let warning = draft_summary(&fixture.state).stale.status.expect("a warning");
@@ -157,8 +178,13 @@ fn an_accepted_status_is_out_of_date_when_a_dispute_begins_and_when_it_ends() {
 fn a_contradiction_of_two_findings_reaches_their_author_until_one_is_retracted() {
     let mut fixture = explained();
     let sides = vec![F1.into(), FindingId(2).into()];
-    fixture
-        .execute(&person("lena"), Command::NoteContradiction { text: "Not both.".into(), sides });
+    fixture.execute(
+        &person("lena"),
+        Command::Hypothesis(HypothesisCommand::NoteContradiction {
+            text: "Not both.".into(),
+            sides,
+        }),
+    );
     assert_eq!(
         list_headings(&fixture, "max", Kind::Contradiction),
         ["Lena flagged a contradiction with “Pricing was deployed”"]
@@ -175,7 +201,10 @@ fn a_note_about_the_dispute_does_not_depend_on_the_claim() {
         ("carla", "Lena disputes F-1 in X-1."),
         ("max", "F-1 explains it."),
     ] {
-        fixture.execute(&person(who), Command::WriteParagraph { text: text.into() });
+        fixture.execute(
+            &person(who),
+            Command::Note(NoteCommand::WriteParagraph { text: text.into() }),
+        );
     }
     fixture.execute(&person("max"), retract());
     assert_eq!(
@@ -202,6 +231,9 @@ fn an_action_is_flagged_in_print_exactly_when_it_is_on_screen() {
     };
     check(&fixture, [true, true, false]);
     let claims = vec![ActionId(1).into(), ActionId(2).into()];
-    fixture.execute(&person("carla"), Command::AffirmClaims { claims, why: "Both help.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Retraction(RetractionCommand::Affirm { claims, why: "Both help.".into() }),
+    );
     check(&fixture, [false; 3]);
 }

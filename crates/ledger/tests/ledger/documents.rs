@@ -6,8 +6,9 @@ use evidence::time::Micros;
 use ledger::id::{AnyId, FindingId, FollowUpId, TimelineEntryId};
 use ledger::model::actor::Names;
 use ledger::model::command::{
-    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, ReportField,
-    SystemCommand,
+    Command, FindingCommand, FixCommand, FollowUpCommand, HypothesisCommand, IncidentCommand,
+    ItemCommand, NewTimelineEntry, NoteCommand, PassEnd, QuestionCommand, ReportCommand,
+    ReportField, SystemCommand, TimelineCommand,
 };
 use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
 use ledger::post_mortem::{
@@ -42,7 +43,7 @@ fn anchors(document: &Document) -> Vec<&str> {
 }
 
 fn write(part: Part, text: &str) -> Command {
-    Command::Document(DocumentCommand::Write { part, text: text.into() })
+    Command::Report(ReportCommand::Write { part, text: text.into() })
 }
 
 /// An incident with one run, one finding and two timeline entries.
@@ -50,8 +51,10 @@ fn fixture() -> Fixture {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), record("broker-1 waits 54 s.", vec![run]));
-    fixture
-        .execute(&person("carla"), Command::WriteStand { text: "broker-1 stalls (F-1).".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteStatus { text: "broker-1 stalls (F-1).".into() }),
+    );
     for (minutes, what) in [(0, "broker-1 stalls"), (5, "broker-1 is back")] {
         let occurred =
             Occurred::point(Micros(fixture.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
@@ -59,7 +62,8 @@ fn fixture() -> Fixture {
             evidence: vec![(run, None)],
             ..NewTimelineEntry::at(occurred, what)
         }];
-        fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+        fixture
+            .execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     }
     fixture
 }
@@ -69,7 +73,7 @@ fn manual_text_moves_the_note_to_its_own_section() {
     let mut fixture = fixture();
     fixture.execute(
         &person("carla"),
-        Command::WriteParagraph { text: "Somebody looks at the disks.".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "Somebody looks at the disks.".into() }),
     );
     assert!(!anchors(&document(&fixture)).contains(&"note"));
     fixture.execute(&person("max"), write(Part::WhatHappened, "A lock was held too long (F-1)."));
@@ -96,7 +100,7 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
     let mut fixture = fixture();
     fixture.execute(
         &person("max"),
-        Command::Document(DocumentCommand::Pin { id: TimelineEntryId(1).into(), pinned: true }),
+        Command::Report(ReportCommand::Pin { id: TimelineEntryId(1).into(), pinned: true }),
     );
     let document = document(&fixture);
     let timeline = document
@@ -146,7 +150,7 @@ fn the_key_chart_is_over_time_and_other_pinned_evidence_is_in_the_appendix() {
     for id in [single, many] {
         fixture.execute(
             &person("max"),
-            Command::Document(DocumentCommand::Pin { id: id.into(), pinned: true }),
+            Command::Report(ReportCommand::Pin { id: id.into(), pinned: true }),
         );
     }
     let document = document(&fixture);
@@ -172,11 +176,11 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
     let mut fixture = fixture();
     fixture.execute(
         &person("carla"),
-        Command::WriteParagraph { text: "Somebody blames the disks.".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "Somebody blames the disks.".into() }),
     );
     fixture.execute(
         &person("carla"),
-        Command::Document(DocumentCommand::SetAlias {
+        Command::Report(ReportCommand::SetAlias {
             name: "broker-1".into(),
             alias: "one server".into(),
         }),
@@ -202,17 +206,17 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
 fn signatures_are_unique_and_later_versions_need_a_summary() {
     let mut fixture = fixture();
     let publish = |why: &str| {
-        Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: why.into() })
+        Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: why.into() })
     };
     fixture.execute(&person("carla"), publish(""));
     for who in ["carla", "max", "max"] {
-        fixture.execute(&person(who), Command::Document(DocumentCommand::Sign { version: 1 }));
+        fixture.execute(&person(who), Command::Report(ReportCommand::Sign { version: 1 }));
     }
     assert_eq!(fixture.state.published[0].signed.len(), 2);
     assert!(fixture.try_execute(&person("carla"), &publish("")).is_err());
     assert!(
         fixture
-            .try_execute(&person("carla"), &Command::Document(DocumentCommand::Sign { version: 2 }))
+            .try_execute(&person("carla"), &Command::Report(ReportCommand::Sign { version: 2 }))
             .is_err()
     );
     fixture.execute(&person("carla"), publish("The cause is named."));
@@ -243,19 +247,19 @@ fn missing_follow_up_fields_are_open_points() {
         due: None,
         ticket: String::new(),
     };
-    fixture.execute(&person("max"), Command::FollowUp(record));
+    fixture.execute(&person("max"), Command::Report(ReportCommand::FollowUp(record)));
     let lacks = || Lint::FollowUpLacks {
         follow_up: U1,
         lacks: "no owner, no due date, no ticket, no claim that it addresses".into(),
     };
     assert!(lint(&fixture.state).contains(&lacks()));
     let assign = |ticket: &str| {
-        Command::FollowUp(FollowUpCommand::Assign {
+        Command::Report(ReportCommand::FollowUp(FollowUpCommand::Assign {
             follow_up: U1,
             owner: "platform team".into(),
             due: Some(Micros::from_secs(1_790_000_000)),
             ticket: ticket.into(),
-        })
+        }))
     };
     assert!(
         fixture.try_execute(&person("max"), &assign("OPS-7")).is_err(),
@@ -267,7 +271,11 @@ fn missing_follow_up_fields_are_open_points() {
         lacks: "no claim that it addresses".into()
     }));
     let close = |done, why: &str| {
-        Command::FollowUp(FollowUpCommand::Close { follow_up: U1, done, why: why.into() })
+        Command::Report(ReportCommand::FollowUp(FollowUpCommand::Close {
+            follow_up: U1,
+            done,
+            why: why.into(),
+        }))
     };
     assert!(
         fixture.try_execute(&person("max"), &close(false, "")).is_err(),
@@ -281,12 +289,13 @@ fn missing_follow_up_fields_are_open_points() {
 #[test]
 fn a_comment_is_attached_to_its_paragraph() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Here.".into() });
-    let on: AnyId = "N-1".parse().expect("an id");
     fixture.execute(
-        &person("max"),
-        Command::Document(DocumentCommand::Comment { on, text: "Where?".into() }),
+        &person("carla"),
+        Command::Note(NoteCommand::WriteParagraph { text: "Here.".into() }),
     );
+    let on: AnyId = "N-1".parse().expect("an id");
+    fixture
+        .execute(&person("max"), Command::Item(ItemCommand::Comment { on, text: "Where?".into() }));
     let view = note(&fixture.state, &names(), &"carla".into());
     let entry = view
         .passes
@@ -303,15 +312,23 @@ fn a_comment_is_attached_to_its_paragraph() {
 #[test]
 fn unchecked_and_failed_fixes_are_open_points() {
     let mut fixture = fixture();
-    let check =
-        |holds, why: &str| Command::Mend(FixCommand::Check { finding: F1, holds, why: why.into() });
+    let check = |holds, why: &str| {
+        Command::Finding(FindingCommand::Fix(FixCommand::Check {
+            finding: F1,
+            holds,
+            why: why.into(),
+        }))
+    };
     assert!(
         fixture.try_execute(&person("carla"), &check(true, "")).is_err(),
         "no fix is recorded yet"
     );
     fixture.execute(
         &person("max"),
-        Command::Mend(FixCommand::Mend { finding: F1, by: "commit 4f2c".into() }),
+        Command::Finding(FindingCommand::Fix(FixCommand::Mend {
+            finding: F1,
+            by: "commit 4f2c".into(),
+        })),
     );
     assert!(lint(&fixture.state).contains(&Lint::MendUnchecked(F1)));
     assert!(
@@ -331,15 +348,17 @@ fn unchecked_and_failed_fixes_are_open_points() {
 fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
     let mut fixture = fixture();
     let end = || {
-        Command::EndPass(PassEnd {
+        Command::Note(NoteCommand::EndPass(PassEnd {
             believed: "The lock (F-1).".into(),
             fell: String::new(),
             next: "Count the waiters.".into(),
-        })
+        }))
     };
     assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "no pass was started");
-    fixture
-        .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::StartPass { title: "Where does the time go?".into() }),
+    );
     fixture.execute(&person("carla"), end());
     assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "it ended before");
     let brief = text(&brief_with_names(&fixture.state, &Names::default()).expect("open"));
@@ -349,23 +368,25 @@ fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
 #[test]
 fn the_pass_draft_suggests_contradictions_and_open_questions() {
     let mut fixture = fixture();
-    fixture
-        .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
-    let command = Command::AskQuestion {
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::StartPass { title: "Where does the time go?".into() }),
+    );
+    let command = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "How many wait?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), command);
     let other = fixture.run_query(Outcome::Value, "9 min");
     fixture.execute(
         &person("carla"),
-        Command::NoteContradiction {
+        Command::Hypothesis(HypothesisCommand::NoteContradiction {
             text: "9 min or 54 s?".into(),
             sides: vec![F1.into(), other.into()],
-        },
+        }),
     );
     assert_eq!(
         pass_draft(&fixture.state).next,
@@ -382,13 +403,19 @@ fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved(
         kind: TimelineEntryKind::Alert,
         ..NewTimelineEntry::at(occurred, "DiskFull")
     };
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![alert] }),
+    );
     assert_eq!(
         fixture.state.describe_firing_alerts().as_deref(),
         Some("An alert may still be firing: no end time is recorded for M-1 on the timeline.")
     );
     assert!(text(&document(&fixture)).contains(", ongoing |"));
-    fixture.execute(&person("carla"), Command::Resolve { summary: "Emptied.".into(), at: None });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::Resolve { summary: "Emptied.".into(), at: None }),
+    );
     let resolved = text(&document(&fixture));
     assert!(resolved.contains(", no end recorded |"), "{resolved}");
     assert!(!resolved.contains(", ongoing |"), "{resolved}");
@@ -402,7 +429,10 @@ fn evidence_that_only_the_summary_cites_counts_as_cited() {
     let cited = fixture.run_query(Outcome::Value, "36");
     fixture.run_query(Outcome::Value, "37");
     let summary = format!("The disk was full ({cited}).");
-    fixture.execute(&person("carla"), Command::Resolve { summary, at: None });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::Resolve { summary, at: None }),
+    );
     let exported = text(&document(&fixture));
     assert!(exported.contains("| Evidence that was never cited | 1 of 2 |"), "{exported}");
 }

@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, person};
 use evidence::query::{QuerySpec, Statement};
 use evidence::reading::Outcome;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, ItemCommand};
 use ledger::rules::evidence_title::{title_evidence, title_query, title_without_query};
 
 #[test]
@@ -30,7 +30,7 @@ fn other_audiences_get_a_typed_title_but_never_the_query() {
         [title_evidence(state, record), title_without_query(state, record)]
     };
     assert_eq!(list_titles(&fixture), ["heap_bytes", "The measured metric"]);
-    let rename = Command::SetTitle { item: id.into(), title: "Heap".into() };
+    let rename = Command::Item(ItemCommand::SetTitle { item: id.into(), title: "Heap".into() });
     fixture.execute(&person("max"), rename);
     assert_eq!(list_titles(&fixture), ["Heap", "Heap"]);
 }

@@ -3,7 +3,7 @@
 use crate::chain::chain;
 use crate::every_kind::events;
 use crate::fixture::{Fixture, person};
-use ledger::model::command::Command;
+use ledger::model::command::{Command, NoteCommand};
 use ledger::model::event::{Event, Profile};
 use ledger::model::state::State;
 use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
@@ -79,7 +79,7 @@ fn only_the_internal_export_lists_open_points() {
     let mut fixture = Fixture::open();
     fixture.execute(
         &person("carla"),
-        Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "kubectl restarted 12 pods.".into() }),
     );
     assert!(
         export(&fixture.state, Profile::Internal)
@@ -104,7 +104,10 @@ fn a_markdown_renderer_finds_no_html_or_remote_image_in_the_export() {
         "`a``b` `<i>`",
     ] {
         let mut fixture = Fixture::open();
-        fixture.execute(&person("carla"), Command::WriteStand { text: text.into() });
+        fixture.execute(
+            &person("carla"),
+            Command::Note(NoteCommand::WriteStatus { text: text.into() }),
+        );
         let [exported, _] = export(&fixture.state, Profile::Internal);
         let markup = Parser::new_ext(&exported, Options::ENABLE_TABLES).find(|event| {
             matches!(

@@ -5,7 +5,9 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, TimelineEntryId};
-use ledger::model::command::{Command, NewTimelineEntry, SystemCommand};
+use ledger::model::command::{
+    Command, EvidenceCommand, NewTimelineEntry, RetractionCommand, SystemCommand, TimelineCommand,
+};
 use ledger::model::event::{Occurred, Precision, Provenance};
 use ledger::rules::feeds;
 
@@ -26,14 +28,19 @@ fn imported(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewTimel
 }
 
 fn add(fixture: &mut Fixture, entries: Vec<NewTimelineEntry>) {
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
 }
 
 fn retract(fixture: &mut Fixture, entry: u32, by: EvidenceId) {
     let (claim, why) = (TimelineEntryId(entry).into(), "It was a test.".to_owned());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim { claim, reasons: vec![by.into()], why, believed: String::new() },
+        Command::Retraction(RetractionCommand::Retract {
+            claim,
+            reasons: vec![by.into()],
+            why,
+            believed: String::new(),
+        }),
     );
 }
 
@@ -82,7 +89,7 @@ fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
         size: 20,
     };
     let query = Query { ask: spec, window: Window { start: at(0), end: at(60) } };
-    let command = Command::AskQuery {
+    let command = Command::Evidence(EvidenceCommand::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
         query,
@@ -91,7 +98,7 @@ fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
         rerun_of: None,
         control_of: None,
         expects: None,
-    };
+    });
     fixture.execute(&person("max"), command);
     let search = fixture.answer_latest_query("max");
     add(

@@ -9,7 +9,8 @@ use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::id::{ActionId, ActorId, EvidenceId, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, NewIncident, NewStream, SystemCommand,
+    ActionCommand, Command, CommandResult, EvidenceCommand, FindingCommand, IncidentCommand,
+    NewIncident, NewStream, SystemCommand, TeamCommand,
 };
 use ledger::model::event::{Event, Role, StatedOutcome};
 use ledger::model::refusal::Refusal;
@@ -42,7 +43,10 @@ impl Fixture {
         fixture.execute(&person("carla"), open_incident(streams, false));
         fixture.execute(
             &person("max"),
-            Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) },
+            Command::Team(TeamCommand::OwnStream {
+                stream: "metrics".into(),
+                owner: Some("max".into()),
+            }),
         );
         fixture
     }
@@ -80,6 +84,7 @@ impl Fixture {
                 at: self.now,
                 wall: self.now,
                 actor: actor.clone(),
+                kind: String::new(),
                 event: Content::Event(event.clone()),
             };
             apply(&mut self.state, &entry);
@@ -129,7 +134,7 @@ impl Fixture {
             ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
             window,
         };
-        let command = Command::AskQuery {
+        let command = Command::Evidence(EvidenceCommand::AskQuery {
             stream: "metrics".into(),
             source: "prometheus".into(),
             query,
@@ -138,7 +143,7 @@ impl Fixture {
             rerun_of: None,
             control_of,
             expects: None,
-        };
+        });
         self.try_execute(&person("max"), &command)?;
         Ok(*self.state.evidence.last_key_value().expect("a query was submitted").0)
     }
@@ -178,7 +183,7 @@ pub fn names() -> Names {
 }
 
 pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
-    Command::OpenIncident(NewIncident {
+    Command::Incident(IncidentCommand::Open(NewIncident {
         title: "Publisher batches fail at their time budget".into(),
         severity: 1,
         onset: None,
@@ -187,12 +192,14 @@ pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
         streams,
         solo,
         private: false,
-    })
+    }))
 }
 
 pub fn open_private_incident(streams: Vec<NewStream>) -> Command {
     match open_incident(streams, false) {
-        Command::OpenIncident(new) => Command::OpenIncident(NewIncident { private: true, ..new }),
+        Command::Incident(IncidentCommand::Open(new)) => {
+            Command::Incident(IncidentCommand::Open(NewIncident { private: true, ..new }))
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -210,7 +217,7 @@ pub fn query(text: &str) -> Query {
 }
 
 pub fn ask_query(rerun_of: Option<EvidenceId>) -> Command {
-    Command::AskQuery {
+    Command::Evidence(EvidenceCommand::AskQuery {
         stream: StreamKey::from("metrics"),
         source: "prometheus".into(),
         query: query("up"),
@@ -219,18 +226,18 @@ pub fn ask_query(rerun_of: Option<EvidenceId>) -> Command {
         rerun_of,
         control_of: None,
         expects: None,
-    }
+    })
 }
 
 pub fn record(text: &str, evidence: Vec<EvidenceId>) -> Command {
-    Command::RecordFinding {
+    Command::Finding(FindingCommand::Record {
         stream: "metrics".into(),
         text: text.into(),
         evidence,
         question: None,
         severity: None,
         observed: None,
-    }
+    })
 }
 
 pub fn summary(outcome: Outcome, text: &str) -> Summary {

@@ -2,7 +2,7 @@
 
 use crate::every_kind::events;
 use evidence::time::Micros;
-use ledger::model::event::Event;
+use ledger::model::event::{Event, QuestionEvent};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
 use ledger::replay::ratings::Ratings;
@@ -21,7 +21,7 @@ use std::collections::BTreeSet;
 
 fn entry(seq: u64, event: Content) -> Entry {
     let at = Micros::from_secs(1_789_045_200 + i64::try_from(seq % 1_000_000).expect("small"));
-    Entry { seq, at, wall: at, actor: "max".into(), event }
+    Entry { seq, at, wall: at, actor: "max".into(), kind: String::new(), event }
 }
 
 fn in_order(events: impl IntoIterator<Item = Event>) -> Vec<Entry> {
@@ -57,8 +57,8 @@ fn entries() -> impl Strategy<Value = Vec<Entry>> {
 
 #[test]
 fn the_fixture_has_every_kind() {
-    let had: BTreeSet<&str> = events(0).iter().map(Event::kind).collect();
-    let known: BTreeSet<&str> = Event::KINDS.iter().map(|(kind, _)| *kind).collect();
+    let had: BTreeSet<&str> = events(0).iter().map(|event| event.encode().kind).collect();
+    let known: BTreeSet<&str> = Event::list_kinds().map(|(kind, _)| kind).collect();
     assert_eq!(had, known);
 }
 
@@ -69,7 +69,7 @@ fn a_whole_investigation_folds_without_a_problem() {
 
 #[test]
 fn dangling_reference_only_adds_a_problem() {
-    let seen = Event::QuestionSeen { question: "Q-9".parse().expect("an id") };
+    let seen = Event::Question(QuestionEvent::Seen { question: "Q-9".parse().expect("an id") });
     let state = fold(in_order([seen]));
     assert_eq!(state.problems[0].what, "names Q-9, which is not there");
     assert_eq!(State { problems: Vec::new(), seq: 0, at: Micros(0), ..state }, State::default());
@@ -94,7 +94,7 @@ fn a_question_touches_questions_only() {
     let mut state = fold(in_order(events(0).into_iter().take(9)));
     let question = events(0)
         .into_iter()
-        .find(|event| matches!(event, Event::QuestionAsked { .. }))
+        .find(|event| matches!(event, Event::Question(QuestionEvent::Asked { .. })))
         .expect("one is asked");
     let touched = apply(&mut state, &entry(10, Content::Event(question)));
     assert!(touched.intersects(Touched::QUESTIONS));

@@ -2,8 +2,8 @@
 
 use ledger::model::event::Event;
 use ledger::replay::apply::{Content, Entry, fold};
-use ledger_format::{Record, decode, verify};
-use serde_json::{Value, json};
+use ledger_format::{LedgerEvent, Record, decode, verify};
+use serde_json::Value;
 use std::fs;
 
 fn read(name: &str) -> Vec<Record> {
@@ -53,6 +53,7 @@ fn no_stored_field_is_lost_in_decoding() {
             panic!("event {} is unreadable", record.seq)
         };
         let stored: Value = serde_json::from_slice(&record.body.expect("a body")).expect("JSON");
-        assert_eq!(json!(event), json!({ record.kind: stored }));
+        let encoded = event.encode();
+        assert_eq!((encoded.kind, encoded.body), (record.kind.as_str(), stored));
     }
 }

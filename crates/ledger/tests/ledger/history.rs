@@ -6,8 +6,10 @@ use crate::folding::content;
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::{AnyId, FindingId, HypothesisId};
-use ledger::model::command::{Command, NewRefuter};
-use ledger::model::event::{Event, Observed, Rating};
+use ledger::model::command::{Command, HypothesisCommand, NewRefuter, RetractionCommand};
+use ledger::model::event::{
+    Event, EvidenceEvent, HypothesisEvent, IncidentEvent, Observed, QuestionEvent, Rating,
+};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::history::{ReplayLog, SNAPSHOT_EVERY, redaction_count, retracted_since};
@@ -32,7 +34,7 @@ fn ledgers(longest: usize) -> impl Strategy<Value = Vec<Entry>> {
         let mut at = START;
         let entry = |((event, gap), seq)| {
             at = Micros(at.0 + gap);
-            Entry { seq, at, wall: at, actor: "max".into(), event }
+            Entry { seq, at, wall: at, actor: "max".into(), kind: String::new(), event }
         };
         parts.into_iter().zip(1..).map(entry).collect()
     })
@@ -102,22 +104,22 @@ fn counts_redactions() {
     let mut entries = Fixture::open().entries;
     assert_eq!(redaction_count(&fold(entries.clone())), 0);
     let last = entries.last().expect("an entry").clone();
-    let event = Event::TextRedacted {
+    let event = Event::Incident(IncidentEvent::TextRedacted {
         rewritten: Vec::new(),
         bodies: Vec::new(),
         why: "It contained a name.".into(),
-    };
+    });
     entries.push(Entry { seq: last.seq + 1, event: Content::Event(event), ..last });
     assert_eq!(redaction_count(&fold(entries)), 1);
 }
 
 fn retract(claim: FindingId, refuted_by: ledger::id::EvidenceId) -> Command {
-    Command::RetractClaim {
+    Command::Retraction(RetractionCommand::Retract {
         claim: claim.into(),
         reasons: vec![refuted_by.into()],
         why: "It always reads zero.".into(),
         believed: String::new(),
-    }
+    })
 }
 
 /// Returns the state at `seq` and the changes after it.
@@ -174,23 +176,23 @@ fn changes_include_derived_hypothesis_states() {
     };
     fixture.execute(
         &person("carla"),
-        Command::ProposeHypothesis {
+        Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: "The disks are slow.".into(),
             refuters: vec![refuter],
-        },
+        }),
     );
     let seq = fixture.state.seq;
     let seen = fixture.run_query(Outcome::Value, "7");
     let question = *fixture.state.questions.last_key_value().expect("the refuter is asked").0;
     fixture.execute(
         &person("max"),
-        Command::LookFor {
+        Command::Hypothesis(HypothesisCommand::LookFor {
             question,
             observed: Observed::Yes,
             evidence: vec![seen],
             text: "It was there.".into(),
-        },
+        }),
     );
     let (_, listed) = changes_since(&fixture, seq);
     let moved: Vec<_> = listed.moved.iter().map(|one| (one.id, one.before, one.after)).collect();
@@ -211,21 +213,21 @@ fn a_rating_counts_from_when_it_was_given() {
     };
     fixture.execute(
         &person("carla"),
-        Command::ProposeHypothesis {
+        Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: "The disks are slow.".into(),
             refuters: vec![refuter],
-        },
+        }),
     );
     let evidence = fixture.run_query(Outcome::Value, "7");
     let before = fixture.state.clone();
     fixture.execute(
         &person("max"),
-        Command::RateEvidence {
+        Command::Hypothesis(HypothesisCommand::RateEvidence {
             hypothesis: HypothesisId(1),
             evidence,
             rating: Rating::Inconsistent,
-        },
+        }),
     );
     let mut ratings = Ratings::default();
     fixture.entries.iter().for_each(|entry| ratings.add(entry));
@@ -245,6 +247,7 @@ fn every_kind_is_listed_or_deliberately_hidden() {
             at: START,
             wall: START,
             actor: "max".into(),
+            kind: String::new(),
             event: Content::Event(event),
         })
         .collect();
@@ -254,11 +257,11 @@ fn every_kind_is_listed_or_deliberately_hidden() {
         matches!(
             entry.event,
             Content::Event(
-                Event::QuestionSeen { .. }
-                    | Event::EvidenceRated { .. }
-                    | Event::QueryAsked { .. }
-                    | Event::QueryLinked { .. }
-                    | Event::WatchRead { .. }
+                Event::Question(QuestionEvent::Seen { .. })
+                    | Event::Hypothesis(HypothesisEvent::EvidenceRated { .. })
+                    | Event::Evidence(EvidenceEvent::QueryAsked { .. })
+                    | Event::Evidence(EvidenceEvent::QueryLinked { .. })
+                    | Event::Evidence(EvidenceEvent::WatchRead { .. })
             )
         )
     });
@@ -287,12 +290,12 @@ fn truncation_keeps_retractions() {
     let evidence = fixture.run_query(Outcome::Value, "1");
     fixture.execute(&person("max"), record("It was the neighbour.", vec![evidence]));
     let refuting = fixture.run_query(Outcome::Value, "2");
-    let retraction = Command::RetractClaim {
+    let retraction = Command::Retraction(RetractionCommand::Retract {
         claim: FindingId(1).into(),
         reasons: vec![refuting.into()],
         why: "It was not.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retraction);
     for number in 0..210 {
         fixture.execute(&person("max"), record(&format!("Number {number}."), vec![evidence]));

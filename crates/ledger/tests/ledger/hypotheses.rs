@@ -3,7 +3,10 @@
 use crate::fixture::{Fixture, answer, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
-use ledger::model::command::{Command, CommandResult, NewRefuter};
+use ledger::model::command::{
+    Command, CommandResult, FindingCommand, HypothesisCommand, NewRefuter, NoteCommand,
+    QuestionCommand, RetractionCommand,
+};
 use ledger::model::event::{Observed, Relation};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::post_mortem::{Lint, lint};
@@ -26,15 +29,20 @@ fn refuter(observation: &str) -> NewRefuter {
 }
 
 fn propose(text: &str) -> Command {
-    Command::ProposeHypothesis {
+    Command::Hypothesis(HypothesisCommand::Propose {
         hunch: None,
         text: text.into(),
         refuters: vec![refuter("A block on a broker with no CPU pressure.")],
-    }
+    })
 }
 
 fn test_refuter(question: QuestionId, observed: Observed, evidence: Vec<EvidenceId>) -> Command {
-    Command::LookFor { question, observed, evidence, text: String::new() }
+    Command::Hypothesis(HypothesisCommand::LookFor {
+        question,
+        observed,
+        evidence,
+        text: String::new(),
+    })
 }
 
 /// Carla proposes H-1, whose refuter is Q-1 to the metrics stream.
@@ -61,11 +69,11 @@ fn a_hypothesis_without_a_refuter_is_refused() {
     let mut fixture = Fixture::open();
     let refusal = expect_refusal(
         &mut fixture,
-        &Command::ProposeHypothesis {
+        &Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: "It is the disk.".into(),
             refuters: Vec::new(),
-        },
+        }),
     );
     assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Invalid, "no test is given"));
 }
@@ -79,7 +87,11 @@ fn each_refuter_becomes_an_open_question_of_its_stream_at_once() {
     ];
     let result = fixture.execute(
         &person("carla"),
-        Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters },
+        Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: "It is the CPU.".into(),
+            refuters,
+        }),
     );
     assert_eq!(ids(&result), ["H-1", "Q-1", "Q-2"]);
     let asked: Vec<(&str, Option<HypothesisId>)> = fixture
@@ -94,18 +106,20 @@ fn each_refuter_becomes_an_open_question_of_its_stream_at_once() {
 #[test]
 fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
     let mut fixture = Fixture::open();
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "Is it full?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), command);
-    let propose = |text: &str| Command::ProposeHypothesis {
-        hunch: None,
-        text: text.into(),
-        refuters: vec![NewRefuter::Asked(Q1)],
+    let propose = |text: &str| {
+        Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: text.into(),
+            refuters: vec![NewRefuter::Asked(Q1)],
+        })
     };
     let result = fixture.execute(&person("carla"), propose("The queue starves it."));
     assert_eq!(
@@ -121,16 +135,21 @@ fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
 #[test]
 fn a_hunch_has_no_state_and_keeps_its_id_when_it_gets_a_refuter() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "Something with the CPU.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch {
+            text: "Something with the CPU.".into(),
+        }),
+    );
     let hunch = state(&fixture, H1);
     let refuters = vec![refuter("A block without CPU pressure.")];
     fixture.execute(
         &person("max"),
-        Command::ProposeHypothesis {
+        Command::Hypothesis(HypothesisCommand::Propose {
             hunch: Some(H1),
             text: "The CPU bursts are the cause.".into(),
             refuters,
-        },
+        }),
     );
     assert_eq!((hunch, state(&fixture, H1)), (HypothesisState::Hunch, HypothesisState::Untested));
     assert_eq!(fixture.state.hypotheses[&H1].text, "The CPU bursts are the cause.");
@@ -139,10 +158,15 @@ fn a_hunch_has_no_state_and_keeps_its_id_when_it_gets_a_refuter() {
 #[test]
 fn hunch_cannot_be_demoted() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "Something with the CPU.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch {
+            text: "Something with the CPU.".into(),
+        }),
+    );
     let refusal = expect_refusal(
         &mut fixture,
-        &Command::DemoteHypothesis { hypothesis: H1, why: "No.".into() },
+        &Command::Hypothesis(HypothesisCommand::Demote { hypothesis: H1, why: "No.".into() }),
     );
     assert_eq!(refusal.why, "H-1 has no test or finding yet");
 }
@@ -171,7 +195,7 @@ fn refuter_rejects_a_plain_answer() {
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
     let refusal = expect_refusal(
         &mut fixture,
-        &Command::AnswerQuestion { question: Q1, evidence, text: String::new() },
+        &Command::Question(QuestionCommand::Answer { question: Q1, evidence, text: String::new() }),
     );
     assert_eq!(
         refusal.why,
@@ -183,13 +207,15 @@ fn refuter_rejects_a_plain_answer() {
 fn finding_can_record_a_refuter_result() {
     let mut fixture = proposed();
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
-    let finding = |observed| Command::RecordFinding {
-        stream: "metrics".into(),
-        text: "No CPU pressure for 90 minutes.".into(),
-        evidence: evidence.clone(),
-        question: Some(Q1),
-        severity: None,
-        observed,
+    let finding = |observed| {
+        Command::Finding(FindingCommand::Record {
+            stream: "metrics".into(),
+            text: "No CPU pressure for 90 minutes.".into(),
+            evidence: evidence.clone(),
+            question: Some(Q1),
+            severity: None,
+            observed,
+        })
     };
     let hint = fixture.execute(&person("max"), finding(None)).hint;
     assert_eq!(
@@ -233,7 +259,12 @@ fn inconclusive_test_needs_a_reason_or_evidence() {
     let text = "Retention does not reach back.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::LookFor { question: Q1, observed: Observed::CantTell, evidence: Vec::new(), text },
+        Command::Hypothesis(HypothesisCommand::LookFor {
+            question: Q1,
+            observed: Observed::CantTell,
+            evidence: Vec::new(),
+            text,
+        }),
     );
     assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive);
 }
@@ -247,12 +278,12 @@ fn retracting_evidence_undoes_a_refutation() {
     let why = "The metric counts twice.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::RetractClaim {
+        Command::Retraction(RetractionCommand::Retract {
             claim: evidence.into(),
             reasons: vec![refuting.into()],
             why,
             believed: String::new(),
-        },
+        }),
     );
     assert_eq!(state(&fixture, H1), HypothesisState::Untested);
 }
@@ -270,13 +301,13 @@ fn refuter_test_requires_executed_evidence() {
 #[test]
 fn ordinary_question_cannot_be_tested_as_a_refuter() {
     let mut fixture = Fixture::open();
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "Is it full?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), command);
     let evidence = fixture.run_query(Outcome::Value, "1");
     assert_eq!(
@@ -292,13 +323,20 @@ fn a_demoted_hypothesis_is_kept_as_a_trigger() {
     fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
     fixture.execute(
         &person("max"),
-        Command::DemoteHypothesis { hypothesis: H1, why: "It times the episodes.".into() },
+        Command::Hypothesis(HypothesisCommand::Demote {
+            hypothesis: H1,
+            why: "It times the episodes.".into(),
+        }),
     );
     assert_eq!(state(&fixture, H1), HypothesisState::Demoted);
 }
 
 fn cause(text: &str) -> Command {
-    Command::ProposeCause { hypothesis: H1, rival: H2, text: text.into() }
+    Command::Hypothesis(HypothesisCommand::ProposeCause {
+        hypothesis: H1,
+        rival: H2,
+        text: text.into(),
+    })
 }
 
 #[test]
@@ -345,18 +383,18 @@ fn retracting_its_evidence_flags_a_demotion() {
     let reason = fixture.run_query(Outcome::Value, "2 episodes");
     fixture.execute(
         &person("max"),
-        Command::DemoteHypothesis {
+        Command::Hypothesis(HypothesisCommand::Demote {
             hypothesis: H1,
             why: format!("It times the episodes ({reason})."),
-        },
+        }),
     );
     let refuting = fixture.run_query(Outcome::Value, "0");
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: reason.into(),
         reasons: vec![refuting.into()],
         why: "Other broker.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(chip(&fixture.state, H1.into()).expect("H-1").standing, ItemStatus::CitesFallen);
 }
@@ -366,18 +404,20 @@ fn retracting_a_hypothesis_flags_citing_paragraphs() {
     let mut fixture = proposed();
     fixture.execute(
         &person("carla"),
-        Command::WriteParagraph { text: "What stalls the broker is H-1.".into() },
+        Command::Note(NoteCommand::WriteParagraph {
+            text: "What stalls the broker is H-1.".into(),
+        }),
     );
     let refuting = fixture.run_query(Outcome::Value, "7");
     let why = "The block has no CPU pressure.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::RetractClaim {
+        Command::Retraction(RetractionCommand::Retract {
             claim: H1.into(),
             reasons: vec![refuting.into()],
             why,
             believed: String::new(),
-        },
+        }),
     );
     let page = ledger::view::note::paragraph_page(
         &fixture.state,
@@ -393,8 +433,13 @@ fn retracting_a_hypothesis_flags_citing_paragraphs() {
 fn a_relation_is_recorded_once_and_not_to_itself() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
-    let relate =
-        |other| Command::RelateHypothesis { hypothesis: H1, relation: Relation::RivalOf, other };
+    let relate = |other| {
+        Command::Hypothesis(HypothesisCommand::Relate {
+            hypothesis: H1,
+            relation: Relation::RivalOf,
+            other,
+        })
+    };
     fixture.execute(&person("max"), relate(H2));
     let seq = fixture.state.seq;
     fixture.execute(&person("max"), relate(H2));
@@ -423,19 +468,23 @@ fn next_question_separates_the_most_hypothesis_pairs() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     fixture.execute(&person("carla"), propose("A wide fetch holds one lock."));
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream: "metrics".into(),
         text: "Does it last?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), command);
     for (hypothesis, answer) in [(1, "no"), (2, "No "), (3, "yes")] {
         let hypothesis = HypothesisId(hypothesis);
         fixture.execute(
             &person("carla"),
-            Command::ExpectAnswer { question: QuestionId(4), hypothesis, answer: answer.into() },
+            Command::Hypothesis(HypothesisCommand::ExpectAnswer {
+                question: QuestionId(4),
+                hypothesis,
+                answer: answer.into(),
+            }),
         );
     }
     let next = hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one splits");
@@ -451,7 +500,10 @@ fn the_unrefuted_hypothesis_with_the_most_passed_tests_leads() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("A lock convoy."));
     let refuters = vec![refuter("Idle handlers."), refuter("No waiting threads.")];
-    fixture.execute(&person("carla"), Command::AddRefuters { hypothesis: H2, refuters });
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::AddRefuters { hypothesis: H2, refuters }),
+    );
     assert_eq!(leading_hypothesis(&fixture.state), None);
     let evidence = fixture.run_query(Outcome::Value, "1");
     for (question, observed, leader) in [
@@ -469,14 +521,14 @@ fn the_unrefuted_hypothesis_with_the_most_passed_tests_leads() {
 #[test]
 fn a_finding_without_a_verdict_leaves_the_test_open() {
     let mut fixture = proposed();
-    let finding = Command::RecordFinding {
+    let finding = Command::Finding(FindingCommand::Record {
         stream: "metrics".into(),
         text: "CPU is idle.".into(),
         evidence: vec![fixture.run_query(Outcome::Value, "1")],
         question: Some(Q1),
         severity: None,
         observed: None,
-    };
+    });
     let result = fixture.execute(&person("max"), finding);
     assert_eq!(ids(&result), ["F-1"]);
     assert!(result.hint.expect("a hint").starts_with("The test stays open"));
@@ -503,7 +555,11 @@ fn the_board_ranks_tested_hypotheses_above_untested_and_ruled_out_ones() {
 
     fixture.execute(
         &person("carla"),
-        Command::ProposeCause { hypothesis: H2, rival: H1, text: "It is H-2.".into() },
+        Command::Hypothesis(HypothesisCommand::ProposeCause {
+            hypothesis: H2,
+            rival: H1,
+            text: "It is H-2.".into(),
+        }),
     );
     assert_eq!(ranking(&fixture)[0], (2, RootCause, 1));
 }

@@ -4,7 +4,8 @@ use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisCommand, NewRefuter, QuestionCommand,
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, IncidentCommand, NewRefuter,
+    QuestionCommand, RetractionCommand, TeamCommand,
 };
 use ledger::model::event::{IncidentState, Observed, Role};
 use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
@@ -19,7 +20,7 @@ const NOTHING: [&str; 0] = [];
 
 fn open_incident() -> Fixture {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("lena"), Command::Join { role: Role::Investigator });
+    fixture.execute(&person("lena"), Command::Team(TeamCommand::Join { role: Role::Investigator }));
     fixture
 }
 
@@ -43,14 +44,22 @@ fn propose(fixture: &mut Fixture, text: &str) {
         component: None,
         window: None,
     };
-    let command =
-        Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![test] };
+    let command = Command::Hypothesis(HypothesisCommand::Propose {
+        hunch: None,
+        text: text.into(),
+        refuters: vec![test],
+    });
     fixture.execute(&person("carla"), command);
 }
 
 fn answer(fixture: &mut Fixture, question: QuestionId, observed: Observed) {
     let evidence = vec![fixture.run_query(Outcome::Value, "9")];
-    let command = Command::LookFor { question, observed, evidence, text: "Two errors.".into() };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question,
+        observed,
+        evidence,
+        text: "Two errors.".into(),
+    });
     fixture.execute(&person("max"), command);
 }
 
@@ -68,7 +77,12 @@ fn decide_rollback(fixture: &mut Fixture, approve: bool, why: &str) {
 fn retract(fixture: &mut Fixture, claim: AnyId) {
     let reasons = vec![fixture.run_query(Outcome::Value, "2").into()];
     let why = "Wrong service.".to_owned();
-    let command = Command::RetractClaim { claim, reasons, why, believed: String::new() };
+    let command = Command::Retraction(RetractionCommand::Retract {
+        claim,
+        reasons,
+        why,
+        believed: String::new(),
+    });
     fixture.execute(&person("max"), command);
 }
 
@@ -76,7 +90,7 @@ fn retract(fixture: &mut Fixture, claim: AnyId) {
 fn a_test_waits_for_the_stream_owner_even_after_it_was_seen() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
-    fixture.execute(&person("max"), Command::SeeQuestion { question: Q1 });
+    fixture.execute(&person("max"), Command::Question(QuestionCommand::See { question: Q1 }));
     let task = "Carla asks you to test a hypothesis | Check whether: Errors began before it. | \
                 If so, it rules out: The release.";
     assert_eq!(read(&fixture, "max"), [task]);
@@ -118,7 +132,7 @@ fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.execute(
         &person("carla"),
-        Command::Question(Q1, QuestionCommand::Dispute { why: "Two is normal.".into() }),
+        Command::Question(QuestionCommand::Dispute { question: Q1, why: "Two is normal.".into() }),
     );
     let task = "Carla disputed your answer | Check whether: Errors began before it. | \
                 If so, it rules out: The release. | \
@@ -144,7 +158,10 @@ fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.execute(
         &person("carla"),
-        Command::Hypothesis(H1, HypothesisCommand::Reopen { why: "Two is normal.".into() }),
+        Command::Hypothesis(HypothesisCommand::Change(
+            H1,
+            HypothesisChange::Reopen { why: "Two is normal.".into() },
+        )),
     );
     assert_eq!(list_kinds(&fixture, "max"), [Kind::DisputedAnswer]);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::Reopened]);
@@ -158,8 +175,10 @@ fn support_for_a_ruled_out_hypothesis_is_a_task_of_the_coordinator() {
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.record_finding("It dropped the retry.");
-    fixture
-        .execute(&person("max"), Command::Hypothesis(H1, HypothesisCommand::Support(FindingId(1))));
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::Support(FindingId(1)))),
+    );
     assert_eq!(list_kinds(&fixture, "carla"), [Kind::Contradiction]);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::RuledOut]);
 }
@@ -172,7 +191,11 @@ fn a_retracted_cause_no_longer_stands_as_the_cause() {
     answer(&mut fixture, Q1, Observed::No);
     answer(&mut fixture, QuestionId(2), Observed::Yes);
     let text = "It is H-1.".to_owned();
-    let mark = Command::ProposeCause { hypothesis: H1, rival: HypothesisId(2), text };
+    let mark = Command::Hypothesis(HypothesisCommand::ProposeCause {
+        hypothesis: H1,
+        rival: HypothesisId(2),
+        text,
+    });
     fixture.execute(&person("carla"), mark);
     assert_eq!(read(&fixture, "max"), ["Root cause, marked by Carla | The release."]);
     assert_eq!(read(&fixture, "carla"), NOTHING, "she has acted on both answers");
@@ -219,7 +242,10 @@ fn news_is_newest_first_and_gives_the_reason() {
     decide_rollback(&mut fixture, false, "Too slow.");
     let finding = fixture.record_finding("Traffic doubled.");
     retract(&mut fixture, finding.into());
-    let mitigate = Command::ChangeState { state: IncidentState::Mitigated, why: String::new() };
+    let mitigate = Command::Incident(IncidentCommand::ChangeState {
+        state: IncidentState::Mitigated,
+        why: String::new(),
+    });
     fixture.execute(&person("carla"), mitigate);
     let news = [
         "Carla marked the incident as mitigated | ".to_owned(),
@@ -235,7 +261,7 @@ fn what_happened_before_someone_joined_is_listed_but_not_new() {
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.advance_secs(60);
-    fixture.execute(&person("lena"), Command::Join { role: Role::Investigator });
+    fixture.execute(&person("lena"), Command::Team(TeamCommand::Join { role: Role::Investigator }));
     assert_eq!(read(&fixture, "lena"), NOTHING);
     assert_eq!(list_messages(&fixture.state, &names(), &"lena".into()).len(), 1);
 }
@@ -243,7 +269,8 @@ fn what_happened_before_someone_joined_is_listed_but_not_new() {
 #[test]
 fn a_handover_says_who_has_the_streams_now() {
     let mut fixture = open_incident();
-    let hand_over = Command::TransferCommand { to: "max".into(), streams_to: Some("lena".into()) };
+    let hand_over =
+        Command::Team(TeamCommand::HandOver { to: "max".into(), streams_to: Some("lena".into()) });
     fixture.execute(&person("carla"), hand_over);
     let news = "Carla handed coordination to you | Metrics: Lena. | \
                 As coordinator you ask questions, and run no queries.";
@@ -255,7 +282,8 @@ fn a_handover_says_who_has_the_streams_now() {
 fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
     let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
-    let withdraw = Command::Question(Q1, QuestionCommand::Withdraw { why: "A weak test.".into() });
+    let withdraw =
+        Command::Question(QuestionCommand::Withdraw { question: Q1, why: "A weak test.".into() });
     assert!(fixture.try_execute(&person("lena"), &withdraw).is_err());
     fixture.execute(&person("carla"), withdraw);
     let status = find_status(&fixture.state, &names(), &fixture.state.questions[&Q1]).unwrap();
@@ -267,7 +295,10 @@ fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
 #[test]
 fn a_question_to_a_stream_without_an_owner_goes_to_everyone_who_may_take_it() {
     let mut fixture = open_incident();
-    fixture.execute(&person("carla"), Command::OwnStream { stream: "metrics".into(), owner: None });
+    fixture.execute(
+        &person("carla"),
+        Command::Team(TeamCommand::OwnStream { stream: "metrics".into(), owner: None }),
+    );
     propose(&mut fixture, "The release.");
     for investigator in ["max", "lena"] {
         let tasks = list_tasks(&fixture.state, &names(), &investigator.into());
@@ -284,7 +315,10 @@ fn the_resolution_replaces_earlier_news_in_the_inbox_and_on_the_wall() {
     propose_rollback(&mut fixture);
     decide_rollback(&mut fixture, false, "Too risky.");
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::ActionDeclined]);
-    let resolve = Command::ChangeState { state: IncidentState::Resolved, why: String::new() };
+    let resolve = Command::Incident(IncidentCommand::ChangeState {
+        state: IncidentState::Resolved,
+        why: String::new(),
+    });
     fixture.execute(&person("carla"), resolve);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::IncidentStatus]);
     let decision = build_wall(&fixture.state, &names()).decision.expect("a decision");

@@ -2,7 +2,7 @@
 
 use crate::fixture::{Fixture, START, names, person};
 use ledger::model::actor::Names;
-use ledger::model::command::{ActionCommand, Command, DocumentCommand};
+use ledger::model::command::{ActionCommand, Command, IncidentCommand, ReportCommand, TeamCommand};
 use ledger::model::event::IncidentState::{self, Investigating, Mitigated, Resolved};
 use ledger::model::event::{Attribute, Part};
 use ledger::rules::milestone_times;
@@ -18,14 +18,14 @@ fn play(commands: impl IntoIterator<Item = Command>) -> Fixture {
 }
 
 fn change(state: IncidentState) -> Command {
-    Command::ChangeState { state, why: String::new() }
+    Command::Incident(IncidentCommand::ChangeState { state, why: String::new() })
 }
 
 fn resolve(summary: &str, minute: Option<i64>) -> Command {
-    Command::Resolve {
+    Command::Incident(IncidentCommand::Resolve {
         summary: summary.into(),
         at: minute.map(|minute| START.plus_secs(minute * 60)),
-    }
+    })
 }
 
 /// Minutes from opening to the response, the mitigation and the resolution.
@@ -38,7 +38,7 @@ fn minutes(fixture: &Fixture) -> [Option<i64>; 3] {
 fn opening_status_and_handover_reach_the_timeline_without_taking_ids() {
     let state = play([
         change(Mitigated),
-        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+        Command::Team(TeamCommand::HandOver { to: "max".into(), streams_to: Some("carla".into()) }),
     ])
     .state;
     let texts = |names: &Names| {
@@ -83,7 +83,7 @@ fn resolving_replaces_the_stale_status_and_next_step() {
     let state = play([
         resolve("Restarted.", None),
         change(Investigating),
-        Command::SetNextStep { text: "Roll back.".into() },
+        Command::Incident(IncidentCommand::SetNextStep { text: "Roll back.".into() }),
         resolve("Rolled back.", None),
     ])
     .state;
@@ -94,15 +94,18 @@ fn resolving_replaces_the_stale_status_and_next_step() {
 
 #[test]
 fn resolving_keeps_a_summary_written_in_the_editor() {
-    let write = DocumentCommand::Write { part: Part::Summary, text: "Draft.".into() };
-    let state = play([Command::Document(write), resolve("Fixed.", None)]).state;
+    let write = ReportCommand::Write { part: Part::Summary, text: "Draft.".into() };
+    let state = play([Command::Report(write), resolve("Fixed.", None)]).state;
     assert_eq!(state.parts[&Part::Summary].text, "Draft.");
 }
 
 #[test]
 fn resolving_needs_a_summary_and_a_time_between_the_onset_and_now() {
-    let mut fixture =
-        play([Command::DescribeIncident { title: None, onset: Some(START), description: None }]);
+    let mut fixture = play([Command::Incident(IncidentCommand::Describe {
+        title: None,
+        onset: Some(START),
+        description: None,
+    })]);
     for (command, cause) in [
         (resolve(" ", None), "the summary is empty"),
         (resolve("Fixed.", Some(11)), "in the future"),

@@ -3,8 +3,10 @@
 use crate::fixture::{Fixture, person};
 use evidence::time::Micros;
 use ledger::id::{ActorId, EvidenceId, HypothesisId, QuestionId, RetractionId};
-use ledger::model::command::{Command, NewRefuter};
-use ledger::model::event::{Event, Material, Observed, Rating};
+use ledger::model::command::{Command, HypothesisCommand, NewRefuter};
+use ledger::model::event::{
+    Event, EvidenceEvent, HypothesisEvent, Material, Observed, Rating, RetractionEvent,
+};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::ratings::{Ratings, without_rating};
@@ -31,45 +33,45 @@ fn rated(given: &Given, retracted: &[u32]) -> (State, Ratings) {
         let evidence = EvidenceId(number);
         (
             "max".to_owned(),
-            Event::EvidenceAdded {
+            Event::Evidence(EvidenceEvent::Added {
                 evidence,
                 stream: "metrics".into(),
                 title: String::new(),
                 material: Material::Paste,
                 raw: None,
                 question: None,
-            },
+            }),
         )
     });
     let proposed = (1..=ROWS).map(|number| {
         (
             "max".to_owned(),
-            Event::HypothesisProposed {
+            Event::Hypothesis(HypothesisEvent::Proposed {
                 hypothesis: HypothesisId(number),
                 text: String::new(),
                 cites: Vec::new(),
-            },
+            }),
         )
     });
     let given = given.iter().map(|(row, column, who, rating)| {
-        let event = Event::EvidenceRated {
+        let event = Event::Hypothesis(HypothesisEvent::EvidenceRated {
             hypothesis: HypothesisId(*row),
             evidence: EvidenceId(*column),
             rating: Some(RATINGS[*rating]),
-        };
+        });
         (format!("p{who}"), event)
     });
     let retractions = retracted.iter().zip(1..).map(|(column, retraction)| {
         let claim = EvidenceId(*column).into();
         (
             "max".to_owned(),
-            Event::ClaimRetracted {
+            Event::Retraction(RetractionEvent::Retracted {
                 retraction: RetractionId(retraction),
                 claim,
                 killed_by: Vec::new(),
                 why: String::new(),
                 believed: String::new(),
-            },
+            }),
         )
     });
     let all = evidence.chain(proposed).chain(given).chain(retractions);
@@ -80,6 +82,7 @@ fn rated(given: &Given, retracted: &[u32]) -> (State, Ratings) {
             at: Micros(0),
             wall: Micros(0),
             actor: ActorId(actor),
+            kind: String::new(),
             event: Content::Event(event),
         })
         .collect();
@@ -219,14 +222,20 @@ fn ratings_on_both_sides_of_neutral_are_a_dispute() {
 #[test]
 fn a_rating_is_withheld_on_the_wire() {
     let event = |rating| {
-        Content::Event(Event::EvidenceRated {
+        Content::Event(Event::Hypothesis(HypothesisEvent::EvidenceRated {
             hypothesis: HypothesisId(1),
             evidence: EvidenceId(1),
             rating,
-        })
+        }))
     };
-    let entry =
-        |event| Entry { seq: 1, at: Micros(0), wall: Micros(0), actor: "max".into(), event };
+    let entry = |event| Entry {
+        seq: 1,
+        at: Micros(0),
+        wall: Micros(0),
+        actor: "max".into(),
+        kind: String::new(),
+        event,
+    };
     assert_eq!(without_rating(entry(event(Some(Rating::Neutral)))), entry(event(None)));
 }
 
@@ -241,17 +250,21 @@ fn a_refuter_check_suggests_a_rating() {
     }];
     fixture.execute(
         &person("carla"),
-        Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters },
+        Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: "It is the CPU.".into(),
+            refuters,
+        }),
     );
     let evidence = fixture.run_query(evidence::reading::Outcome::Value, "0.2");
     fixture.execute(
         &person("max"),
-        Command::LookFor {
+        Command::Hypothesis(HypothesisCommand::LookFor {
             question: QuestionId(1),
             observed: Observed::Yes,
             evidence: vec![evidence],
             text: String::new(),
-        },
+        }),
     );
     let cell =
         matrix(&fixture.state, &Ratings::default(), &"carla".into()).rows[0].cells[0].clone();

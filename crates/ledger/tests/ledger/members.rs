@@ -4,19 +4,27 @@ use crate::fixture::{Fixture, ask_query, by_link, person};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{ActionId, HypothesisId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, IncidentCommand, NoteCommand, ReportCommand,
+    TeamCommand,
+};
 use ledger::model::event::{Profile, Role};
 
 fn assign(fixture: &mut Fixture, member: &str, role: Option<Role>) -> Option<String> {
-    fixture.execute(&person("carla"), Command::SetMember { member: member.into(), role }).hint
+    fixture
+        .execute(
+            &person("carla"),
+            Command::Team(TeamCommand::SetMember { member: member.into(), role }),
+        )
+        .hint
 }
 
 fn transfer(to: &str, streams_to: Option<&str>) -> Command {
-    Command::TransferCommand { to: to.into(), streams_to: streams_to.map(Into::into) }
+    Command::Team(TeamCommand::HandOver { to: to.into(), streams_to: streams_to.map(Into::into) })
 }
 
 fn note() -> Command {
-    Command::WriteParagraph { text: "Looking.".into() }
+    Command::Note(NoteCommand::WriteParagraph { text: "Looking.".into() })
 }
 
 fn allows(fixture: &Fixture, actor: &Actor, command: &Command) -> bool {
@@ -33,7 +41,11 @@ fn a_removed_account_loses_its_streams_and_cannot_rejoin_by_itself() {
     assert_eq!(assign(&mut fixture, "max", None).as_deref(), Some("Now unassigned: Metrics."));
     assert_eq!(fixture.state.streams[0].owner, None);
     assert!(!allows(&fixture, &max, &note()));
-    assert!(!allows(&fixture, &max, &Command::Join { role: Role::Investigator }));
+    assert!(!allows(
+        &fixture,
+        &max,
+        &Command::Team(TeamCommand::Join { role: Role::Investigator })
+    ));
     assign(&mut fixture, "max", Some(Role::Responder));
     assert!(allows(&fixture, &max, &note()));
 }
@@ -52,7 +64,7 @@ fn an_assigned_role_overrides_a_join_link() {
 #[test]
 fn the_coordinator_changes_only_by_handover() {
     for (member, role) in [("carla", None), ("max", Some(Role::Coordinator))] {
-        let command = Command::SetMember { member: member.into(), role };
+        let command = Command::Team(TeamCommand::SetMember { member: member.into(), role });
         assert!(Fixture::open().try_execute(&person("carla"), &command).is_err());
     }
 }
@@ -81,9 +93,9 @@ fn an_administrator_takes_command_without_being_a_member() {
 #[test]
 fn only_a_coordinator_without_investigators_can_start_querying() {
     let (mut fixture, carla) = (Fixture::open(), person("carla"));
-    assert!(fixture.try_execute(&carla, &Command::StartSolo).is_err());
+    assert!(fixture.try_execute(&carla, &Command::Team(TeamCommand::StartSolo)).is_err());
     assign(&mut fixture, "max", None);
-    fixture.execute(&carla, Command::StartSolo);
+    fixture.execute(&carla, Command::Team(TeamCommand::StartSolo));
     assert!(allows(&fixture, &carla, &ask_query(None)));
 }
 
@@ -92,9 +104,9 @@ fn a_coordinating_agent_directs_while_a_person_stays_in_command() {
     let mut fixture = Fixture::open();
     let agent = Actor { nature: ActorKind::Agent, ..by_link("robot", Role::Coordinator) };
     for command in [
-        Command::Join { role: Role::Coordinator },
-        Command::StartPass { title: "Triage".into() },
-        Command::SetNextStep { text: "Check the pool.".into() },
+        Command::Team(TeamCommand::Join { role: Role::Coordinator }),
+        Command::Note(NoteCommand::StartPass { title: "Triage".into() }),
+        Command::Incident(IncidentCommand::SetNextStep { text: "Check the pool.".into() }),
         note(),
     ] {
         fixture.execute(&agent, command);
@@ -102,13 +114,16 @@ fn a_coordinating_agent_directs_while_a_person_stays_in_command() {
     assert_eq!(coordinator(&fixture), "carla");
     fixture.execute(
         &person("carla"),
-        Command::OwnStream { stream: "metrics".into(), owner: Some(agent.id.clone()) },
+        Command::Team(TeamCommand::OwnStream {
+            stream: "metrics".into(),
+            owner: Some(agent.id.clone()),
+        }),
     );
     let (action, text) = (ActionId(1), String::new);
     for command in [
         ask_query(None),
         transfer("robot", None),
-        Command::Resolve { summary: text(), at: None },
+        Command::Incident(IncidentCommand::Resolve { summary: text(), at: None }),
         Command::Action(ActionCommand::Decide { action, approve: true, why: text() }),
         Command::Action(ActionCommand::Done {
             action: Some(action),
@@ -117,8 +132,12 @@ fn a_coordinating_agent_directs_while_a_person_stays_in_command() {
             at: fixture.now,
             how: text(),
         }),
-        Command::ProposeCause { hypothesis: HypothesisId(1), rival: HypothesisId(2), text: text() },
-        Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }),
+        Command::Hypothesis(HypothesisCommand::ProposeCause {
+            hypothesis: HypothesisId(1),
+            rival: HypothesisId(2),
+            text: text(),
+        }),
+        Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: text() }),
     ] {
         assert!(!allows(&fixture, &agent, &command), "{command:?}");
     }

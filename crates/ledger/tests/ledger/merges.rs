@@ -4,8 +4,8 @@ use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, HypothesisCommand, NewRefuter};
-use ledger::model::event::{Attribute, Event, Observed, Profile, Role};
+use ledger::model::command::{Command, HypothesisChange, HypothesisCommand, NewRefuter};
+use ledger::model::event::{Attribute, Event, Observed, Profile, RetractionEvent, Role};
 use ledger::model::refusal::RefusalKind;
 use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::replay::apply::fold;
@@ -33,8 +33,11 @@ fn propose(fixture: &mut Fixture, text: &str) {
         component: None,
         window: None,
     };
-    let command =
-        Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![test] };
+    let command = Command::Hypothesis(HypothesisCommand::Propose {
+        hunch: None,
+        text: text.into(),
+        refuters: vec![test],
+    });
     fixture.execute(&person("carla"), command);
 }
 
@@ -49,21 +52,29 @@ fn proposed() -> Fixture {
 
 fn answer(fixture: &mut Fixture, question: QuestionId, observed: Observed) {
     let evidence = vec![fixture.run_query(Outcome::Value, "1")];
-    let command = Command::LookFor { question, observed, evidence, text: "Checked.".into() };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question,
+        observed,
+        evidence,
+        text: "Checked.".into(),
+    });
     fixture.execute(&person("max"), command);
 }
 
-fn change(fixture: &mut Fixture, id: HypothesisId, command: HypothesisCommand) {
-    fixture.execute(&person("carla"), Command::Hypothesis(id, command));
+fn change(fixture: &mut Fixture, id: HypothesisId, command: HypothesisChange) {
+    fixture.execute(&person("carla"), Command::Hypothesis(HypothesisCommand::Change(id, command)));
 }
 
 fn merge(fixture: &mut Fixture, id: HypothesisId, survivor: Option<HypothesisId>) {
-    change(fixture, id, HypothesisCommand::Merge { survivor });
+    change(fixture, id, HypothesisChange::Merge { survivor });
 }
 
 /// The refusal and its advice.
-fn refuse(fixture: &mut Fixture, id: HypothesisId, command: HypothesisCommand) -> String {
-    let result = fixture.try_execute(&person("carla"), &Command::Hypothesis(id, command));
+fn refuse(fixture: &mut Fixture, id: HypothesisId, command: HypothesisChange) -> String {
+    let result = fixture.try_execute(
+        &person("carla"),
+        &Command::Hypothesis(HypothesisCommand::Change(id, command)),
+    );
     let refusal = result.expect_err("refused");
     format!("{refusal} {}", refusal.todo)
 }
@@ -71,7 +82,7 @@ fn refuse(fixture: &mut Fixture, id: HypothesisId, command: HypothesisCommand) -
 fn link(
     fixture: &mut Fixture,
     id: HypothesisId,
-    meaning: fn(FindingId) -> HypothesisCommand,
+    meaning: fn(FindingId) -> HypothesisChange,
 ) -> FindingId {
     let finding = fixture.record_finding("The offset stands still.");
     change(fixture, id, meaning(finding));
@@ -79,13 +90,13 @@ fn link(
 }
 
 fn retract(fixture: &mut Fixture, claim: AnyId) {
-    let retraction = Event::ClaimRetracted {
+    let retraction = Event::Retraction(RetractionEvent::Retracted {
         retraction: ledger::id::RetractionId(1),
         claim,
         why: "It was misread.".into(),
         believed: String::new(),
         killed_by: Vec::new(),
-    };
+    });
     fixture.append(&"carla".into(), &[retraction]);
 }
 
@@ -167,7 +178,7 @@ fn a_moved_test_does_not_pass_on_evidence_that_is_older_than_its_new_hypothesis(
 #[test]
 fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
     let mut fixture = proposed();
-    let finding = link(&mut fixture, H3, HypothesisCommand::Support);
+    let finding = link(&mut fixture, H3, HypothesisChange::Support);
     merge(&mut fixture, H3, Some(H2));
     merge(&mut fixture, H2, Some(H1));
     assert_eq!(list_tests(&fixture, H1), [Q1, Q2, Q3]);
@@ -177,7 +188,7 @@ fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
         (H1, Some(H1), "into itself"),
         (H3, None, "Undo the merge of H-2 first."),
     ] {
-        let refusal = refuse(&mut fixture, id, HypothesisCommand::Merge { survivor });
+        let refusal = refuse(&mut fixture, id, HypothesisChange::Merge { survivor });
         assert!(refusal.contains(advice), "{refusal}");
     }
     let (item, attribute) = (Some(H1.into()), Attribute::AbsorbedBy);
@@ -192,15 +203,15 @@ fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
 #[test]
 fn a_finding_for_an_absorbed_hypothesis_reaches_the_survivor_and_other_changes_name_it() {
     let mut fixture = proposed();
-    let earlier = link(&mut fixture, H2, HypothesisCommand::Support);
+    let earlier = link(&mut fixture, H2, HypothesisChange::Support);
     merge(&mut fixture, H2, Some(H1));
-    let later = link(&mut fixture, H2, HypothesisCommand::Support);
+    let later = link(&mut fixture, H2, HypothesisChange::Support);
     assert_eq!(list_support(&fixture, H1), [earlier, later]);
-    change(&mut fixture, H1, HypothesisCommand::Unlink(earlier));
+    change(&mut fixture, H1, HypothesisChange::Unlink(earlier));
     assert_eq!(list_support(&fixture, H1), [later]);
     for (id, command) in [
-        (H2, HypothesisCommand::Conclude { text: "It was that.".into() }),
-        (H3, HypothesisCommand::Supersede { successor: Some(H2) }),
+        (H2, HypothesisChange::Conclude { text: "It was that.".into() }),
+        (H3, HypothesisChange::Supersede { successor: Some(H2) }),
     ] {
         assert!(refuse(&mut fixture, id, command).contains("Use H-1 instead."));
     }
@@ -214,11 +225,11 @@ fn a_merge_never_removes_the_root_cause() {
     change(
         &mut fixture,
         H1,
-        HypothesisCommand::Conclude { text: "A transaction blocked the consumer.".into() },
+        HypothesisChange::Conclude { text: "A transaction blocked the consumer.".into() },
     );
-    let refusal = refuse(&mut fixture, H1, HypothesisCommand::Merge { survivor: Some(H2) });
+    let refusal = refuse(&mut fixture, H1, HypothesisChange::Merge { survivor: Some(H2) });
     assert!(refusal.contains("Merge H-2 into H-1 instead."), "{refusal}");
-    let refusal = refuse(&mut fixture, H3, HypothesisCommand::Merge { survivor: Some(H1) });
+    let refusal = refuse(&mut fixture, H3, HypothesisChange::Merge { survivor: Some(H1) });
     assert!(refusal.contains("Reopen H-3 first"), "{refusal}");
     assert_eq!(Standing::of(&fixture.state, H1), Standing::RootCause);
 }
@@ -226,19 +237,19 @@ fn a_merge_never_removes_the_root_cause() {
 #[test]
 fn a_ruling_comes_along_until_the_survivor_is_reopened() {
     let mut fixture = proposed();
-    link(&mut fixture, H2, HypothesisCommand::RuleOut);
-    link(&mut fixture, H1, HypothesisCommand::RuleOut);
-    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "That was another topic.".into() });
+    link(&mut fixture, H2, HypothesisChange::RuleOut);
+    link(&mut fixture, H1, HypothesisChange::RuleOut);
+    change(&mut fixture, H1, HypothesisChange::Reopen { why: "That was another topic.".into() });
     merge(&mut fixture, H2, Some(H1));
     assert_eq!(Standing::of(&fixture.state, H1), Standing::RuledOut);
-    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "So was this.".into() });
+    change(&mut fixture, H1, HypothesisChange::Reopen { why: "So was this.".into() });
     assert_eq!(Standing::of(&fixture.state, H1), Standing::Open);
 }
 
 #[test]
 fn a_retraction_reaches_the_survivor_and_what_cites_the_absorbed_hypothesis() {
     let mut fixture = proposed();
-    let finding = link(&mut fixture, H2, HypothesisCommand::Support);
+    let finding = link(&mut fixture, H2, HypothesisChange::Support);
     merge(&mut fixture, H2, Some(H1));
     retract(&mut fixture, finding.into());
     for id in [H1, H2] {
@@ -254,7 +265,10 @@ fn only_a_person_merges() {
     let agent = Actor { id: "agent".into(), nature: ActorKind::Agent, via };
     let result = fixture.try_execute(
         &agent,
-        &Command::Hypothesis(H2, HypothesisCommand::Merge { survivor: Some(H1) }),
+        &Command::Hypothesis(HypothesisCommand::Change(
+            H2,
+            HypothesisChange::Merge { survivor: Some(H1) },
+        )),
     );
     assert_eq!(result.expect_err("refused").kind, RefusalKind::Forbidden);
 }
@@ -268,9 +282,9 @@ fn a_superseded_duplicate_keeps_its_pass_and_a_merge_then_gives_it_to_the_root_c
     change(
         &mut fixture,
         H1,
-        HypothesisCommand::Conclude { text: "A transaction blocked the consumer.".into() },
+        HypothesisChange::Conclude { text: "A transaction blocked the consumer.".into() },
     );
-    change(&mut fixture, H2, HypothesisCommand::Supersede { successor: Some(H1) });
+    change(&mut fixture, H2, HypothesisChange::Supersede { successor: Some(H1) });
     let verdict = |fixture: &Fixture| {
         find_status(&fixture.state, &names(), &fixture.state.questions[&Q2]).expect("tested").label
     };
@@ -295,8 +309,14 @@ fn the_report_counts_a_trigger_as_kept_and_a_hunch_as_open() {
     answer(&mut fixture, Q1, Observed::No);
     answer(&mut fixture, Q3, Observed::Yes);
     let why = "It only set it off.".to_owned();
-    fixture.execute(&person("carla"), Command::DemoteHypothesis { hypothesis: H2, why });
-    fixture.execute(&person("carla"), Command::NoteHunch { text: "DNS is slow.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::Demote { hypothesis: H2, why }),
+    );
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "DNS is slow.".into() }),
+    );
     let report = print_report(&fixture);
     for part in [
         "2 other hypotheses were ruled out or kept as a trigger; 1 hypothesis is still open.",
@@ -324,14 +344,17 @@ fn find_waiting(fixture: &Fixture) -> [bool; 4] {
 fn a_test_waits_for_nobody_while_its_hypothesis_is_ruled_out() {
     let mut fixture = proposed();
     assert_eq!(find_waiting(&fixture), [true; 4]);
-    link(&mut fixture, H1, HypothesisCommand::RuleOut);
+    link(&mut fixture, H1, HypothesisChange::RuleOut);
     assert_eq!(find_waiting(&fixture), [false; 4]);
     let status = find_status(&fixture.state, &names(), &fixture.state.questions[&Q1]);
     assert_eq!(status.expect("a status").label, "Needs no answer");
 
-    change(&mut fixture, H1, HypothesisCommand::Reopen { why: "That was another topic.".into() });
+    change(&mut fixture, H1, HypothesisChange::Reopen { why: "That was another topic.".into() });
     assert_eq!(find_waiting(&fixture), [true; 4]);
     let why = "It only set it off.".to_owned();
-    fixture.execute(&person("carla"), Command::DemoteHypothesis { hypothesis: H1, why });
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::Demote { hypothesis: H1, why }),
+    );
     assert_eq!(find_waiting(&fixture), [false; 4]);
 }

@@ -2,7 +2,9 @@
 
 use crate::fixture::{Fixture, names, person, report_outcome};
 use ledger::id::{ActionId, HypothesisId};
-use ledger::model::command::{ActionCommand, Command, Expectation, NewPrediction};
+use ledger::model::command::{
+    ActionCommand, Command, Expectation, HypothesisCommand, NewPrediction, NoteCommand, TeamCommand,
+};
 use ledger::model::event::StatedOutcome;
 use ledger::rules::drafts::{Drafts, draft_summary};
 use ledger::rules::steps::{Step, StepRole};
@@ -14,19 +16,19 @@ fn overview(fixture: &Fixture, viewer: &str, limit: usize) -> Overview {
 }
 
 fn note() -> Command {
-    Command::WriteParagraph { text: "Looking.".into() }
+    Command::Note(NoteCommand::WriteParagraph { text: "Looking.".into() })
 }
 
 #[test]
 fn the_note_is_newest_first_with_each_prediction_in_its_pass() {
-    let pass = || Command::StartPass { title: "Triage".into() };
+    let pass = || Command::Note(NoteCommand::StartPass { title: "Triage".into() });
     let predict = || {
-        Command::SealPrediction(NewPrediction {
+        Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
             stream: "metrics".into(),
             expects: Expectation { text: "It doubles.".into(), hypothesis: None },
             concerns: None,
             about: "Throughput".into(),
-        })
+        }))
     };
     let mut fixture = Fixture::open();
     for command in [note(), predict(), pass(), predict(), note(), pass(), note(), predict(), note()]
@@ -52,7 +54,7 @@ fn only_the_successor_is_told_of_a_handover_until_their_first_update() {
     let mut fixture = Fixture::open();
     fixture.execute(
         &person("carla"),
-        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+        Command::Team(TeamCommand::HandOver { to: "max".into(), streams_to: Some("carla".into()) }),
     );
     assert_eq!(overview(&fixture, "max", 0).handover.expect("a notice").by.name, "Carla");
     assert_eq!(overview(&fixture, "carla", 0).handover, None);
@@ -90,7 +92,10 @@ fn a_draft_follows_the_record_until_a_person_writes_something_newer() {
     assert_eq!(drafts.status.as_deref(), Some(cause));
     assert_eq!(drafts.next_step.as_deref(), Some("Decide: Roll back (A-1)."));
 
-    fixture.execute(&person("carla"), Command::WriteStand { text: "Looking.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteStatus { text: "Looking.".into() }),
+    );
     assert_eq!(draft_summary(&fixture.state).status, None);
     let (text, by, how) = Default::default();
     let done = ActionCommand::Done { action: Some(action), text, by, at: fixture.now, how };

@@ -5,14 +5,17 @@ use ledger::access::agents::{SeatRole, find_seat, list_takeable};
 use ledger::access::authorization::{Act, may};
 use ledger::access::solo::{plan_taking, plan_undo};
 use ledger::access::team::can_start_solo;
-use ledger::decide::joining::{Wanted, plan_joining};
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, HypothesisCommand, NewRefuter, NewStream, ReportField};
+use ledger::model::command::{
+    Command, EvidenceCommand, HypothesisChange, HypothesisCommand, IncidentCommand, NewRefuter,
+    NewStream, NoteCommand, QuestionCommand, ReportField, RetractionCommand, TeamCommand,
+};
 use ledger::model::event::Role;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::rules::needs_second_review;
+use ledger::subjects::team::joining::{Wanted, plan_joining};
 use ledger::view::inbox::{Kind, list_messages};
 
 /// Agents are named after their owners, as in `carla-1`.
@@ -50,19 +53,23 @@ fn open_team() -> Fixture {
 }
 
 fn open_by_webhook() -> Fixture {
-    let Command::OpenIncident(mut new) = open_incident(list_streams(), false) else {
+    let Command::Incident(IncidentCommand::Open(mut new)) = open_incident(list_streams(), false)
+    else {
         panic!("the command opens an incident");
     };
     new.labels.insert(WEBHOOK_LABEL.into(), "group".into());
-    open_with(Command::OpenIncident(new))
+    open_with(Command::Incident(IncidentCommand::Open(new)))
 }
 
 fn assign(stream: &str, owner: Option<&str>) -> Command {
-    Command::OwnStream { stream: stream.into(), owner: owner.map(ActorId::from) }
+    Command::Team(TeamCommand::OwnStream { stream: stream.into(), owner: owner.map(ActorId::from) })
 }
 
 fn set_role(fixture: &mut Fixture, member: &str, role: Option<Role>) {
-    fixture.execute(&person("carla"), Command::SetMember { member: member.into(), role });
+    fixture.execute(
+        &person("carla"),
+        Command::Team(TeamCommand::SetMember { member: member.into(), role }),
+    );
 }
 
 fn try_join(fixture: &mut Fixture, id: &str, wanted: Option<Wanted<'_>>) -> Result<(), Refusal> {
@@ -83,7 +90,7 @@ fn take(fixture: &mut Fixture, id: &str, stream: &str) -> Result<(), Refusal> {
 fn ask(fixture: &mut Fixture, actor: &Actor, stream: &str) -> Result<(), Refusal> {
     let taking = plan_taking(&fixture.state, actor, &stream.into());
     fixture.append(&actor.id, &taking);
-    let command = Command::AskQuery {
+    let command = Command::Evidence(EvidenceCommand::AskQuery {
         stream: stream.into(),
         source: stream.into(),
         query: query("up"),
@@ -92,7 +99,7 @@ fn ask(fixture: &mut Fixture, actor: &Actor, stream: &str) -> Result<(), Refusal
         rerun_of: None,
         control_of: None,
         expects: None,
-    };
+    });
     fixture.try_execute(actor, &command).map(drop)
 }
 
@@ -120,11 +127,11 @@ fn may_write(fixture: &Fixture, id: &str, command: &Command) -> bool {
 }
 
 fn write_summary() -> Command {
-    Command::WriteStand { text: "Errors are falling.".into() }
+    Command::Note(NoteCommand::WriteStatus { text: "Errors are falling.".into() })
 }
 
 fn note_idea() -> Command {
-    Command::NoteHunch { text: "The deploy did it.".into() }
+    Command::Hypothesis(HypothesisCommand::NoteHunch { text: "The deploy did it.".into() })
 }
 
 #[test]
@@ -157,17 +164,23 @@ fn it_never_has_the_rights_of_the_coordinator_or_of_a_person() {
     let mut fixture = open_with(open_incident(list_streams(), true));
     join(&mut fixture, "carla-1");
     for command in [
-        Command::CloseIncident { why: "Done".into() },
-        Command::EndSolo { streams_to: None },
-        Command::SetVisibility { private: true },
-        Command::SetMember { member: "max".into(), role: Some(Role::Investigator) },
-        Command::Join { role: Role::Coordinator },
+        Command::Incident(IncidentCommand::Close { why: "Done".into() }),
+        Command::Team(TeamCommand::EndSolo { streams_to: None }),
+        Command::Incident(IncidentCommand::SetVisibility { private: true }),
+        Command::Team(TeamCommand::SetMember {
+            member: "max".into(),
+            role: Some(Role::Investigator),
+        }),
+        Command::Team(TeamCommand::Join { role: Role::Coordinator }),
         ReportField::RootCause.to_command("The deploy"),
-        Command::Hypothesis(
+        Command::Hypothesis(HypothesisCommand::Change(
             ledger::id::HypothesisId(1),
-            HypothesisCommand::Conclude { text: "The deploy".into() },
-        ),
-        Command::AffirmClaims { claims: Vec::new(), why: "Checked".into() },
+            HypothesisChange::Conclude { text: "The deploy".into() },
+        )),
+        Command::Retraction(RetractionCommand::Affirm {
+            claims: Vec::new(),
+            why: "Checked".into(),
+        }),
         assign("logs", None),
         open_incident(Vec::new(), false),
     ] {
@@ -266,13 +279,13 @@ fn a_second_stream_replaces_its_first_if_the_giver_may_take_that() {
 fn its_question_to_a_free_stream_offers_the_coordinator_to_move_it_while_it_may_query() {
     let mut fixture = open_team();
     take(&mut fixture, "rita-1", "logs").expect("the stream is free");
-    let question = Command::AskQuestion {
+    let question = Command::Question(QuestionCommand::Ask {
         stream: "traces".into(),
         text: "Which span is slow?".into(),
         window: None,
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&agent("rita-1"), question);
     let list_offers = |fixture: &Fixture, viewer: &str| -> Vec<Option<String>> {
         let messages = list_messages(&fixture.state, &names(), &viewer.into()).into_iter();
@@ -368,7 +381,7 @@ fn a_handover_ends_its_work_alone() {
     assert_eq!(seat(&fixture, "carla-1"), Some(SeatRole::Alone));
     fixture.execute(
         &person("carla"),
-        Command::TransferCommand { to: "max".into(), streams_to: Some("carla".into()) },
+        Command::Team(TeamCommand::HandOver { to: "max".into(), streams_to: Some("carla".into()) }),
     );
     assert_eq!(seat(&fixture, "carla-1"), in_team(None));
 }
@@ -395,7 +408,10 @@ fn its_test_is_a_task_for_people_only_if_it_cannot_query_the_stream() {
         window: None,
     }];
     let text = "The disk is full.".into();
-    fixture.execute(&agent("carla-1"), Command::ProposeHypothesis { hunch: None, text, refuters });
+    fixture.execute(
+        &agent("carla-1"),
+        Command::Hypothesis(HypothesisCommand::Propose { hunch: None, text, refuters }),
+    );
     let has_question = |fixture: &Fixture, viewer: &str| {
         let messages = list_messages(&fixture.state, &names(), &viewer.into());
         messages.iter().any(|message| message.kind == Kind::Question)

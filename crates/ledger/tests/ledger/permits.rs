@@ -14,10 +14,11 @@ use ledger::id::{
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::authoring::{ReportEdit, SuggestedChange};
 use ledger::model::command::{
-    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
-    HypothesisCommand, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd,
-    QuestionCommand, ReportField, ResolutionCommand, SetAside, StreamCommand, TimelineEntryCommand,
-    WatchCommand,
+    ActionCommand, Command, EvidenceCommand, Expectation, FindingCommand, FixCommand,
+    FollowUpCommand, HypothesisChange, HypothesisCommand, IncidentCommand, ItemCommand,
+    NewPrediction, NewRefuter, NewStream, NewTimelineEntry, NoteCommand, PassEnd, QuestionCommand,
+    ReportCommand, ReportField, ResolutionCommand, RetractionCommand, SetAside, StreamCommand,
+    TeamCommand, TimelineCommand, WatchCommand,
 };
 use ledger::model::event::{
     Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
@@ -62,15 +63,24 @@ fn fixture() -> Fixture {
     );
     fixture.execute(
         &person("lena"),
-        Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) },
+        Command::Team(TeamCommand::OwnStream {
+            stream: "metrics".into(),
+            owner: Some("lena".into()),
+        }),
     );
     fixture.execute(&person("lena"), ask_query(None));
     fixture.execute(&person("lena"), ask("metrics"));
     fixture.execute(&person("carla"), ask("war-room"));
-    fixture.execute(&person("max"), Command::WriteParagraph { text: "Here.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Note(NoteCommand::WriteParagraph { text: "Here.".into() }),
+    );
     fixture.execute(
         &person("lena"),
-        Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) },
+        Command::Team(TeamCommand::OwnStream {
+            stream: "metrics".into(),
+            owner: Some("max".into()),
+        }),
     );
     let (ended, open) = (
         NewTimelineEntry { stream: Some("metrics".into()), ..new_timeline_entry() },
@@ -78,35 +88,35 @@ fn fixture() -> Fixture {
     );
     fixture.execute(
         &person("max"),
-        Command::AddMoments {
+        Command::Timeline(TimelineCommand::Add {
             moments: vec![ended.clone(), NewTimelineEntry { occurred: open, ..ended }],
-        },
+        }),
     );
     fixture
 }
 
 fn ask(stream: &str) -> Command {
-    Command::AskQuestion {
+    Command::Question(QuestionCommand::Ask {
         stream: stream.into(),
         text: "Is it full?".into(),
         window: None,
         component: None,
         metric: None,
-    }
+    })
 }
 
 fn own(stream: &str, owner: &ActorId) -> Command {
-    Command::OwnStream { stream: stream.into(), owner: Some(owner.clone()) }
+    Command::Team(TeamCommand::OwnStream { stream: stream.into(), owner: Some(owner.clone()) })
 }
 
 fn add(stream: &str, material: Material) -> Command {
-    Command::AddEvidence {
+    Command::Evidence(EvidenceCommand::Add {
         stream: stream.into(),
         title: "Dumps".into(),
         material,
         raw: None,
         question: None,
-    }
+    })
 }
 
 /// The table's rows for commands issued by `me`, with `y` or `n` for each column.
@@ -115,7 +125,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let someone = ActorId::from("someone");
     let [h1, h2] = [HypothesisId(1), HypothesisId(2)];
     let stream = |owner: Option<&ActorId>| {
-        Command::OpenStream(NewStream { name: "Code".into(), source: None, owner: owner.cloned() })
+        Command::Team(TeamCommand::OpenStream(NewStream {
+            name: "Code".into(),
+            source: None,
+            owner: owner.cloned(),
+        }))
     };
     let text = || "text".to_owned();
     let (q1, q2) = (QuestionId(1), QuestionId(2));
@@ -125,64 +139,115 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
         (open_private_incident(Vec::new()), "nnnnnyyyyn"),
         (
-            Command::Trap(TrapCommand::Share { retraction: RetractionId(1), shared: true }),
+            Command::Evidence(EvidenceCommand::Trap(TrapCommand::Share {
+                retraction: RetractionId(1),
+                shared: true,
+            })),
             "nnnnnyyyyn",
         ),
         // The coordinator or an administrator.
-        (Command::DescribeIncident { title: None, onset: None, description: None }, "nnnnynnyyn"),
-        (Command::ChangeState { state: IncidentState::Resolved, why: text() }, "nnnnynnyyn"),
-        (Command::ChangeSeverity { severity: 2, why: text() }, "nnnnynnyyn"),
-        (Command::CloseIncident { why: text() }, "nnnnynnyyn"),
-        (Command::ReopenIncident { why: text() }, "nnnnynnyyn"),
-        (Command::StartPass { title: text() }, "nnnnynnyyn"),
-        (Command::EndPass(PassEnd { believed: text(), fell: text(), next: text() }), "nnnnynnyyn"),
         (
-            Command::Document(DocumentCommand::SetAlias { name: text(), alias: text() }),
+            Command::Incident(IncidentCommand::Describe {
+                title: None,
+                onset: None,
+                description: None,
+            }),
             "nnnnynnyyn",
         ),
-        (Command::WriteImpact { text: text() }, "nnnnynnyyn"),
-        (Command::WriteStand { text: text() }, "nnnnynnyyn"),
-        (Command::SetUpdateDue { at: None }, "nnnnynnyyn"),
-        (Command::ReassignQuestion { question: q1, stream: "war-room".into() }, "nnnnynnyyn"),
-        (Command::TransferCommand { to: someone.clone(), streams_to: None }, "nnnnynnyyn"),
-        (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
-        (Command::StartSolo, "nnnnynnyyn"),
-        (Command::SetVisibility { private: true }, "nnnnynnyyn"),
         (
-            Command::SetSourceMode { source: text(), mode: SourceMode::Paused, why: text() },
+            Command::Incident(IncidentCommand::ChangeState {
+                state: IncidentState::Resolved,
+                why: text(),
+            }),
             "nnnnynnyyn",
         ),
-        (Command::TransferCommand { to: me.clone(), streams_to: None }, "nnnnynnyyn"),
-        (Command::SetMember { member: someone.clone(), role: None }, "nnnnynnyyn"),
-        (Command::Resolve { summary: text(), at: None }, "nnnnynnyyn"),
         (
-            Command::EditIncident {
+            Command::Incident(IncidentCommand::ChangeSeverity { severity: 2, why: text() }),
+            "nnnnynnyyn",
+        ),
+        (Command::Incident(IncidentCommand::Close { why: text() }), "nnnnynnyyn"),
+        (Command::Incident(IncidentCommand::Reopen { why: text() }), "nnnnynnyyn"),
+        (Command::Note(NoteCommand::StartPass { title: text() }), "nnnnynnyyn"),
+        (
+            Command::Note(NoteCommand::EndPass(PassEnd {
+                believed: text(),
+                fell: text(),
+                next: text(),
+            })),
+            "nnnnynnyyn",
+        ),
+        (Command::Report(ReportCommand::SetAlias { name: text(), alias: text() }), "nnnnynnyyn"),
+        (Command::Note(NoteCommand::WriteImpact { text: text() }), "nnnnynnyyn"),
+        (Command::Note(NoteCommand::WriteStatus { text: text() }), "nnnnynnyyn"),
+        (Command::Incident(IncidentCommand::SetUpdateDue { at: None }), "nnnnynnyyn"),
+        (
+            Command::Question(QuestionCommand::Reassign {
+                question: q1,
+                stream: "war-room".into(),
+            }),
+            "nnnnynnyyn",
+        ),
+        (
+            Command::Team(TeamCommand::HandOver { to: someone.clone(), streams_to: None }),
+            "nnnnynnyyn",
+        ),
+        (Command::Team(TeamCommand::EndSolo { streams_to: None }), "nnnnynnyyn"),
+        (Command::Team(TeamCommand::StartSolo), "nnnnynnyyn"),
+        (Command::Incident(IncidentCommand::SetVisibility { private: true }), "nnnnynnyyn"),
+        (
+            Command::Incident(IncidentCommand::SetSourceMode {
+                source: text(),
+                mode: SourceMode::Paused,
+                why: text(),
+            }),
+            "nnnnynnyyn",
+        ),
+        (Command::Team(TeamCommand::HandOver { to: me.clone(), streams_to: None }), "nnnnynnyyn"),
+        (
+            Command::Team(TeamCommand::SetMember { member: someone.clone(), role: None }),
+            "nnnnynnyyn",
+        ),
+        (Command::Incident(IncidentCommand::Resolve { summary: text(), at: None }), "nnnnynnyyn"),
+        (
+            Command::Incident(IncidentCommand::Edit {
                 title: text(),
                 onset: None,
                 description: text(),
                 call_link: text(),
-            },
+            }),
             "nnnnynnyyn",
         ),
-        (Command::SetNextStep { text: text() }, "nnnnynnyyn"),
-        (Command::ShowKafkaViews { is_shown: true }, "nnnnynnyyn"),
+        (Command::Incident(IncidentCommand::SetNextStep { text: text() }), "nnnnynnyyn"),
+        (Command::Incident(IncidentCommand::ShowKafkaViews { is_shown: true }), "nnnnynnyyn"),
         // Contributors make corrections, but agents cannot change the record of an action.
-        (Command::SetTitle { item: h1.into(), title: text() }, "nnnyyyyyyy"),
+        (Command::Item(ItemCommand::SetTitle { item: h1.into(), title: text() }), "nnnyyyyyyy"),
         (report_outcome(ActionId(1), Some(StatedOutcome::Worse)), "nnnyyyyyyn"),
-        (Command::Trap(TrapCommand::Mute { trap: text(), muted: true }), "nnnyyyyyyn"),
-        (Command::EditText { item: h1.into(), text: text() }, "nnnyyyyyyy"),
-        (Command::EditText { item: ActionId(1).into(), text: text() }, "nnnyyyyyyn"),
         (
-            Command::PinChart { pin: Pin { evidence: EvidenceId(1), view: text() }, pinned: true },
+            Command::Evidence(EvidenceCommand::Trap(TrapCommand::Mute {
+                trap: text(),
+                muted: true,
+            })),
+            "nnnyyyyyyn",
+        ),
+        (Command::Item(ItemCommand::EditText { item: h1.into(), text: text() }), "nnnyyyyyyy"),
+        (
+            Command::Item(ItemCommand::EditText { item: ActionId(1).into(), text: text() }),
+            "nnnyyyyyyn",
+        ),
+        (
+            Command::Evidence(EvidenceCommand::PinChart {
+                pin: Pin { evidence: EvidenceId(1), view: text() },
+                pinned: true,
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::RetractClaim {
+            Command::Retraction(RetractionCommand::Retract {
                 claim: h1.into(),
                 reasons: Vec::new(),
                 why: text(),
                 believed: text(),
-            },
+            }),
             "nnnyyyyyyy",
         ),
         (
@@ -190,9 +255,9 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             "nnnyyyyyyy",
         ),
         // The account or link limits the role. The coordinator cannot switch roles.
-        (Command::Join { role: Role::Reader }, "nnynnyyyny"),
-        (Command::Join { role: Role::Investigator }, "nnnynyyyny"),
-        (Command::Join { role: Role::Coordinator }, "nnnnynnyyn"),
+        (Command::Team(TeamCommand::Join { role: Role::Reader }), "nnynnyyyny"),
+        (Command::Team(TeamCommand::Join { role: Role::Investigator }), "nnnynyyyny"),
+        (Command::Team(TeamCommand::Join { role: Role::Coordinator }), "nnnnynnyyn"),
         // Only the coordinator assigns streams to others; owners may hand over their own.
         (stream(None), "nnnnyyyyyy"),
         (stream(Some(me)), "nnnnyyyyyy"),
@@ -203,35 +268,49 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         // The stream's owner, never the coordinator.
         (ask_query(None), "nnnnnnynnn"),
         (
-            Command::KeepTry {
+            Command::Evidence(EvidenceCommand::RecordUnsent {
                 stream: "metrics".into(),
                 source: "prometheus".into(),
                 query: query("up("),
                 reason,
                 question: None,
-            },
+            }),
             "nnnnnnynnn",
         ),
         // The coordinator cannot start a watch but can end one.
         (
-            Command::Watch(WatchCommand::Pin { evidence: EvidenceId(1), every_secs: 60 }),
+            Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin {
+                evidence: EvidenceId(1),
+                every_secs: 60,
+            })),
             "nnnnnnynnn",
         ),
-        (Command::Watch(WatchCommand::End { why: text() }), "nnnnynnyyn"),
+        (
+            Command::Evidence(EvidenceCommand::Watch(WatchCommand::End { why: text() })),
+            "nnnnynnyyn",
+        ),
         // The owner or the actor who started the query.
-        (Command::CancelQuery { evidence: EvidenceId(1) }, "nnnnnyynnn"),
+        (Command::Evidence(EvidenceCommand::CancelQuery { evidence: EvidenceId(1) }), "nnnnnyynnn"),
         // The owner, or any contributor if the stream is unowned.
-        (Command::SeeQuestion { question: q1 }, "nnnnnnynnn"),
-        (Command::TakeQuestion { question: q1 }, "nnnnnnynnn"),
-        (Command::SeeQuestion { question: q2 }, "nnnyyyyyyy"),
-        (Command::TakeQuestion { question: q2 }, "nnnyyyyyyy"),
+        (Command::Question(QuestionCommand::See { question: q1 }), "nnnnnnynnn"),
+        (Command::Question(QuestionCommand::Take { question: q1 }), "nnnnnnynnn"),
+        (Command::Question(QuestionCommand::See { question: q2 }), "nnnyyyyyyy"),
+        (Command::Question(QuestionCommand::Take { question: q2 }), "nnnyyyyyyy"),
         // The owner, the author or the coordinator.
         (
-            Command::CloseQuestion { question: q1, how: QuestionEnd::Unproven, why: text() },
+            Command::Question(QuestionCommand::Close {
+                question: q1,
+                how: QuestionEnd::Unproven,
+                why: text(),
+            }),
             "nnnnyyyyyn",
         ),
         (
-            Command::CloseQuestion { question: q2, how: QuestionEnd::Unproven, why: text() },
+            Command::Question(QuestionCommand::Close {
+                question: q2,
+                how: QuestionEnd::Unproven,
+                why: text(),
+            }),
             "nnnnynnyyn",
         ),
         // Everyone except readers. An upload token may add files to its own stream.
@@ -240,91 +319,116 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (add("metrics", Material::Paste), "nnnyyyyyyy"),
         (ask("metrics"), "nnnyyyyyyy"),
         (
-            Command::AnswerQuestion { question: q1, evidence: Vec::new(), text: text() },
+            Command::Question(QuestionCommand::Answer {
+                question: q1,
+                evidence: Vec::new(),
+                text: text(),
+            }),
             "nnnyyyyyyy",
         ),
         (record("text", Vec::new()), "nnnyyyyyyy"),
         (
-            Command::CompleteFinding {
+            Command::Finding(FindingCommand::Complete {
                 finding: FindingId(1),
                 reasoning: None,
                 ruled_out: None,
                 could_not_check: None,
-            },
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::AmendFinding { finding: FindingId(1), text: text(), why: Amendment::Slip },
+            Command::Finding(FindingCommand::Amend {
+                finding: FindingId(1),
+                text: text(),
+                why: Amendment::Slip,
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::RetractClaim {
+            Command::Retraction(RetractionCommand::Retract {
                 claim: FindingId(1).into(),
                 reasons: Vec::new(),
                 why: text(),
                 believed: text(),
-            },
-            "nnnyyyyyyy",
-        ),
-        (Command::Mend(FixCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
-        (
-            Command::Document(DocumentCommand::Write { part: Part::Summary, text: text() }),
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::Document(DocumentCommand::Pin { id: ParagraphId(1).into(), pinned: true }),
+            Command::Finding(FindingCommand::Fix(FixCommand::Mend {
+                finding: FindingId(1),
+                by: text(),
+            })),
+            "nnnyyyyyyy",
+        ),
+        (Command::Report(ReportCommand::Write { part: Part::Summary, text: text() }), "nnnyyyyyyy"),
+        (
+            Command::Report(ReportCommand::Pin { id: ParagraphId(1).into(), pinned: true }),
             "nnnyyyyyyy",
         ),
         (
-            Command::Document(DocumentCommand::Comment { on: ParagraphId(1).into(), text: text() }),
+            Command::Item(ItemCommand::Comment { on: ParagraphId(1).into(), text: text() }),
             "nnnyyyyyyy",
         ),
         (
-            Command::FollowUp(FollowUpCommand::Record {
+            Command::Report(ReportCommand::FollowUp(FollowUpCommand::Record {
                 text: text(),
                 answers: None,
                 owner: text(),
                 due: None,
                 ticket: text(),
-            }),
+            })),
             "nnnyyyyyyy",
         ),
         (
-            Command::FollowUp(FollowUpCommand::Assign {
+            Command::Report(ReportCommand::FollowUp(FollowUpCommand::Assign {
                 follow_up: FollowUpId(1),
                 owner: text(),
                 due: None,
                 ticket: text(),
-            }),
+            })),
             "nnnyyyyyyy",
         ),
         (
-            Command::FollowUp(FollowUpCommand::Close {
+            Command::Report(ReportCommand::FollowUp(FollowUpCommand::Close {
                 follow_up: FollowUpId(1),
                 done: true,
                 why: text(),
-            }),
+            })),
             "nnnyyyyyyy",
         ),
         // Only people publish, sign and verify fixes.
         (
-            Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }),
+            Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: text() }),
             "nnnyyyyyyn",
         ),
-        (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
+        (Command::Report(ReportCommand::Sign { version: 1 }), "nnnyyyyyyn"),
         (
-            Command::Mend(FixCommand::Check { finding: FindingId(1), holds: true, why: text() }),
+            Command::Finding(FindingCommand::Fix(FixCommand::Check {
+                finding: FindingId(1),
+                holds: true,
+                why: text(),
+            })),
             "nnnyyyyyyn",
         ),
         // Only people reaffirm claims.
-        (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
-        (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
         (
-            Command::ProposeHypothesis { hunch: None, text: text(), refuters: Vec::new() },
+            Command::Retraction(RetractionCommand::Affirm {
+                claims: vec![ParagraphId(1).into()],
+                why: text(),
+            }),
+            "nnnyyyyyyn",
+        ),
+        (Command::Hypothesis(HypothesisCommand::NoteHunch { text: text() }), "nnnyyyyyyy"),
+        (
+            Command::Hypothesis(HypothesisCommand::Propose {
+                hunch: None,
+                text: text(),
+                refuters: Vec::new(),
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::AddRefuters {
+            Command::Hypothesis(HypothesisCommand::AddRefuters {
                 hypothesis: h1,
                 refuters: vec![NewRefuter::Ask {
                     observation: text(),
@@ -332,60 +436,96 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
                     component: None,
                     window: None,
                 }],
-            },
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::LookFor {
+            Command::Hypothesis(HypothesisCommand::LookFor {
                 question: q1,
                 observed: Observed::Yes,
                 evidence: Vec::new(),
                 text: text(),
-            },
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::RelateHypothesis { hypothesis: h1, relation: Relation::RivalOf, other: h2 },
+            Command::Hypothesis(HypothesisCommand::Relate {
+                hypothesis: h1,
+                relation: Relation::RivalOf,
+                other: h2,
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::RateEvidence {
+            Command::Hypothesis(HypothesisCommand::RateEvidence {
                 hypothesis: h1,
                 evidence: EvidenceId(1),
                 rating: Rating::Neutral,
-            },
+            }),
             "nnnyyyyyyy",
         ),
-        (Command::ExpectAnswer { question: q1, hypothesis: h1, answer: text() }, "nnnyyyyyyy"),
+        (
+            Command::Hypothesis(HypothesisCommand::ExpectAnswer {
+                question: q1,
+                hypothesis: h1,
+                answer: text(),
+            }),
+            "nnnyyyyyyy",
+        ),
         // Only people decide between cause and trigger.
-        (Command::DemoteHypothesis { hypothesis: h1, why: text() }, "nnnyyyyyyn"),
-        (Command::ProposeCause { hypothesis: h1, rival: h2, text: text() }, "nnnyyyyyyn"),
+        (
+            Command::Hypothesis(HypothesisCommand::Demote { hypothesis: h1, why: text() }),
+            "nnnyyyyyyn",
+        ),
+        (
+            Command::Hypothesis(HypothesisCommand::ProposeCause {
+                hypothesis: h1,
+                rival: h2,
+                text: text(),
+            }),
+            "nnnyyyyyyn",
+        ),
         // Only people score the predictions of others, waive controls and explain. Agents may
         // predict and note contradictions.
         (
-            Command::ScorePrediction {
+            Command::Hypothesis(HypothesisCommand::ScorePrediction {
                 prediction: PredictionId(1),
                 score: Score::Hit,
                 evidence: Vec::new(),
                 why: text(),
-            },
-            "nnnyyyyyyn",
-        ),
-        (Command::ExcuseAbsence { evidence: EvidenceId(1), why: text() }, "nnnyyyyyyn"),
-        (
-            Command::ExplainContradiction { contradiction: ContradictionId(1), text: text() },
+            }),
             "nnnyyyyyyn",
         ),
         (
-            Command::SealPrediction(NewPrediction {
+            Command::Evidence(EvidenceCommand::ExcuseAbsence {
+                evidence: EvidenceId(1),
+                why: text(),
+            }),
+            "nnnyyyyyyn",
+        ),
+        (
+            Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+                contradiction: ContradictionId(1),
+                text: text(),
+            }),
+            "nnnyyyyyyn",
+        ),
+        (
+            Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
                 stream: "metrics".into(),
                 expects: Expectation { text: text(), hypothesis: None },
                 concerns: None,
                 about: text(),
+            })),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Hypothesis(HypothesisCommand::NoteContradiction {
+                text: text(),
+                sides: Vec::new(),
             }),
             "nnnyyyyyyy",
         ),
-        (Command::NoteContradiction { text: text(), sides: Vec::new() }, "nnnyyyyyyy"),
         // Any contributor proposes and measures actions, the coordinator approves, and a person
         // records them as done.
         (
@@ -427,13 +567,17 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             }),
             "nnnyyyyyyy",
         ),
-        (Command::WriteParagraph { text: text() }, "nnnyyyyyyy"),
+        (Command::Note(NoteCommand::WriteParagraph { text: text() }), "nnnyyyyyyy"),
         (
-            Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() },
+            Command::Note(NoteCommand::ReviseParagraph {
+                paragraph: ParagraphId(1),
+                bases: Vec::new(),
+                text: text(),
+            }),
             "nnnyyyyyyy",
         ),
         (
-            Command::Moment(TimelineEntryCommand::Correct {
+            Command::Timeline(TimelineCommand::Correct {
                 moment: TimelineEntryId(1),
                 anew: Box::new(new_timeline_entry()),
             }),
@@ -441,28 +585,28 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         ),
         // M-2 is ongoing and belongs to the upload token's stream.
         (
-            Command::Moment(TimelineEntryCommand::Correct {
+            Command::Timeline(TimelineCommand::Correct {
                 moment: TimelineEntryId(2),
                 anew: Box::new(new_timeline_entry()),
             }),
             "nynyyyyyyy",
         ),
         (
-            Command::Moment(TimelineEntryCommand::Name {
-                milestone: Milestone::Onset,
-                moment: None,
-            }),
+            Command::Timeline(TimelineCommand::Name { milestone: Milestone::Onset, moment: None }),
             "nnnyyyyyyy",
         ),
         // An upload token may add entries to its own stream.
-        (Command::AddMoments { moments: vec![new_timeline_entry()] }, "nnnyyyyyyy"),
         (
-            Command::AddMoments {
+            Command::Timeline(TimelineCommand::Add { moments: vec![new_timeline_entry()] }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Timeline(TimelineCommand::Add {
                 moments: vec![NewTimelineEntry {
                     stream: Some("metrics".into()),
                     ..new_timeline_entry()
                 }],
-            },
+            }),
             "nynyyyyyyy",
         ),
     ];
@@ -477,24 +621,38 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
     const CONTRIBUTORS: &str = "nnnyyyyyyy";
     let text = || "text".to_owned();
     let (evidence, finding, moment) = (EvidenceId(1), FindingId(1), TimelineEntryId(1));
-    let hypothesis = |command| Command::Hypothesis(HypothesisId(1), command);
-    let question = |command| Command::Question(QuestionId(1), command);
+    let hypothesis =
+        |command| Command::Hypothesis(HypothesisCommand::Change(HypothesisId(1), command));
+
     let decline = StreamCommand::DeclineRequest { stream: "metrics".into(), member: me.clone() };
     let step = Step::new(StepRole::Cause, None, Some(finding), "");
     let request = AnalysisRequest::new("changes", BTreeMap::new());
     let prioritize = FollowUpCommand::Prioritize { follow_up: FollowUpId(1), priority: text() };
-    let set_aside = TimelineEntryCommand::SetAside { rule: moment, choice: SetAside::Rule };
-    let mark_onset = TimelineEntryCommand::MarkFurtherOnset { moment, is_marked: true };
+    let set_aside = TimelineCommand::SetAside { rule: moment, choice: SetAside::Rule };
+    let mark_onset = TimelineCommand::MarkFurtherOnset { moment, is_marked: true };
     // The rule for an action that exists also depends on its proposer and its assignee.
     let assign = ActionCommand::Assign { action: ActionId(99), assignee: None };
     vec![
-        (Command::Stream(decline), COORDINATOR),
-        (Command::Stream(StreamCommand::Dismiss { streams: Vec::new() }), COORDINATOR),
-        (hypothesis(HypothesisCommand::Conclude { text: text() }), PEOPLE),
-        (hypothesis(HypothesisCommand::Merge { survivor: None }), PEOPLE),
-        (Command::Resolution(ResolutionCommand::NameFixes(Vec::new())), PEOPLE),
-        (Command::Resolution(ResolutionCommand::ChoosePeriods(Vec::new())), PEOPLE),
-        (Command::Moment(set_aside), PEOPLE),
+        (Command::Team(TeamCommand::Stream(decline)), COORDINATOR),
+        (
+            Command::Team(TeamCommand::Stream(StreamCommand::Dismiss { streams: Vec::new() })),
+            COORDINATOR,
+        ),
+        (hypothesis(HypothesisChange::Conclude { text: text() }), PEOPLE),
+        (hypothesis(HypothesisChange::Merge { survivor: None }), PEOPLE),
+        (
+            Command::Incident(IncidentCommand::Resolution(
+                ResolutionCommand::NameFixes(Vec::new()),
+            )),
+            PEOPLE,
+        ),
+        (
+            Command::Incident(IncidentCommand::Resolution(ResolutionCommand::ChoosePeriods(
+                Vec::new(),
+            ))),
+            PEOPLE,
+        ),
+        (Command::Timeline(set_aside), PEOPLE),
         (ReportEdit::FinishReview.to_command(), PEOPLE),
         (ReportField::Title.to_command(text()), PEOPLE),
         (ReportField::RootCause.to_command(text()), PEOPLE),
@@ -504,31 +662,60 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
         (ReportField::KeyFigures.to_command(text()), CONTRIBUTORS),
         (ReportField::Resolution.to_command(text()), CONTRIBUTORS),
         (SuggestedChange::default().to_command(), CONTRIBUTORS),
-        (Command::Document(DocumentCommand::ChooseAppendices(Vec::new())), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::Support(finding)), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::RuleOut(finding)), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::Unlink(finding)), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::AddStep(step)), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::WriteSteps(Vec::new())), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::Reopen { why: text() }), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::MarkContributing { how: text() }), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::Supersede { successor: None }), CONTRIBUTORS),
-        (hypothesis(HypothesisCommand::DraftConclusion { text: text() }), CONTRIBUTORS),
-        (question(QuestionCommand::Dispute { why: text() }), CONTRIBUTORS),
-        (question(QuestionCommand::Withdraw { why: text() }), CONTRIBUTORS),
-        (Command::Stream(StreamCommand::Request { stream: "metrics".into() }), CONTRIBUTORS),
-        (Command::Moment(TimelineEntryCommand::SetType { moment, entry_type: None }), CONTRIBUTORS),
-        (Command::Moment(TimelineEntryCommand::Merge { moment, original: None }), CONTRIBUTORS),
-        (Command::Moment(mark_onset), CONTRIBUTORS),
-        (Command::Action(assign), CONTRIBUTORS),
-        (Command::FollowUp(prioritize), CONTRIBUTORS),
-        (Command::DismissLead { key: text(), is_dismissed: true }, CONTRIBUTORS),
-        (Command::MarkImpact { finding, describes_impact: true }, CONTRIBUTORS),
-        (Command::NameAnalysis { item: finding.into(), request }, CONTRIBUTORS),
-        (Command::ChooseProof { owner: finding.into(), view: Box::default() }, CONTRIBUTORS),
-        (Command::SetUnit { evidence, unit: text() }, CONTRIBUTORS),
+        (Command::Report(ReportCommand::ChooseAppendices(Vec::new())), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::Support(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::RuleOut(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::Unlink(finding)), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::AddStep(step)), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::WriteSteps(Vec::new())), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::Reopen { why: text() }), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::MarkContributing { how: text() }), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::Supersede { successor: None }), CONTRIBUTORS),
+        (hypothesis(HypothesisChange::DraftConclusion { text: text() }), CONTRIBUTORS),
         (
-            Command::CorrectFile { evidence, kind: text(), taken_at: None, zone: text() },
+            Command::Question(QuestionCommand::Dispute { question: QuestionId(1), why: text() }),
+            CONTRIBUTORS,
+        ),
+        (
+            Command::Question(QuestionCommand::Withdraw { question: QuestionId(1), why: text() }),
+            CONTRIBUTORS,
+        ),
+        (
+            Command::Team(TeamCommand::Stream(StreamCommand::Request { stream: "metrics".into() })),
+            CONTRIBUTORS,
+        ),
+        (Command::Timeline(TimelineCommand::SetType { moment, entry_type: None }), CONTRIBUTORS),
+        (Command::Timeline(TimelineCommand::Merge { moment, original: None }), CONTRIBUTORS),
+        (Command::Timeline(mark_onset), CONTRIBUTORS),
+        (Command::Action(assign), CONTRIBUTORS),
+        (Command::Report(ReportCommand::FollowUp(prioritize)), CONTRIBUTORS),
+        (
+            Command::Incident(IncidentCommand::DismissLead { key: text(), is_dismissed: true }),
+            CONTRIBUTORS,
+        ),
+        (
+            Command::Finding(FindingCommand::MarkImpact { finding, describes_impact: true }),
+            CONTRIBUTORS,
+        ),
+        (
+            Command::Evidence(EvidenceCommand::NameAnalysis { item: finding.into(), request }),
+            CONTRIBUTORS,
+        ),
+        (
+            Command::Evidence(EvidenceCommand::ChooseProof {
+                owner: finding.into(),
+                view: Box::default(),
+            }),
+            CONTRIBUTORS,
+        ),
+        (Command::Evidence(EvidenceCommand::SetUnit { evidence, unit: text() }), CONTRIBUTORS),
+        (
+            Command::Evidence(EvidenceCommand::CorrectFile {
+                evidence,
+                kind: text(),
+                taken_at: None,
+                zone: text(),
+            }),
             CONTRIBUTORS,
         ),
     ]
@@ -609,7 +796,10 @@ fn every_command_by_every_actor() {
 #[test]
 fn a_private_incident_refuses_every_act_of_an_outsider_as_missing() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::SetVisibility { private: true });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::SetVisibility { private: true }),
+    );
     let metrics = StreamKey::from("metrics");
     for via in [
         AuthMethod::Account { admin: false },
@@ -637,28 +827,25 @@ fn every_other_act_by_every_actor() {
     }
 }
 
-fn name_variant(value: &impl std::fmt::Debug) -> String {
-    format!("{value:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+/// The names of a command's variant and of the commands nested in it.
+fn name_variants(command: &Command) -> String {
+    let nested: &dyn std::fmt::Debug = match command {
+        Command::Report(ReportCommand::FollowUp(nested)) => nested,
+        Command::Hypothesis(HypothesisCommand::Change(_, nested)) => nested,
+        Command::Finding(FindingCommand::Fix(nested)) => nested,
+        Command::Incident(IncidentCommand::Resolution(nested)) => nested,
+        Command::Team(TeamCommand::Stream(nested)) => nested,
+        Command::Evidence(EvidenceCommand::Watch(nested)) => nested,
+        _ => &(),
+    };
+    let names =
+        |text: String, count| text.split(['(', ' ', ')']).take(count).collect::<Vec<_>>().join(" ");
+    format!("{} {}", names(format!("{command:?}"), 2), names(format!("{nested:?}"), 1))
 }
 
 #[test]
 fn the_table_has_every_command() {
-    let names = commands(&"max".into()).into_iter().map(|(command, _)| {
-        let nested = match &command {
-            Command::Action(nested) => name_variant(nested),
-            Command::Document(nested) => name_variant(nested),
-            Command::FollowUp(nested) => name_variant(nested),
-            Command::Hypothesis(_, nested) => name_variant(nested),
-            Command::Mend(nested) => name_variant(nested),
-            Command::Moment(nested) => name_variant(nested),
-            Command::Question(_, nested) => name_variant(nested),
-            Command::Resolution(nested) => name_variant(nested),
-            Command::Stream(nested) => name_variant(nested),
-            Command::Watch(nested) => name_variant(nested),
-            _ => String::new(),
-        };
-        format!("{} {nested}", name_variant(&command))
-    });
+    let names = commands(&"max".into()).into_iter().map(|(command, _)| name_variants(&command));
     // The number of `Command` variants, with nested command enums expanded.
     assert_eq!(names.collect::<BTreeSet<_>>().len(), 118);
 }
@@ -692,14 +879,14 @@ fn coordinating_admin_may_not_query() {
 #[test]
 fn account_that_joined_as_reader_cannot_write() {
     let mut fixture = fixture();
-    fixture.execute(&person("lena"), Command::Join { role: Role::Reader });
-    let write = Command::WriteParagraph { text: "text".into() };
+    fixture.execute(&person("lena"), Command::Team(TeamCommand::Join { role: Role::Reader }));
+    let write = Command::Note(NoteCommand::WriteParagraph { text: "text".into() });
     assert!(may(&fixture.state, &person("lena"), Act::Write(&write)).is_err());
     assert!(
         may(
             &fixture.state,
             &person("lena"),
-            Act::Write(&Command::Join { role: Role::Investigator })
+            Act::Write(&Command::Team(TeamCommand::Join { role: Role::Investigator }))
         )
         .is_ok()
     );
@@ -707,7 +894,7 @@ fn account_that_joined_as_reader_cannot_write() {
 
 #[test]
 fn unknown_stream_is_missing_rather_than_forbidden() {
-    let command = Command::OwnStream { stream: "nowhere".into(), owner: None };
+    let command = Command::Team(TeamCommand::OwnStream { stream: "nowhere".into(), owner: None });
     let refusal =
         may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
     assert_eq!(refusal.kind, RefusalKind::Missing);

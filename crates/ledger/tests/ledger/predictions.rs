@@ -4,8 +4,11 @@ use crate::fixture::{Fixture, START, answer, ask_query, names, person, query};
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, HypothesisId, PredictionId};
 use ledger::model::actor::{Actor, ActorKind};
-use ledger::model::command::{Command, Expectation, NewPrediction, NewRefuter};
-use ledger::model::event::{Event, Observed, PredictedQuery, Score};
+use ledger::model::command::{
+    Command, EvidenceCommand, Expectation, HypothesisCommand, NewPrediction, NewRefuter,
+    RetractionCommand,
+};
+use ledger::model::event::{Event, HypothesisEvent, Observed, PredictedQuery, Score};
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::{HypothesisState, state_of};
 use ledger::view::hypothesis::hypotheses_page;
@@ -18,16 +21,21 @@ fn expecting(text: &str, hypothesis: Option<HypothesisId>) -> Expectation {
 
 fn seal(text: &str, hypothesis: Option<HypothesisId>) -> Command {
     let concerns = Some(PredictedQuery { source: "prometheus".into(), query: query("leaders") });
-    Command::SealPrediction(NewPrediction {
+    Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
         stream: "metrics".into(),
         expects: expecting(text, hypothesis),
         concerns,
         about: String::new(),
-    })
+    }))
 }
 
 fn score(score: Score, evidence: Vec<EvidenceId>) -> Command {
-    Command::ScorePrediction { prediction: P1, score, evidence, why: String::new() }
+    Command::Hypothesis(HypothesisCommand::ScorePrediction {
+        prediction: P1,
+        score,
+        evidence,
+        why: String::new(),
+    })
 }
 
 /// A hypothesis that survived one attempt.
@@ -40,23 +48,23 @@ fn surviving(fixture: &mut Fixture) -> HypothesisId {
     };
     fixture.execute(
         &person("max"),
-        Command::ProposeHypothesis {
+        Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: "The stall follows leadership.".into(),
             refuters: vec![refuter],
-        },
+        }),
     );
     let hypothesis = *fixture.state.hypotheses.last_key_value().expect("a hypothesis").0;
     let question = *fixture.state.questions.last_key_value().expect("its question").0;
     let seen = fixture.run_query(Outcome::Value, "8");
     fixture.execute(
         &person("max"),
-        Command::LookFor {
+        Command::Hypothesis(HypothesisCommand::LookFor {
             question,
             observed: Observed::No,
             evidence: vec![seen],
             text: String::new(),
-        },
+        }),
     );
     hypothesis
 }
@@ -71,11 +79,13 @@ fn state(fixture: &Fixture, hypothesis: HypothesisId) -> HypothesisState {
 #[test]
 fn one_command_seals_and_runs() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else {
+    let Command::Evidence(EvidenceCommand::AskQuery { stream, source, query, policy, .. }) =
+        ask_query(None)
+    else {
         panic!("expected a query command")
     };
     let expects = Some(expecting("864 ± 5", None));
-    let both = Command::AskQuery {
+    let both = Command::Evidence(EvidenceCommand::AskQuery {
         stream,
         source,
         query,
@@ -84,7 +94,7 @@ fn one_command_seals_and_runs() {
         rerun_of: None,
         control_of: None,
         expects,
-    };
+    });
     let result = fixture.execute(&person("max"), both);
     assert_eq!(result.ids, [P1.into(), EvidenceId(1).into()], "the seal comes before the run");
     fixture.advance_secs(1);
@@ -116,18 +126,22 @@ fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
 #[test]
 fn known_result_is_excluded_from_the_hit_rate() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else {
+    let Command::Evidence(EvidenceCommand::AskQuery { stream, source, policy, .. }) =
+        ask_query(None)
+    else {
         panic!("expected a query command")
     };
-    let asked = |expects| Command::AskQuery {
-        stream: stream.clone(),
-        source: source.clone(),
-        query: query("leaders"),
-        policy: policy.clone(),
-        question: None,
-        rerun_of: None,
-        control_of: None,
-        expects,
+    let asked = |expects| {
+        Command::Evidence(EvidenceCommand::AskQuery {
+            stream: stream.clone(),
+            source: source.clone(),
+            query: query("leaders"),
+            policy: policy.clone(),
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects,
+        })
     };
     fixture.execute(&person("max"), asked(None));
     fixture.advance_secs(1);
@@ -175,12 +189,12 @@ fn undecidable_score_needs_a_reason() {
     let why = "The exporter was down.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::ScorePrediction {
+        Command::Hypothesis(HypothesisCommand::ScorePrediction {
             prediction: P1,
             score: Score::NotDecidable,
             evidence: Vec::new(),
             why,
-        },
+        }),
     );
     assert!(
         fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(),
@@ -191,12 +205,12 @@ fn undecidable_score_needs_a_reason() {
 #[test]
 fn prediction_needs_a_subject() {
     let mut fixture = Fixture::open();
-    let nothing = Command::SealPrediction(NewPrediction {
+    let nothing = Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
         stream: "metrics".into(),
         expects: expecting("doWork on top", None),
         concerns: None,
         about: " ".into(),
-    });
+    }));
     let refusal =
         fixture.try_execute(&person("max"), &nothing).expect_err("the subject is missing");
     assert!(refusal.todo.contains("dump"), "{}", refusal.todo);
@@ -212,12 +226,12 @@ fn miss_contradicts_the_hypothesis_until_its_evidence_is_retracted() {
     fixture.execute(&person("max"), score(Score::Miss, vec![shown]));
     assert_eq!(state(&fixture, hypothesis), HypothesisState::Contradicted);
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: shown.into(),
         reasons: vec![refuting.into()],
         why: "Another cluster.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(state(&fixture, hypothesis), HypothesisState::Surviving(1));
 }
@@ -230,9 +244,9 @@ fn seal_depends_on_text_and_time() {
         fixture.advance_secs(secs);
         fixture.execute(&person("max"), seal(text, None));
         match &fixture.entries.last().expect("an event").event {
-            ledger::replay::apply::Content::Event(Event::PredictionSealed { seal, .. }) => {
-                seal.clone()
-            }
+            ledger::replay::apply::Content::Event(Event::Hypothesis(
+                HypothesisEvent::PredictionSealed { seal, .. },
+            )) => seal.clone(),
             other => panic!("{other:?}"),
         }
     };

@@ -3,7 +3,9 @@
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, EvidenceId, FindingId};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisCommand, NoteCommand, ReportCommand, RetractionCommand,
+};
 use ledger::model::event::{Part, Profile};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, Place, UnmatchedNumbers, build_report};
@@ -13,13 +15,16 @@ fn investigate() -> Fixture {
     let mut fixture = Fixture::open();
     let runs = ["1", "2", "3", "4"].map(|value| fixture.run_query(Outcome::Value, value));
     fixture.execute(&person("max"), record("The disk is slow.", runs[..2].to_vec()));
-    fixture.execute(&person("carla"), Command::NoteHunch { text: "The cache leaks (E-3).".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "The cache leaks (E-3).".into() }),
+    );
     fixture
 }
 
 fn write_impact(fixture: &mut Fixture, text: &str) {
-    let write = DocumentCommand::Write { part: Part::Impact, text: text.into() };
-    fixture.execute(&person("carla"), Command::Document(write));
+    let write = ReportCommand::Write { part: Part::Impact, text: text.into() };
+    fixture.execute(&person("carla"), Command::Report(write));
 }
 
 fn build(fixture: &Fixture, appendices: &[Appendix], numbers: &NumberPoints) -> Report {
@@ -36,8 +41,12 @@ fn rewrite(fixture: &mut Fixture, text: &str) -> String {
 
 fn retract(fixture: &mut Fixture, claim: AnyId) {
     let (why, believed) = ("Wrong host.".to_owned(), String::new());
-    let retract =
-        Command::RetractClaim { claim, reasons: vec![EvidenceId(4).into()], why, believed };
+    let retract = Command::Retraction(RetractionCommand::Retract {
+        claim,
+        reasons: vec![EvidenceId(4).into()],
+        why,
+        believed,
+    });
     fixture.execute(&person("max"), retract);
 }
 
@@ -153,7 +162,7 @@ fn the_caution_on_an_action_is_about_its_finding() {
 fn each_place_has_one_open_point_and_an_item_is_quoted() {
     let mut fixture = investigate();
     let text = "705 requests failed. 4 tenants noticed.".into();
-    fixture.execute(&person("carla"), Command::WriteImpact { text });
+    fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteImpact { text }));
     let absent = |place, number: &str| UnmatchedNumbers { place, numbers: vec![number.into()] };
     let finding = Place::Thing(FindingId(1).into());
     let numbers = vec![absent(finding, "9 s"), absent(Place::Impact, "705")].into();

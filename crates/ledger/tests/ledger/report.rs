@@ -5,7 +5,8 @@ use crate::steps::investigated;
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{
-    ActionCommand, Command, DocumentCommand, HypothesisCommand, NewRefuter, ReportField,
+    ActionCommand, Command, FindingCommand, HypothesisChange, HypothesisCommand, IncidentCommand,
+    NewRefuter, NoteCommand, ReportCommand, ReportField, RetractionCommand,
 };
 use ledger::model::event::{IncidentState, Observed, Part, Profile, StatedOutcome};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
@@ -34,7 +35,14 @@ fn coordinate(fixture: &mut Fixture, command: Command) {
 
 fn mark_root_cause(fixture: &mut Fixture) {
     let text = "It is H-1.".into();
-    coordinate(fixture, Command::ProposeCause { hypothesis: H1, rival: HypothesisId(2), text });
+    coordinate(
+        fixture,
+        Command::Hypothesis(HypothesisCommand::ProposeCause {
+            hypothesis: H1,
+            rival: HypothesisId(2),
+            text,
+        }),
+    );
 }
 
 fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
@@ -46,12 +54,12 @@ fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
 }
 
 fn retract(fixture: &mut Fixture, claim: FindingId, refuted_by: EvidenceId) {
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: claim.into(),
         reasons: vec![refuted_by.into()],
         why: "It was another host.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
 }
 
@@ -158,7 +166,10 @@ fn an_unmeasured_action_says_so_and_a_proposed_one_is_never_the_fix() {
     let rows = list_rows(&build_internal(&fixture));
     assert_eq!(rows[1..], ["Actions taken: Roll back. [Effect not measured]", pending]);
     fixture.advance_secs(60);
-    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    coordinate(
+        &mut fixture,
+        Command::Incident(IncidentCommand::Resolve { summary: "It is over.".into(), at: None }),
+    );
     let rows = list_rows(&build_internal(&fixture));
     assert_eq!(rows[1..], ["Fix: Roll back. [Not confirmed]", pending]);
 }
@@ -176,10 +187,16 @@ fn no_list_on_page_one_is_cut() {
 #[test]
 fn a_status_is_shown_only_while_it_is_current() {
     let mut fixture = Fixture::open();
-    coordinate(&mut fixture, Command::WriteStand { text: "Uploads are failing.".into() });
+    coordinate(
+        &mut fixture,
+        Command::Note(NoteCommand::WriteStatus { text: "Uploads are failing.".into() }),
+    );
     assert_eq!(list_rows(&build_internal(&fixture))[0], "Status: Uploads are failing.");
     fixture.advance_secs(60);
-    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    coordinate(
+        &mut fixture,
+        Command::Incident(IncidentCommand::Resolve { summary: "It is over.".into(), at: None }),
+    );
     let report = build_internal(&fixture);
     assert_eq!(count_mentions(&report, "Uploads are failing"), 0);
     assert_eq!(count_mentions(&report, "It is over"), 1);
@@ -190,13 +207,13 @@ fn a_summary_that_only_repeats_the_rows_is_left_out_but_an_edited_one_is_whole()
     let mut fixture = investigated();
     mark_root_cause(&mut fixture);
     let summary = draft_resolution(&fixture.state).expect("a draft");
-    coordinate(&mut fixture, Command::Resolve { summary: summary.clone(), at: None });
-    assert_eq!(count_mentions(&build_internal(&fixture), "indexer fills the disk"), 1);
-    let text = format!("{summary} No data was lost.");
     coordinate(
         &mut fixture,
-        Command::Document(DocumentCommand::Write { part: Part::Summary, text }),
+        Command::Incident(IncidentCommand::Resolve { summary: summary.clone(), at: None }),
     );
+    assert_eq!(count_mentions(&build_internal(&fixture), "indexer fills the disk"), 1);
+    let text = format!("{summary} No data was lost.");
+    coordinate(&mut fixture, Command::Report(ReportCommand::Write { part: Part::Summary, text }));
     assert_eq!(count_mentions(&build_internal(&fixture), "No data was lost."), 1);
 }
 
@@ -224,7 +241,10 @@ fn a_step_has_its_whole_finding_its_second_and_one_claim() {
 fn without_steps_only_linked_findings_give_the_account_and_have_no_role() {
     let mut fixture = investigated();
     fixture.record_finding("The wiki is slow.");
-    coordinate(&mut fixture, Command::Hypothesis(H1, HypothesisCommand::Support(F1)));
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::Support(F1))),
+    );
     let report = build_internal(&fixture);
     let [step] = list_steps(&report)[..] else { panic!("{report:?}") };
     assert!(step.text.0.starts_with("The disk is full") && step.role.is_empty(), "{step:?}");
@@ -290,16 +310,16 @@ fn why_not_cites_all_its_evidence() {
     let text = "The cache is cold.".into();
     coordinate(
         &mut fixture,
-        Command::ProposeHypothesis { hunch: None, text, refuters: vec![test] },
+        Command::Hypothesis(HypothesisCommand::Propose { hunch: None, text, refuters: vec![test] }),
     );
     let evidence: Vec<EvidenceId> =
         (0..3).map(|_| fixture.run_query(Outcome::Value, "1")).collect();
-    let answer = Command::LookFor {
+    let answer = Command::Hypothesis(HypothesisCommand::LookFor {
         question: QuestionId(3),
         observed: Observed::Yes,
         evidence: evidence.clone(),
         text: "Every lookup hits.".into(),
-    };
+    });
     fixture.execute(&person("max"), answer);
     let report = build_internal(&fixture);
     let reason = &list_verdicts(&report, "ruled-out")[1].reason.0;
@@ -326,11 +346,17 @@ fn management_gets_page_one_and_the_ruled_out_causes() {
 fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
     let change_status = |fixture: &mut Fixture, state| {
         fixture.advance_secs(60);
-        coordinate(fixture, Command::ChangeState { state, why: String::new() });
+        coordinate(
+            fixture,
+            Command::Incident(IncidentCommand::ChangeState { state, why: String::new() }),
+        );
     };
     let mut fixture = Fixture::open();
     record_action(&mut fixture, "Restart.", "improved");
-    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    coordinate(
+        &mut fixture,
+        Command::Incident(IncidentCommand::Resolve { summary: "It is over.".into(), at: None }),
+    );
     change_status(&mut fixture, IncidentState::Investigating);
     assert_eq!(count_mentions(&build_internal(&fixture), "It is over"), 0);
     let restart = "Restart. [Reported, not measured: helped]";
@@ -351,14 +377,19 @@ fn a_backdated_resolution_outdates_the_text_for_customers() {
     coordinate(&mut fixture, accept);
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Accepted);
     let at = Some(START.plus_secs(300));
-    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at });
+    coordinate(
+        &mut fixture,
+        Command::Incident(IncidentCommand::Resolve { summary: "It is over.".into(), at }),
+    );
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
 }
 
 #[test]
 fn the_findings_of_a_cause_are_not_counted_as_all_on_record() {
     let mut fixture = investigated();
-    let link = |finding| Command::Hypothesis(H1, HypothesisCommand::Support(finding));
+    let link = |finding| {
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::Support(finding)))
+    };
     coordinate(&mut fixture, link(F1));
     for number in 1..=5 {
         let finding = fixture.record_finding(&format!("Host {number} is full."));
@@ -380,16 +411,20 @@ fn a_test_that_was_not_passed_is_counted_by_its_outcome() {
             window: None,
         });
     let text = "The disk is slow.".into();
-    let propose = Command::ProposeHypothesis { hunch: None, text, refuters: refuters.into() };
+    let propose = Command::Hypothesis(HypothesisCommand::Propose {
+        hunch: None,
+        text,
+        refuters: refuters.into(),
+    });
     coordinate(&mut fixture, propose);
     let later = fixture.run_query(Outcome::Value, "2");
     for (question, evidence) in [(QuestionId(1), later), (QuestionId(2), earlier)] {
-        let answer = Command::LookFor {
+        let answer = Command::Hypothesis(HypothesisCommand::LookFor {
             question,
             observed: Observed::No,
             evidence: vec![evidence],
             text: "We looked.".into(),
-        };
+        });
         fixture.execute(&person("max"), answer);
     }
     let expected = "Passed 1 test; 1 test only fits earlier evidence; 1 test has no result.";
@@ -402,7 +437,10 @@ fn customers_are_offered_a_new_impact_finding_until_its_basis_is_retracted() {
     let mut fixture = investigated();
     coordinate(&mut fixture, ReportField::CustomerText.to_command("All is well."));
     let impact = fixture.record_finding("Uploads failed (F-1).");
-    coordinate(&mut fixture, Command::MarkImpact { finding: impact, describes_impact: true });
+    coordinate(
+        &mut fixture,
+        Command::Finding(FindingCommand::MarkImpact { finding: impact, describes_impact: true }),
+    );
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
     assert!(draft_for_customers(&fixture.state).contains("Uploads failed"));
     retract(&mut fixture, F1, EvidenceId(2));

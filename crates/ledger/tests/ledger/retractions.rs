@@ -4,10 +4,12 @@ use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, FindingId, ParagraphId, RetractionId, TimelineEntryId};
-use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::command::{
+    Command, NewTimelineEntry, NoteCommand, RetractionCommand, TimelineCommand,
+};
 use ledger::model::event::{
-    AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, Occurred, Precision, Provenance,
-    TimelineEntryKind,
+    AffirmedClaim, Amendment, CitationKind, Cite, Event, EvidenceEvent, FindingEvent, Material,
+    NoteEvent, Occurred, Precision, Provenance, RetractionEvent, TimelineEntryKind, TimelineEvent,
 };
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
@@ -30,16 +32,19 @@ fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
 }
 
 fn retract(claim: impl Into<AnyId>, refuted_by: EvidenceId) -> Command {
-    Command::RetractClaim {
+    Command::Retraction(RetractionCommand::Retract {
         claim: claim.into(),
         reasons: vec![refuted_by.into()],
         why: "It always reads zero.".into(),
         believed: String::new(),
-    }
+    })
 }
 
 fn affirm(claims: &[AnyId]) -> Command {
-    Command::AffirmClaims { claims: claims.to_vec(), why: "The dumps show the same.".into() }
+    Command::Retraction(RetractionCommand::Affirm {
+        claims: claims.to_vec(),
+        why: "The dumps show the same.".into(),
+    })
 }
 
 /// F-1 depends on E-1, F-2 on E-2 and F-1, and N-1 on F-2. Also returns E-3 as refuting evidence.
@@ -48,8 +53,10 @@ fn chain() -> (Fixture, EvidenceId) {
     fixture.record_finding("The queue is fine.");
     let other = fixture.run_query(Outcome::Value, "7");
     fixture.execute(&person("max"), record("So it is elsewhere: F-1.", vec![other]));
-    fixture
-        .execute(&person("carla"), Command::WriteParagraph { text: "Elsewhere, says F-2.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteParagraph { text: "Elsewhere, says F-2.".into() }),
+    );
     let refuting = fixture.run_query(Outcome::Value, "500");
     (fixture, refuting)
 }
@@ -144,7 +151,7 @@ fn timeline_entry_can_be_retracted() {
         Occurred::point(fixture.now, Precision::Minute),
         "It restarted.",
     )];
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     fixture.execute(&person("max"), retract(TimelineEntryId(1), refuting));
     let page = timeline_entry_page(&fixture.state, &names(), &"carla".into(), TimelineEntryId(1))
         .expect("a page");
@@ -213,21 +220,21 @@ fn cites() -> impl Strategy<Value = Vec<Cite>> {
 fn ledgers() -> impl Strategy<Value = Vec<Event>> {
     let written =
         (0..ITEMS_PER_KIND, 0..3_u32, cites()).prop_map(|(number, kind, cites)| match kind {
-            0 => Event::FindingRecorded {
+            0 => Event::Finding(FindingEvent::Recorded {
                 finding: FindingId(number + 1),
                 stream: "metrics".into(),
                 text: String::new(),
                 cites,
                 severity: None,
                 pass: 0,
-            },
-            1 => Event::ParagraphWritten {
+            }),
+            1 => Event::Note(NoteEvent::ParagraphWritten {
                 paragraph: ParagraphId(number + 1),
                 pass: 0,
                 text: String::new(),
                 cites,
-            },
-            _ => Event::MomentAdded {
+            }),
+            _ => Event::Timeline(TimelineEvent::Added {
                 moment: TimelineEntryId(number + 1),
                 occurred: Occurred::point(Micros(0), Precision::Day),
                 text: String::new(),
@@ -235,46 +242,52 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
                 stream: None,
                 kind: TimelineEntryKind::Moment,
                 told: Provenance::default(),
-            },
+            }),
         });
-    let amended = (0..ITEMS_PER_KIND, cites()).prop_map(|(number, cites)| Event::FindingAmended {
-        finding: FindingId(number + 1),
-        old: String::new(),
-        new: String::new(),
-        cites,
-        why: Amendment::Slip,
+    let amended = (0..ITEMS_PER_KIND, cites()).prop_map(|(number, cites)| {
+        Event::Finding(FindingEvent::Amended {
+            finding: FindingId(number + 1),
+            old: String::new(),
+            new: String::new(),
+            cites,
+            why: Amendment::Slip,
+        })
     });
     let revised = (0..ITEMS_PER_KIND, 0..30_u64, cites()).prop_map(|(number, base, cites)| {
-        Event::ParagraphRevised {
+        Event::Note(NoteEvent::ParagraphRevised {
             paragraph: ParagraphId(number + 1),
             bases: vec![base],
             text: String::new(),
             cites,
-        }
+        })
     });
-    let retracted =
-        (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimRetracted {
+    let retracted = (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| {
+        Event::Retraction(RetractionEvent::Retracted {
             retraction: RetractionId(retraction),
             claim: item_id(number),
             killed_by: Vec::new(),
             why: String::new(),
             believed: String::new(),
-        });
-    let affirmed =
-        (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimsAffirmed {
+        })
+    });
+    let affirmed = (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| {
+        Event::Retraction(RetractionEvent::Affirmed {
             claims: vec![AffirmedClaim {
                 claim: item_id(number),
                 despite: vec![RetractionId(retraction)],
             }],
             why: String::new(),
-        });
-    let evidence = (1..=ITEMS_PER_KIND).map(|number| Event::EvidenceAdded {
-        evidence: EvidenceId(number),
-        stream: "metrics".into(),
-        title: String::new(),
-        material: Material::Paste,
-        raw: None,
-        question: None,
+        })
+    });
+    let evidence = (1..=ITEMS_PER_KIND).map(|number| {
+        Event::Evidence(EvidenceEvent::Added {
+            evidence: EvidenceId(number),
+            stream: "metrics".into(),
+            title: String::new(),
+            material: Material::Paste,
+            raw: None,
+            question: None,
+        })
     });
     let evidence: Vec<Event> = evidence.collect();
     let later = prop::collection::vec(
@@ -336,7 +349,7 @@ proptest! {
     #[test]
     fn flags_match_the_reference_implementation(events in ledgers()) {
         let entries = events.into_iter().zip(1..).map(|(event, seq)| {
-            Entry { seq, at: Micros(0), wall: Micros(0), actor: "max".into(), event: Content::Event(event) }
+            Entry {seq, at: Micros(0), wall: Micros(0), actor: "max".into(), kind: String::new(), event: Content::Event(event)}
         });
         let state = fold(entries);
         let all = (0..ITEMS_PER_KIND * 4).map(item_id);
@@ -349,10 +362,10 @@ proptest! {
 
 #[test]
 fn reaffirming_an_unknown_claim_is_a_problem() {
-    let affirmed = Event::ClaimsAffirmed {
+    let affirmed = Event::Retraction(RetractionEvent::Affirmed {
         claims: vec![AffirmedClaim { claim: FindingId(9).into(), despite: Vec::new() }],
         why: String::new(),
-    };
+    });
     let mut state = State::default();
     apply(
         &mut state,
@@ -361,6 +374,7 @@ fn reaffirming_an_unknown_claim_is_a_problem() {
             at: Micros(0),
             wall: Micros(0),
             actor: "max".into(),
+            kind: String::new(),
             event: Content::Event(affirmed),
         },
     );

@@ -8,8 +8,9 @@ use evidence::time::Window;
 use ledger::id::{EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{
-    Command, CommandResult, HypothesisCommand, NewRefuter, NewTimelineEntry, Original,
-    QuestionCommand, StreamCommand, TimelineEntryCommand,
+    Command, CommandResult, EvidenceCommand, HypothesisChange, HypothesisCommand, ItemCommand,
+    NewRefuter, NewTimelineEntry, Original, QuestionCommand, StreamCommand, TeamCommand,
+    TimelineCommand,
 };
 use ledger::model::event::{
     Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind,
@@ -35,7 +36,11 @@ fn propose(fixture: &mut Fixture, count: u32) {
             window: None,
         };
         let text = "A cause.".into();
-        let command = Command::ProposeHypothesis { hunch: None, text, refuters: vec![test] };
+        let command = Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text,
+            refuters: vec![test],
+        });
         fixture.execute(&person("carla"), command);
     }
 }
@@ -47,7 +52,12 @@ fn answer(
     evidence: &[EvidenceId],
 ) -> CommandResult {
     let (question, evidence) = (QuestionId(test), evidence.to_vec());
-    let command = Command::LookFor { question, observed, evidence, text: String::new() };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question,
+        observed,
+        evidence,
+        text: String::new(),
+    });
     fixture.execute(&person("max"), command)
 }
 
@@ -63,24 +73,30 @@ fn three_passed() -> Fixture {
 }
 
 fn dispute_test(test: QuestionId, why: &str) -> Command {
-    Command::Question(test, QuestionCommand::Dispute { why: why.into() })
+    Command::Question(QuestionCommand::Dispute { question: test, why: why.into() })
 }
 
 fn supersede(id: HypothesisId, successor: Option<HypothesisId>) -> Command {
-    Command::Hypothesis(id, HypothesisCommand::Supersede { successor })
+    Command::Hypothesis(HypothesisCommand::Change(id, HypothesisChange::Supersede { successor }))
 }
 
 fn mark_contributing(id: HypothesisId, how: &str) -> Command {
-    Command::Hypothesis(id, HypothesisCommand::MarkContributing { how: how.into() })
+    Command::Hypothesis(HypothesisCommand::Change(
+        id,
+        HypothesisChange::MarkContributing { how: how.into() },
+    ))
 }
 
 fn merge(moment: TimelineEntryId, original: Option<TimelineEntryId>) -> Command {
-    Command::Moment(TimelineEntryCommand::Merge { moment, original: original.map(Original::Entry) })
+    Command::Timeline(TimelineCommand::Merge { moment, original: original.map(Original::Entry) })
 }
 
 fn mark_cause(fixture: &mut Fixture, hypothesis: HypothesisId) -> CommandResult {
     let (rival, text) = (HypothesisId(3), format!("It is {hypothesis}."));
-    fixture.execute(&person("carla"), Command::ProposeCause { hypothesis, rival, text })
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::ProposeCause { hypothesis, rival, text }),
+    )
 }
 
 fn labels(fixture: &Fixture) -> Vec<(u32, &'static str)> {
@@ -151,7 +167,10 @@ fn a_dispute_reopens_a_closed_test_until_it_is_answered_again() {
     for observed in [Observed::Yes, Observed::No] {
         answer(&mut fixture, 1, observed, &[evidence]);
         let (how, why) = (QuestionEnd::Answered, String::new());
-        fixture.execute(&person("max"), Command::CloseQuestion { question: Q1, how, why });
+        fixture.execute(
+            &person("max"),
+            Command::Question(QuestionCommand::Close { question: Q1, how, why }),
+        );
         assert_eq!(refusal(&mut fixture, &dispute_test(Q1, "")), RefusalKind::Invalid);
         fixture.execute(&agent(Role::Coordinator), dispute.clone());
         assert_eq!(status(&fixture), (HypothesisState::Inconclusive, true));
@@ -199,7 +218,7 @@ fn an_agent_cannot_change_a_root_cause() {
     for command in [
         supersede(H1, Some(H2)),
         mark_contributing(H1, "Only in part."),
-        Command::EditText { item: H1.into(), text: "Something else.".into() },
+        Command::Item(ItemCommand::EditText { item: H1.into(), text: "Something else.".into() }),
     ] {
         let refused = fixture.try_execute(&agent(Role::Coordinator), &command);
         assert_eq!(refused.expect_err("it is refused").kind, RefusalKind::Forbidden);
@@ -209,7 +228,9 @@ fn an_agent_cannot_change_a_root_cause() {
 #[test]
 fn a_new_question_ends_a_dismissal() {
     let mut fixture = Fixture::open();
-    let dismiss = |key: &str| Command::Stream(StreamCommand::Dismiss { streams: vec![key.into()] });
+    let dismiss = |key: &str| {
+        Command::Team(TeamCommand::Stream(StreamCommand::Dismiss { streams: vec![key.into()] }))
+    };
     assert!(fixture.try_execute(&agent(Role::Investigator), &dismiss("metrics")).is_err());
     fixture.execute(&agent(Role::Coordinator), dismiss("metrics"));
     fixture.execute(&agent(Role::Coordinator), dismiss("war-room"));
@@ -227,7 +248,8 @@ fn entry(secs: i64, kind: TimelineEntryKind, text: &str) -> NewTimelineEntry {
 }
 
 fn add(fixture: &mut Fixture, entry: NewTimelineEntry) -> CommandResult {
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] })
+    fixture
+        .execute(&person("carla"), Command::Timeline(TimelineCommand::Add { moments: vec![entry] }))
 }
 
 #[test]
@@ -287,7 +309,7 @@ fn a_calculation_is_as_old_as_its_inputs() {
     let later = fixture.run_query(Outcome::Value, "1");
     for (test, input, passed) in [(1, earlier, 0), (2, later, 1)] {
         let spec = QuerySpec::calculation("SELECT 1", &[input.to_string()]);
-        let command = Command::AskQuery {
+        let command = Command::Evidence(EvidenceCommand::AskQuery {
             stream: "war-room".into(),
             source: SOURCE.into(),
             query: Query { ask: spec, window: Window { start: START, end: START } },
@@ -296,7 +318,7 @@ fn a_calculation_is_as_old_as_its_inputs() {
             rerun_of: None,
             control_of: None,
             expects: None,
-        };
+        });
         fixture.execute(&person("carla"), command);
         let id = EvidenceId(later.0 + test);
         fixture.execute_system(&crate::fixture::answer(id, Outcome::Value, "1", fixture.now));

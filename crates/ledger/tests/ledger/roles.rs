@@ -2,13 +2,13 @@
 
 use crate::fixture::{Fixture, by_link, open_incident, person, record};
 use evidence::reading::Outcome;
-use ledger::model::command::{Command, NewStream};
+use ledger::model::command::{Command, NewStream, QuestionCommand, RetractionCommand, TeamCommand};
 use ledger::model::event::Role;
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::needs_second_review;
 
 fn hand_over(to: &str) -> Command {
-    Command::TransferCommand { to: to.into(), streams_to: Some("carla".into()) }
+    Command::Team(TeamCommand::HandOver { to: to.into(), streams_to: Some("carla".into()) })
 }
 
 /// Opens a solo incident with one metrics stream.
@@ -27,7 +27,7 @@ fn needs_review(fixture: &Fixture) -> bool {
 #[test]
 fn handover_swaps_roles_and_streams() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::Join { role: Role::Investigator });
+    fixture.execute(&person("max"), Command::Team(TeamCommand::Join { role: Role::Investigator }));
     fixture.execute(&person("carla"), hand_over("max"));
     assert_eq!(fixture.state.incident.as_ref().expect("open").coordinator, "max".into());
     assert_eq!(fixture.state.members[&"carla".into()].role, Role::Investigator);
@@ -46,7 +46,7 @@ fn handover_requires_a_member_with_write_access() {
         fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not a member").kind,
         RefusalKind::Missing
     );
-    fixture.execute(&person("rita"), Command::Join { role: Role::Reader });
+    fixture.execute(&person("rita"), Command::Team(TeamCommand::Join { role: Role::Reader }));
     assert_eq!(
         fixture
             .try_execute(&person("carla"), &hand_over("rita"))
@@ -69,18 +69,21 @@ fn responder_can_write_but_not_query() {
     let guest = by_link("guest", Role::Responder);
     fixture.execute(
         &guest,
-        Command::AskQuestion {
+        Command::Question(QuestionCommand::Ask {
             stream: "metrics".into(),
             text: "Did the rate change at 17:41?".into(),
             window: None,
             component: None,
             metric: None,
-        },
+        }),
     );
     assert_eq!(fixture.state.members[&"guest".into()].role, Role::Responder);
     fixture.execute(
         &person("max"),
-        Command::OwnStream { stream: "metrics".into(), owner: Some("guest".into()) },
+        Command::Team(TeamCommand::OwnStream {
+            stream: "metrics".into(),
+            owner: Some("guest".into()),
+        }),
     );
     let refusal = fixture
         .try_execute(&guest, &crate::fixture::ask_query(None))
@@ -94,9 +97,11 @@ fn solo_finding_needs_review_until_someone_else_reaffirms_it() {
     let evidence = fixture.run_query(Outcome::Value, "8");
     fixture.execute(&person("max"), record("Eight consumers fetch everything.", vec![evidence]));
     assert!(needs_review(&fixture));
-    let affirm = |fixture: &Fixture| Command::AffirmClaims {
-        claims: vec![(*fixture.state.findings.keys().next().expect("a finding")).into()],
-        why: "Read the same in the group's description.".into(),
+    let affirm = |fixture: &Fixture| {
+        Command::Retraction(RetractionCommand::Affirm {
+            claims: vec![(*fixture.state.findings.keys().next().expect("a finding")).into()],
+            why: "Read the same in the group's description.".into(),
+        })
     };
     let own = affirm(&fixture);
     assert_eq!(
@@ -115,8 +120,11 @@ fn ending_solo_mode_reassigns_streams() {
     let mut fixture = solo_incident();
     let evidence = fixture.run_query(Outcome::Value, "8");
     fixture.execute(&person("max"), record("Eight consumers fetch everything.", vec![evidence]));
-    fixture.execute(&person("lena"), Command::Join { role: Role::Investigator });
-    fixture.execute(&person("max"), Command::EndSolo { streams_to: Some("lena".into()) });
+    fixture.execute(&person("lena"), Command::Team(TeamCommand::Join { role: Role::Investigator }));
+    fixture.execute(
+        &person("max"),
+        Command::Team(TeamCommand::EndSolo { streams_to: Some("lena".into()) }),
+    );
     assert_eq!(
         fixture.state.stream(&"metrics".into()).expect("a stream").owner,
         Some("lena".into())

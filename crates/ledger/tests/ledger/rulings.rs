@@ -3,7 +3,9 @@
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, ContradictionId, FindingId, HypothesisId, QuestionId};
-use ledger::model::command::{Command, CommandResult, HypothesisCommand, NewRefuter};
+use ledger::model::command::{
+    Command, CommandResult, HypothesisChange, HypothesisCommand, NewRefuter, RetractionCommand,
+};
 use ledger::model::event::Observed;
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::steps::{Step, StepRole};
@@ -29,8 +31,11 @@ fn proposed() -> Fixture {
             component: None,
             window: None,
         };
-        let command =
-            Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![test] };
+        let command = Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: text.into(),
+            refuters: vec![test],
+        });
         fixture.execute(&person("carla"), command);
     }
     fixture
@@ -39,17 +44,22 @@ fn proposed() -> Fixture {
 fn fail_test(fixture: &mut Fixture) {
     let evidence = vec![fixture.run_query(Outcome::Value, "1")];
     let text = "It still consumes.".to_owned();
-    let command = Command::LookFor { question: Q1, observed: Observed::Yes, evidence, text };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question: Q1,
+        observed: Observed::Yes,
+        evidence,
+        text,
+    });
     fixture.execute(&person("max"), command);
 }
 
-fn change(fixture: &mut Fixture, who: &str, command: HypothesisCommand) -> CommandResult {
-    fixture.execute(&person(who), Command::Hypothesis(H1, command))
+fn change(fixture: &mut Fixture, who: &str, command: HypothesisChange) -> CommandResult {
+    fixture.execute(&person(who), Command::Hypothesis(HypothesisCommand::Change(H1, command)))
 }
 
 fn rule_out(fixture: &mut Fixture, who: &str) -> FindingId {
     let finding = fixture.record_finding("It began before the deploy.");
-    change(fixture, who, HypothesisCommand::RuleOut(finding));
+    change(fixture, who, HypothesisChange::RuleOut(finding));
     finding
 }
 
@@ -98,7 +108,7 @@ fn a_trigger_and_a_cause_contradict_a_failed_test_until_it_is_reopened() {
         ]
     );
 
-    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "The test is weak.".into() });
+    change(&mut fixture, "carla", HypothesisChange::Reopen { why: "The test is weak.".into() });
     let state = &fixture.state;
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Surviving(0));
@@ -117,11 +127,14 @@ fn reopening_sets_aside_only_the_earlier_findings_that_ruled_it_out() {
     let mut fixture = proposed();
     fail_test(&mut fixture);
     let finding = rule_out(&mut fixture, "max");
-    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "Both are weak.".into() });
+    change(&mut fixture, "carla", HypothesisChange::Reopen { why: "Both are weak.".into() });
     assert_eq!(status(&fixture, H1), HypothesisState::Inconclusive);
     assert_eq!(list_uses(&fixture.state, finding), ["Rules out “The deploy broke it” (disputed)"]);
 
-    let again = Command::Hypothesis(H1, HypothesisCommand::Reopen { why: "Once more.".into() });
+    let again = Command::Hypothesis(HypothesisCommand::Change(
+        H1,
+        HypothesisChange::Reopen { why: "Once more.".into() },
+    ));
     let refusal = fixture.try_execute(&person("carla"), &again).expect_err("it is open");
     assert_eq!(refusal.kind, RefusalKind::Conflict);
     rule_out(&mut fixture, "max");
@@ -160,10 +173,16 @@ fn an_explained_contradiction_settles_only_the_support_so_far() {
     fail_test(&mut fixture);
     add_step(&mut fixture, "lena", StepRole::Cause);
     let sides = vec![H1.into(), FindingId(1).into()];
-    fixture.execute(&person("carla"), Command::NoteContradiction { text: "Both.".into(), sides });
+    fixture.execute(
+        &person("carla"),
+        Command::Hypothesis(HypothesisCommand::NoteContradiction { text: "Both.".into(), sides }),
+    );
     assert_eq!(conflicts(&fixture).len(), 1);
     let text = "The test holds.".to_owned();
-    let explain = Command::ExplainContradiction { contradiction: ContradictionId(1), text };
+    let explain = Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+        contradiction: ContradictionId(1),
+        text,
+    });
     fixture.execute(&person("carla"), explain);
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Refuted);
@@ -175,10 +194,10 @@ fn an_explained_contradiction_settles_only_the_support_so_far() {
 #[test]
 fn a_superseded_hypothesis_is_reopened() {
     let mut fixture = proposed();
-    change(&mut fixture, "carla", HypothesisCommand::Supersede { successor: Some(H2) });
+    change(&mut fixture, "carla", HypothesisChange::Supersede { successor: Some(H2) });
     add_step(&mut fixture, "lena", StepRole::Cause);
     assert_eq!(conflicts(&fixture), ["F-1 supports H-1, which was superseded"]);
-    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "F-1 supports it.".into() });
+    change(&mut fixture, "carla", HypothesisChange::Reopen { why: "F-1 supports it.".into() });
     assert_eq!(fixture.state.superseded_by(H1), None);
     assert!(conflicts(&fixture).is_empty());
 }
@@ -186,17 +205,17 @@ fn a_superseded_hypothesis_is_reopened() {
 #[test]
 fn a_retracted_hypothesis_takes_support_and_returns_under_a_new_id() {
     let mut fixture = proposed();
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: AnyId::from(H1),
         reasons: Vec::new(),
         why: "A guess.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("carla"), retract);
     add_step(&mut fixture, "lena", StepRole::Cause);
     assert_eq!(conflicts(&fixture), ["F-1 supports H-1, which was retracted"]);
 
-    change(&mut fixture, "carla", HypothesisCommand::Reopen { why: "F-1 supports it.".into() });
+    change(&mut fixture, "carla", HypothesisChange::Reopen { why: "F-1 supports it.".into() });
     assert!(conflicts(&fixture).is_empty());
     assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
     assert_eq!(fixture.state.hypotheses[&HypothesisId(3)].text, "The deploy broke it.");
@@ -229,7 +248,12 @@ fn an_inconclusive_result_keeps_its_reason() {
     let mut fixture = proposed();
     let text = "Retention does not reach back.".to_owned();
     let observed = Observed::CantTell;
-    let command = Command::LookFor { question: Q1, observed, evidence: Vec::new(), text };
+    let command = Command::Hypothesis(HypothesisCommand::LookFor {
+        question: Q1,
+        observed,
+        evidence: Vec::new(),
+        text,
+    });
     fixture.execute(&person("max"), command);
     assert_eq!(fixture.state.questions[&Q1].answers[0].text, "Retention does not reach back.");
 }
@@ -237,14 +261,19 @@ fn an_inconclusive_result_keeps_its_reason() {
 #[test]
 fn a_hypothesis_that_only_repeats_a_finding_is_retracted_with_it() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "The new version throws.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch {
+            text: "The new version throws.".into(),
+        }),
+    );
     add_step(&mut fixture, "max", StepRole::Cause);
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: FindingId(1).into(),
         reasons: vec![fixture.run_query(Outcome::Value, "0").into()],
         why: "The old version throws too.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
 

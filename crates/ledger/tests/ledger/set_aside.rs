@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, by_link, names, person};
 use ledger::access::authorization::{Act, may};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::ActorKind;
-use ledger::model::command::{Command, NewTimelineEntry, SetAside, TimelineEntryCommand};
+use ledger::model::command::{Command, NewTimelineEntry, SetAside, TimelineCommand};
 use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry};
@@ -20,7 +20,10 @@ fn open_with_alert() -> Fixture {
         kind: TimelineEntryKind::Alert,
         ..NewTimelineEntry::at(occurred, "DiskFull")
     };
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![alert] }),
+    );
     fixture
 }
 
@@ -30,9 +33,8 @@ fn only_a_person_sets_a_rule_aside_or_restores_it() {
     let mut agent = by_link("agent", Role::Coordinator);
     agent.nature = ActorKind::Agent;
     for (choice, is_clear) in [(SetAside::Rule, true), (SetAside::Episodes(Vec::new()), false)] {
-        let command = || {
-            Command::Moment(TimelineEntryCommand::SetAside { rule: RULE, choice: choice.clone() })
-        };
+        let command =
+            || Command::Timeline(TimelineCommand::SetAside { rule: RULE, choice: choice.clone() });
         let refusal = fixture.try_execute(&agent, &command()).unwrap_err();
         assert_eq!(refusal.kind, RefusalKind::Forbidden);
         fixture.execute(&person("max"), command());
@@ -50,6 +52,7 @@ fn the_activity_log_shows_what_a_person_chose_but_not_what_was_read() {
             at: now,
             wall: now,
             actor: actor.clone(),
+            kind: String::new(),
             event: Content::Event(event),
         };
         let row = changes(&state, &[entry], &state, &names(), &actor).rows.pop()?;

@@ -2,7 +2,7 @@
 
 use crate::fixture::{Fixture, person};
 use ledger::id::HypothesisId;
-use ledger::model::command::{ActionCommand, Command, HypothesisCommand};
+use ledger::model::command::{ActionCommand, Command, HypothesisChange, HypothesisCommand};
 use ledger::rules::drafts::draft_summary;
 use ledger::text::{abridge, headline, one_line};
 use ledger::view::action_summary::action_summaries;
@@ -41,8 +41,8 @@ proptest! {
         let finding = fixture.record_finding("It fits.");
         let propose = ActionCommand::Propose { text: action.clone(), how: "".into(), effect: None };
         for command in [
-            Command::NoteHunch { text: cause.clone() },
-            Command::Hypothesis(HypothesisId(1), HypothesisCommand::Support(finding)),
+            Command::Hypothesis(HypothesisCommand::NoteHunch { text: cause.clone() }),
+            Command::Hypothesis(HypothesisCommand::Change(HypothesisId(1), HypothesisChange::Support(finding))),
             Command::Action(propose),
         ] {
             fixture.execute(&person("max"), command);

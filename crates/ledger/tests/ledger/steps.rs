@@ -4,7 +4,8 @@ use crate::fixture::{Fixture, START, names, person, record, report_outcome};
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisCommand, NewRefuter, NewTimelineEntry, ReportField,
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, ItemCommand, NewRefuter,
+    NewTimelineEntry, NoteCommand, ReportField, RetractionCommand, TimelineCommand,
 };
 use ledger::model::event::{
     Milestone, Observed, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
@@ -39,12 +40,20 @@ pub fn investigated() -> Fixture {
             component: None,
             window: None,
         };
-        let propose =
-            Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![test] };
+        let propose = Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: text.into(),
+            refuters: vec![test],
+        });
         fixture.execute(&person("carla"), propose);
         let (question, evidence) =
             (QuestionId(number), vec![fixture.run_query(Outcome::Value, "9")]);
-        let answer = Command::LookFor { question, observed, evidence, text: "We looked.".into() };
+        let answer = Command::Hypothesis(HypothesisCommand::LookFor {
+            question,
+            observed,
+            evidence,
+            text: "We looked.".into(),
+        });
         fixture.execute(&person("max"), answer);
     }
     fixture.execute(&person("max"), record("The disk is full (E-1:2-3).", Vec::new()));
@@ -77,7 +86,10 @@ fn add_changes(fixture: &mut Fixture, changes: &[(i64, &str)]) {
         kind: TimelineEntryKind::Change,
         ..NewTimelineEntry::at(Occurred::point(START.plus_secs(*secs), Precision::Second), *text)
     });
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries.collect() });
+    fixture.execute(
+        &person("max"),
+        Command::Timeline(TimelineCommand::Add { moments: entries.collect() }),
+    );
 }
 
 #[test]
@@ -92,25 +104,33 @@ fn steps_are_read_as_they_were_written() {
     assert_eq!(fixture.state.steps(H1), []);
 }
 
-fn link(fixture: &mut Fixture, command: HypothesisCommand) -> HypothesisState {
-    fixture.execute(&person("max"), Command::Hypothesis(H1, command));
+fn link(fixture: &mut Fixture, command: HypothesisChange) -> HypothesisState {
+    fixture.execute(&person("max"), Command::Hypothesis(HypothesisCommand::Change(H1, command)));
     state_of(&fixture.state, &fixture.state.hypotheses[&H1])
 }
 
 #[test]
 fn findings_decide_a_hypothesis_without_a_question() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "A surge.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "A surge.".into() }),
+    );
     let flat = fixture.record_finding("Traffic is flat.");
-    assert_eq!(link(&mut fixture, HypothesisCommand::Support(flat)), HypothesisState::Surviving(0));
-    assert_eq!(link(&mut fixture, HypothesisCommand::RuleOut(flat)), HypothesisState::Refuted);
+    assert_eq!(link(&mut fixture, HypothesisChange::Support(flat)), HypothesisState::Surviving(0));
+    assert_eq!(link(&mut fixture, HypothesisChange::RuleOut(flat)), HypothesisState::Refuted);
     let reason = explain_ruling_out(&fixture.state, &fixture.state.hypotheses[&H1]);
     assert_eq!(reason.as_deref(), Some("Traffic is flat. (F-1)"));
     assert!(fixture.state.questions.is_empty());
 
     let reasons = vec![fixture.run_query(Outcome::Value, "2").into()];
     let (why, believed) = ("Wrong service.".to_owned(), String::new());
-    let retract = Command::RetractClaim { claim: flat.into(), reasons, why, believed };
+    let retract = Command::Retraction(RetractionCommand::Retract {
+        claim: flat.into(),
+        reasons,
+        why,
+        believed,
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(state_of(&fixture.state, &fixture.state.hypotheses[&H1]), HypothesisState::Untested);
 }
@@ -118,10 +138,13 @@ fn findings_decide_a_hypothesis_without_a_question() {
 #[test]
 fn an_unverified_zero_rules_nothing_out() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::NoteHunch { text: "The database.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "The database.".into() }),
+    );
     let empty = fixture.run_query(Outcome::NoData, "");
     fixture.execute(&person("max"), record("It logged no errors.", vec![empty]));
-    assert_eq!(link(&mut fixture, HypothesisCommand::RuleOut(F1)), HypothesisState::Untested);
+    assert_eq!(link(&mut fixture, HypothesisChange::RuleOut(F1)), HypothesisState::Untested);
 }
 
 #[test]
@@ -147,7 +170,7 @@ fn nobody_is_sent_their_own_test() {
     let mut fixture = investigated();
     let (observation, stream) = ("It is empty.".to_owned(), "metrics".into());
     let refuters = vec![NewRefuter::Ask { observation, stream, component: None, window: None }];
-    let add = Command::AddRefuters { hypothesis: H1, refuters };
+    let add = Command::Hypothesis(HypothesisCommand::AddRefuters { hypothesis: H1, refuters });
     fixture.execute(&person("max"), add.clone());
     fixture.execute(&person("carla"), add);
     let pending = header(&fixture.state, &names(), &"max".into()).unwrap().needs_you;
@@ -171,12 +194,12 @@ fn invalid_steps_are_refused_with_the_cause() {
 fn a_retraction_flags_its_step_everywhere() {
     let mut fixture = investigated();
     write(&mut fixture, &two_steps()).unwrap();
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: F1.into(),
         reasons: vec![EvidenceId(2).into()],
         why: "It was another disk.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     let rows = steps_view(&fixture.state, H1).unwrap().steps;
     assert_eq!((rows[0].is_flagged, rows[1].is_flagged), (true, false));
@@ -240,7 +263,10 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
         folded_text(entry).map(|text| text.0)
     };
     assert_eq!(folded(&fixture).as_deref(), Some("The pool is full…"));
-    fixture.execute(&person("max"), Command::SetTitle { item: id.into(), title: "Full".into() });
+    fixture.execute(
+        &person("max"),
+        Command::Item(ItemCommand::SetTitle { item: id.into(), title: "Full".into() }),
+    );
     assert_eq!(folded(&fixture).as_deref(), Some("**Full**"));
 }
 
@@ -248,7 +274,7 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
 fn an_update_is_shown_whole_and_only_a_long_note_is_folded() {
     let fold = |text: String| {
         let mut fixture = Fixture::open();
-        fixture.execute(&person("carla"), Command::WriteParagraph { text });
+        fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteParagraph { text }));
         let note = build_overview(&fixture.state, &names(), &"max".into(), 1).note;
         let Some(NoteRow::Entry(entry)) = note.rows.last() else { panic!("{note:?}") };
         folded_text(entry).map(|text| text.0)
@@ -297,7 +323,10 @@ fn only_an_action_that_helped_is_the_resolution() {
 #[test]
 fn the_internal_version_has_test_answers_and_the_authors_of_notes() {
     let mut fixture = investigated();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Looking.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteParagraph { text: "Looking.".into() }),
+    );
     let (state, all) = (&fixture.state, &Appendix::ALL);
     let built =
         build_with_number_points(state, &names(), Profile::Internal, all, &Default::default());
@@ -310,6 +339,6 @@ fn the_header_counts_from_the_entry_that_marks_the_onset() {
     let (mut fixture, at) = (Fixture::open(), START.plus_secs(-60));
     let entry = NewTimelineEntry::at(Occurred::point(at, Precision::Minute), "Errors began.");
     let entries = vec![NewTimelineEntry { milestone: Some(Milestone::Onset), ..entry }];
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     assert_eq!(header(&fixture.state, &names(), &"max".into()).unwrap().onset, Some(at));
 }

@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, person};
 use evidence::time::Micros;
 use ledger::id::TimelineEntryId;
-use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::command::{Command, NewTimelineEntry, TimelineCommand};
 use ledger::model::event::{Attribute, Event, Occurred, Precision};
 use ledger::rules::episodes::{Episode, History};
 use serde_json::json;
@@ -15,7 +15,10 @@ const MAX_EPISODES: usize = 200;
 fn open_with_rule() -> Fixture {
     let mut fixture = Fixture::open();
     let alert = NewTimelineEntry::at(Occurred::point(fixture.now, Precision::Minute), "DiskFull");
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![alert] }),
+    );
     fixture
 }
 

@@ -4,8 +4,8 @@ use crate::chain::chain;
 use crate::fixture::{Fixture, START, ask_query, person};
 use evidence::query::Statement;
 use ledger::id::{EvidenceId, HypothesisId, QuestionId};
-use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Event};
+use ledger::model::command::{Command, EvidenceCommand, QuestionCommand};
+use ledger::model::event::{Attribute, Event, HypothesisEvent};
 use ledger::model::linked_runs::{AnalysisRequest, AnalysisRun};
 use ledger::replay::apply::{Content, Entry};
 use ledger::rules::alert::FirstLookStatus;
@@ -29,21 +29,30 @@ fn store_latest(fixture: &Fixture) -> (Record, Value) {
 
 fn apply(fixture: &mut Fixture, event: Event) {
     let (seq, at, actor) = (fixture.state.seq + 1, fixture.now, "max".into());
-    let entry = Entry { seq, at, wall: at, actor, event: Content::Event(event) };
+    let entry =
+        Entry { seq, at, wall: at, actor, kind: String::new(), event: Content::Event(event) };
     ledger::replay::apply::apply(&mut fixture.state, &entry);
     fixture.entries.push(entry);
 }
 
 fn with_hypothesis() -> Fixture {
     let (mut fixture, text) = (Fixture::open(), "The disk is full.".to_owned());
-    apply(&mut fixture, Event::HypothesisProposed { hypothesis: H1, text, cites: Vec::new() });
+    apply(
+        &mut fixture,
+        Event::Hypothesis(HypothesisEvent::Proposed { hypothesis: H1, text, cites: Vec::new() }),
+    );
     fixture
 }
 
 fn ask_question(fixture: &mut Fixture, text: &str) {
     let (stream, text) = ("metrics".into(), text.to_owned());
-    let command =
-        Command::AskQuestion { stream, text, window: None, component: None, metric: None };
+    let command = Command::Question(QuestionCommand::Ask {
+        stream,
+        text,
+        window: None,
+        component: None,
+        metric: None,
+    });
     fixture.execute(&person("carla"), command);
 }
 
@@ -54,7 +63,7 @@ fn only_a_query_that_needs_version_2_gets_it() {
     assert_eq!(store_latest(&fixture).0.version, 1);
 
     let mut command = ask_query(None);
-    if let Command::AskQuery { query, .. } = &mut command {
+    if let Command::Evidence(EvidenceCommand::AskQuery { query, .. }) = &mut command {
         query.ask =
             Statement::new("trace", "slow").try_with("min_ms", &250).expect("a number").into();
     }
@@ -122,7 +131,10 @@ fn a_request_for_a_scan_does_not_depend_on_its_wording() {
         ask_question(&mut fixture, text);
     }
     let request = AnalysisRequest::new("changes", [("baseline".into(), "yesterday".into())].into());
-    let set = Command::NameAnalysis { item: QuestionId(3).into(), request: request.clone() };
+    let set = Command::Evidence(EvidenceCommand::NameAnalysis {
+        item: QuestionId(3).into(),
+        request: request.clone(),
+    });
     fixture.execute(&person("carla"), set);
     let expected = json!({ "analysis": "changes", "settings": { "baseline": "yesterday" } });
     assert_eq!(store_latest(&fixture).1["value"], expected);

@@ -9,8 +9,9 @@ use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
 use ledger::model::actor::{Actor, ActorKind, Name};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter,
-    NewStream, SystemCommand,
+    ActionCommand, Command, CommandResult, EvidenceCommand, Expectation, FindingCommand,
+    HypothesisCommand, IncidentCommand, NewIncident, NewPrediction, NewRefuter, NewStream,
+    NoteCommand, QuestionCommand, RetractionCommand, SystemCommand, TeamCommand,
 };
 use ledger::model::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::model::refusal::Refusal;
@@ -117,38 +118,44 @@ fn ids<T: FromStr>(words: &[String]) -> Vec<T> {
 fn command(state: &State, who: &str, words: &[String]) -> Command {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words[..] {
-        ["opens", "incident", title, "severity", severity] => Command::OpenIncident(NewIncident {
-            title: title.into(),
-            severity: severity.parse().expect("a number"),
-            onset: None,
-            description: String::new(),
-            labels: Default::default(),
-            streams: Vec::new(),
-            solo: false,
-            private: false,
-        }),
-        ["opens", "stream", name] => {
-            Command::OpenStream(NewStream { name: name.into(), source: None, owner: None })
+        ["opens", "incident", title, "severity", severity] => {
+            Command::Incident(IncidentCommand::Open(NewIncident {
+                title: title.into(),
+                severity: severity.parse().expect("a number"),
+                onset: None,
+                description: String::new(),
+                labels: Default::default(),
+                streams: Vec::new(),
+                solo: false,
+                private: false,
+            }))
         }
-        ["opens", "stream", name, "on", source] => Command::OpenStream(NewStream {
+        ["opens", "stream", name] => Command::Team(TeamCommand::OpenStream(NewStream {
             name: name.into(),
-            source: Some(source.into()),
+            source: None,
             owner: None,
-        }),
-        ["takes", "stream", stream] => {
-            Command::OwnStream { stream: stream.into(), owner: Some(who.into()) }
+        })),
+        ["opens", "stream", name, "on", source] => {
+            Command::Team(TeamCommand::OpenStream(NewStream {
+                name: name.into(),
+                source: Some(source.into()),
+                owner: None,
+            }))
         }
-        ["starts", "pass", title] => Command::StartPass { title: title.into() },
-        ["asks", stream, text] => Command::AskQuestion {
+        ["takes", "stream", stream] => {
+            Command::Team(TeamCommand::OwnStream { stream: stream.into(), owner: Some(who.into()) })
+        }
+        ["starts", "pass", title] => Command::Note(NoteCommand::StartPass { title: title.into() }),
+        ["asks", stream, text] => Command::Question(QuestionCommand::Ask {
             stream: stream.into(),
             text: text.into(),
             window: None,
             component: None,
             metric: None,
-        },
-        ["takes", question] => Command::TakeQuestion { question: id(question) },
+        }),
+        ["takes", question] => Command::Question(QuestionCommand::Take { question: id(question) }),
         ["runs", "for", question, "on", stream, text, "from", start, "to", end] => {
-            Command::AskQuery {
+            Command::Evidence(EvidenceCommand::AskQuery {
                 stream: stream.into(),
                 source: state
                     .stream(&stream.into())
@@ -175,10 +182,10 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
                 rerun_of: None,
                 control_of: None,
                 expects: None,
-            }
+            })
         }
         ["adds", "code", title, "of", repository, commit, path, "to", stream] => {
-            Command::AddEvidence {
+            Command::Evidence(EvidenceCommand::Add {
                 stream: stream.into(),
                 title: title.into(),
                 material: Material::Code {
@@ -189,65 +196,80 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
                 },
                 raw: None,
                 question: None,
-            }
+            })
         }
-        ["finds", "for", question, "in", stream, text] => Command::RecordFinding {
-            stream: stream.into(),
-            text: text.into(),
-            evidence: Vec::new(),
-            question: Some(id(question)),
-            severity: None,
-            observed: None,
-        },
-        ["retracts", claim, why, "refuted", "by", ..] => Command::RetractClaim {
-            claim: id(claim),
-            why: why.into(),
-            believed: String::new(),
-            reasons: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
-        },
-        ["notes", text] => Command::NoteHunch { text: text.into() },
-        ["proposes", text, "from", hunch] => Command::ProposeHypothesis {
+        ["finds", "for", question, "in", stream, text] => {
+            Command::Finding(FindingCommand::Record {
+                stream: stream.into(),
+                text: text.into(),
+                evidence: Vec::new(),
+                question: Some(id(question)),
+                severity: None,
+                observed: None,
+            })
+        }
+        ["retracts", claim, why, "refuted", "by", ..] => {
+            Command::Retraction(RetractionCommand::Retract {
+                claim: id(claim),
+                why: why.into(),
+                believed: String::new(),
+                reasons: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
+            })
+        }
+        ["notes", text] => Command::Hypothesis(HypothesisCommand::NoteHunch { text: text.into() }),
+        ["proposes", text, "from", hunch] => Command::Hypothesis(HypothesisCommand::Propose {
             hunch: Some(id(hunch)),
             text: text.into(),
             refuters: Vec::new(),
-        },
+        }),
         ["proposes", text, "from", hunch, "refuted", "by", observation, "in", stream] => {
-            Command::ProposeHypothesis {
+            Command::Hypothesis(HypothesisCommand::Propose {
                 hunch: Some(id(hunch)),
                 text: text.into(),
                 refuters: vec![refuter(observation, stream)],
-            }
+            })
         }
         ["proposes", text, "refuted", "by", observation, "in", stream] => {
-            Command::ProposeHypothesis {
+            Command::Hypothesis(HypothesisCommand::Propose {
                 hunch: None,
                 text: text.into(),
                 refuters: vec![refuter(observation, stream)],
-            }
+            })
         }
-        ["proposes", "the", "cause", hypothesis, "against", rival, text] => Command::ProposeCause {
-            hypothesis: id(hypothesis),
-            rival: id(rival),
-            text: text.into(),
-        },
-        ["tests", question, "observed", observed, "by", ..] => Command::LookFor {
-            question: id(question),
-            observed: if observed == "yes" { Observed::Yes } else { Observed::No },
-            evidence: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
-            text: String::new(),
-        },
-        ["seals", text, "about", about, "in", stream] => Command::SealPrediction(NewPrediction {
-            stream: stream.into(),
-            expects: Expectation { text: text.into(), hypothesis: None },
-            concerns: None,
-            about: about.into(),
-        }),
-        ["scores", prediction, "a", "hit", "by", evidence] => Command::ScorePrediction {
-            prediction: id(prediction),
-            score: Score::Hit,
-            evidence: vec![id(evidence)],
-            why: String::new(),
-        },
+        ["proposes", "the", "cause", hypothesis, "against", rival, text] => {
+            Command::Hypothesis(HypothesisCommand::ProposeCause {
+                hypothesis: id(hypothesis),
+                rival: id(rival),
+                text: text.into(),
+            })
+        }
+        ["tests", question, "observed", observed, "by", ..] => {
+            Command::Hypothesis(HypothesisCommand::LookFor {
+                question: id(question),
+                observed: if observed == "yes" { Observed::Yes } else { Observed::No },
+                evidence: ids(&words[5..]
+                    .iter()
+                    .map(|word| (*word).to_owned())
+                    .collect::<Vec<_>>()),
+                text: String::new(),
+            })
+        }
+        ["seals", text, "about", about, "in", stream] => {
+            Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
+                stream: stream.into(),
+                expects: Expectation { text: text.into(), hypothesis: None },
+                concerns: None,
+                about: about.into(),
+            }))
+        }
+        ["scores", prediction, "a", "hit", "by", evidence] => {
+            Command::Hypothesis(HypothesisCommand::ScorePrediction {
+                prediction: id(prediction),
+                score: Score::Hit,
+                evidence: vec![id(evidence)],
+                why: String::new(),
+            })
+        }
         ["says", text, "was", "done"] => Command::Action(ActionCommand::Done {
             action: None,
             text: text.into(),
@@ -255,13 +277,15 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             at: DAY,
             how: String::new(),
         }),
-        ["demotes", hypothesis, why] => {
-            Command::DemoteHypothesis { hypothesis: id(hypothesis), why: why.into() }
-        }
-        ["reaffirms", claim, why] => {
-            Command::AffirmClaims { claims: vec![id(claim)], why: why.into() }
-        }
-        ["writes", text] => Command::WriteParagraph { text: text.into() },
+        ["demotes", hypothesis, why] => Command::Hypothesis(HypothesisCommand::Demote {
+            hypothesis: id(hypothesis),
+            why: why.into(),
+        }),
+        ["reaffirms", claim, why] => Command::Retraction(RetractionCommand::Affirm {
+            claims: vec![id(claim)],
+            why: why.into(),
+        }),
+        ["writes", text] => Command::Note(NoteCommand::WriteParagraph { text: text.into() }),
         ["rewrites", paragraph, text] => {
             let paragraph = id(paragraph);
             let bases = state
@@ -269,20 +293,22 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
                 .get(&paragraph)
                 .map(|known| known.heads.clone())
                 .unwrap_or_default();
-            Command::ReviseParagraph { paragraph, bases, text: text.into() }
+            Command::Note(NoteCommand::ReviseParagraph { paragraph, bases, text: text.into() })
         }
-        ["summarizes", text] => Command::WriteStand { text: text.into() },
-        ["completes", finding, "could", "not", "check", text] => Command::CompleteFinding {
-            finding: id(finding),
-            reasoning: None,
-            ruled_out: None,
-            could_not_check: Some(text.into()),
-        },
-        ["closes", question, "as", "answered"] => Command::CloseQuestion {
+        ["summarizes", text] => Command::Note(NoteCommand::WriteStatus { text: text.into() }),
+        ["completes", finding, "could", "not", "check", text] => {
+            Command::Finding(FindingCommand::Complete {
+                finding: id(finding),
+                reasoning: None,
+                ruled_out: None,
+                could_not_check: Some(text.into()),
+            })
+        }
+        ["closes", question, "as", "answered"] => Command::Question(QuestionCommand::Close {
             question: id(question),
             how: QuestionEnd::Answered,
             why: String::new(),
-        },
+        }),
         _ => panic!("no such command: {words:?}"),
     }
 }

@@ -5,7 +5,8 @@ use crate::steps::investigated;
 use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::Names;
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisCommand, NewRefuter, QuestionCommand,
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, IncidentCommand, NewRefuter,
+    NoteCommand, QuestionCommand,
 };
 use ledger::model::event::Observed;
 use ledger::post_mortem::{Lint, brief_with_names, lint};
@@ -26,11 +27,11 @@ fn coordinate(fixture: &mut Fixture, command: Command) {
 }
 
 fn write_status(fixture: &mut Fixture, text: &str) {
-    coordinate(fixture, Command::WriteStand { text: text.into() });
+    coordinate(fixture, Command::Note(NoteCommand::WriteStatus { text: text.into() }));
 }
 
 fn write_next_step(fixture: &mut Fixture, text: &str) {
-    coordinate(fixture, Command::SetNextStep { text: text.into() });
+    coordinate(fixture, Command::Incident(IncidentCommand::SetNextStep { text: text.into() }));
 }
 
 fn accept_status(fixture: &mut Fixture) -> String {
@@ -41,7 +42,10 @@ fn accept_status(fixture: &mut Fixture) -> String {
 
 fn rule_out_first(fixture: &mut Fixture) {
     let finding = fixture.record_finding("The disk is half empty.");
-    coordinate(fixture, Command::Hypothesis(H1, HypothesisCommand::RuleOut(finding)));
+    coordinate(
+        fixture,
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::RuleOut(finding))),
+    );
 }
 
 /// As Max, whose proposals await a decision.
@@ -70,7 +74,10 @@ fn add_step(fixture: &mut Fixture, role: StepRole, text: &str) -> FindingId {
 /// Like the finding form: the first finding gives the new hypothesis its text.
 fn explain(steps: &[(StepRole, &str)]) -> Fixture {
     let mut fixture = Fixture::open();
-    coordinate(&mut fixture, Command::NoteHunch { text: steps[0].1.into() });
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: steps[0].1.into() }),
+    );
     for (role, text) in steps {
         add_step(&mut fixture, *role, text);
     }
@@ -129,7 +136,10 @@ fn a_status_that_calls_a_hypothesis_ruled_out_is_stale_once_that_is_disputed() {
     write_status(&mut fixture, "H-2 is ruled out.");
     coordinate(
         &mut fixture,
-        Command::Question(QuestionId(2), QuestionCommand::Dispute { why: "A weak test.".into() }),
+        Command::Question(QuestionCommand::Dispute {
+            question: QuestionId(2),
+            why: "A weak test.".into(),
+        }),
     );
     let warning = check_summary(&fixture.state).status;
     assert_eq!(warning.as_deref(), Some("H-2 was reopened on 10 Sep 13:00 UTC."));
@@ -139,13 +149,23 @@ fn a_status_that_calls_a_hypothesis_ruled_out_is_stale_once_that_is_disputed() {
 fn a_superseded_hypothesis_makes_its_status_stale() {
     let mut fixture = investigated();
     accept_status(&mut fixture);
-    coordinate(&mut fixture, Command::NoteHunch { text: "Only one shard fills it.".into() });
     coordinate(
         &mut fixture,
-        Command::Hypothesis(HypothesisId(3), HypothesisCommand::Support(FindingId(1))),
+        Command::Hypothesis(HypothesisCommand::NoteHunch {
+            text: "Only one shard fills it.".into(),
+        }),
     );
-    let supersede =
-        Command::Hypothesis(H1, HypothesisCommand::Supersede { successor: Some(HypothesisId(3)) });
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisCommand::Change(
+            HypothesisId(3),
+            HypothesisChange::Support(FindingId(1)),
+        )),
+    );
+    let supersede = Command::Hypothesis(HypothesisCommand::Change(
+        H1,
+        HypothesisChange::Supersede { successor: Some(HypothesisId(3)) },
+    ));
     coordinate(&mut fixture, supersede);
     let warning = check_summary(&fixture.state).status;
     assert_eq!(warning.as_deref(), Some("H-1 was superseded on 10 Sep 13:00 UTC."));
@@ -200,14 +220,24 @@ fn a_next_step_is_stale_once_its_question_is_answered() {
         component: None,
         window: None,
     };
-    coordinate(&mut fixture, Command::AddRefuters { hypothesis: H1, refuters: vec![test] });
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisCommand::AddRefuters {
+            hypothesis: H1,
+            refuters: vec![test],
+        }),
+    );
     let draft = "Check: this test could rule out the hypothesis: It was full before (Q-3).";
     assert_eq!(draft_summary(&fixture.state).next_step.as_deref(), Some(draft));
     write_next_step(&mut fixture, "Check Q-3.");
     let evidence = vec![fixture.run_query(evidence::reading::Outcome::Value, "9")];
     let text = "It was not.".to_owned();
-    let answer =
-        Command::LookFor { question: QuestionId(3), observed: Observed::No, evidence, text };
+    let answer = Command::Hypothesis(HypothesisCommand::LookFor {
+        question: QuestionId(3),
+        observed: Observed::No,
+        evidence,
+        text,
+    });
     fixture.execute(&person("max"), answer);
     let drafts = draft_summary(&fixture.state);
     assert_eq!(drafts.stale.next_step.as_deref(), Some("Q-3 was answered on 10 Sep 13:00 UTC."));
@@ -255,13 +285,19 @@ fn what_a_person_wrote_remains_the_title_and_the_accepted_status_is_not_drafted_
 #[test]
 fn an_accepted_status_is_drafted_again_when_another_hypothesis_takes_the_lead() {
     let mut fixture = explain(&[(StepRole::Cause, "The disk is full.")]);
-    coordinate(&mut fixture, Command::NoteHunch { text: "The network is slow.".into() });
+    coordinate(
+        &mut fixture,
+        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "The network is slow.".into() }),
+    );
     accept_status(&mut fixture);
     for text in ["Pings are slow.", "Packets are lost."] {
         let finding = fixture.record_finding(text);
         coordinate(
             &mut fixture,
-            Command::Hypothesis(HypothesisId(2), HypothesisCommand::Support(finding)),
+            Command::Hypothesis(HypothesisCommand::Change(
+                HypothesisId(2),
+                HypothesisChange::Support(finding),
+            )),
         );
     }
     assert_eq!(accept_status(&mut fixture), "Leading hypothesis: The network is slow (H-2).");
@@ -320,7 +356,7 @@ fn a_long_cause_is_shortened_in_the_title_and_whole_in_the_root_cause_note() {
     );
     let text = draft_root_cause_note(&fixture.state, &fixture.state.hypotheses[&H1]);
     assert_eq!(text, format!("Root cause: {cause} (H-1)."));
-    coordinate(&mut fixture, Command::WriteParagraph { text });
+    coordinate(&mut fixture, Command::Note(NoteCommand::WriteParagraph { text }));
     let lints = lint(&fixture.state);
     assert!(!lints.iter().any(|point| matches!(point, Lint::UncitedNumber { .. })), "{lints:?}");
 }
@@ -337,7 +373,11 @@ fn a_status_that_calls_a_hypothesis_leading_is_stale_once_a_root_cause_is_marked
         let mut fixture = investigated();
         write_status(&mut fixture, text);
         let rival = HypothesisId(2);
-        let mark = Command::ProposeCause { hypothesis: H1, rival, text: "It is H-1.".into() };
+        let mark = Command::Hypothesis(HypothesisCommand::ProposeCause {
+            hypothesis: H1,
+            rival,
+            text: "It is H-1.".into(),
+        });
         coordinate(&mut fixture, mark);
         assert_eq!(check_summary(&fixture.state).status.as_deref(), expected, "{text}");
         accept_status(&mut fixture);

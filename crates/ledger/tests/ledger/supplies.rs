@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, names, open_incident, person, record};
 use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::Names;
-use ledger::model::command::{Command, NewStream};
+use ledger::model::command::{Command, EvidenceCommand, IncidentCommand, NewStream, NoteCommand};
 use ledger::model::event::{BlobRef, Material, Profile};
 use ledger::model::publication::restore_edition;
 use ledger::post_mortem::report::Reference;
@@ -25,13 +25,13 @@ fn add_to(mut fixture: Fixture, stream: &str, title: &str, material: Material) -
         media_type: "text/plain".into(),
         cut: false,
     };
-    let command = Command::AddEvidence {
+    let command = Command::Evidence(EvidenceCommand::Add {
         stream: stream.into(),
         title: title.into(),
         material,
         raw: Some(raw),
         question: None,
-    };
+    });
     fixture.execute(&person("max"), command);
     fixture
 }
@@ -79,7 +79,10 @@ fn an_import_does_not_turn_an_agent_into_a_person() {
 /// Returns the impact statement that cites E-1, and its reference.
 fn cite_in_report(material: Material) -> (String, Reference) {
     let mut fixture = add(material);
-    fixture.execute(&person("carla"), Command::WriteImpact { text: "Heap is full (E-1).".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteImpact { text: "Heap is full (E-1).".into() }),
+    );
     let numbers = NumberPoints::default();
     let report =
         build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &numbers)
@@ -141,12 +144,14 @@ fn a_notification_is_supplied_by_the_webhook_and_another_file_in_its_stream_by_a
         ("Silences", "supplied by Max"),
     ] {
         let stream = NewStream { name: "Alertmanager alerts".into(), source: None, owner: None };
-        let Command::OpenIncident(mut incident) = open_incident(vec![stream], false) else {
+        let Command::Incident(IncidentCommand::Open(mut incident)) =
+            open_incident(vec![stream], false)
+        else {
             panic!("not a public incident");
         };
         incident.labels.insert("alertmanager_group".into(), "0a1b".into());
         let mut fixture = Fixture::empty();
-        fixture.execute(&person("max"), Command::OpenIncident(incident));
+        fixture.execute(&person("max"), Command::Incident(IncidentCommand::Open(incident)));
         let file = Material::File { name: "alerts.json".into() };
         let fixture = add_to(fixture, "alertmanager-alerts", title, file);
         assert_eq!(describe(&fixture, &names()), expected);
@@ -156,7 +161,8 @@ fn a_notification_is_supplied_by_the_webhook_and_another_file_in_its_stream_by_a
 /// The impact statement, in which 11 and 22 are reported and 33 is absent.
 fn mark_impact(text: &str) -> String {
     let mut fixture = add(Material::Paste);
-    fixture.execute(&person("carla"), Command::WriteImpact { text: text.into() });
+    fixture
+        .execute(&person("carla"), Command::Note(NoteCommand::WriteImpact { text: text.into() }));
     let mut points = NumberPoints::default();
     for (number, doubt) in [("11", Doubt::Reported), ("22", Doubt::Reported), ("33", Doubt::Absent)]
     {
@@ -191,7 +197,10 @@ fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
 fn a_rebuilt_version_still_marks_pasted_text_where_it_stands_for_a_finding() {
     let mut fixture = add(Material::Paste);
     fixture.execute(&person("max"), record("It leaks.", vec![E1]));
-    fixture.execute(&person("carla"), Command::WriteImpact { text: "Heap is full (F-1).".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteImpact { text: "Heap is full (F-1).".into() }),
+    );
     restore_edition(&mut fixture.state);
     let numbers = NumberPoints::default();
     let report =

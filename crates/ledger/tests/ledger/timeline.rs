@@ -7,9 +7,13 @@ use crate::fixture::{Fixture, ask_query, names, person};
 use crate::timeline_drawing::{NOON, window};
 use evidence::reading::Outcome;
 use ledger::id::{AnyId, QuestionId, Slug, TimelineEntryId};
-use ledger::model::command::{ActionCommand, Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::command::{
+    ActionCommand, Command, IncidentCommand, NewTimelineEntry, NoteCommand, QuestionCommand,
+    RetractionCommand, TimelineCommand,
+};
 use ledger::model::event::{
     Event, IncidentState, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+    TimelineEvent,
 };
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::TimelineEntry;
@@ -26,13 +30,15 @@ fn the_recorded_axis_shows_every_version_of_an_entry() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(0, "Broker A blocks.")],
+        }),
     );
     fixture.now = NOON.plus_secs(90_000);
     let corrected = build_entry(0, "Broker D blocks.");
     fixture.execute(
         &person("carla"),
-        Command::Moment(TimelineEntryCommand::Correct {
+        Command::Timeline(TimelineCommand::Correct {
             moment: TimelineEntryId(1),
             anew: Box::new(corrected),
         }),
@@ -62,12 +68,12 @@ fn a_gap_names_the_span_that_covers_it() {
     };
     fixture.execute(
         &person("max"),
-        Command::AddMoments {
+        Command::Timeline(TimelineCommand::Add {
             moments: vec![
                 NewTimelineEntry::at(stall, "Broker A blocks."),
                 build_entry(240, "A dump."),
             ],
-        },
+        }),
     );
     let page =
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
@@ -88,7 +94,9 @@ fn a_gap_keeps_its_question_as_it_grows() {
     fixture.now = NOON.plus_secs(6 * 3_600);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(60, "Broker A blocks.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(60, "Broker A blocks.")],
+        }),
     );
     let asked = |fixture: &Fixture| {
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
@@ -97,16 +105,19 @@ fn a_gap_keeps_its_question_as_it_grows() {
     };
     assert_eq!(asked(&fixture), None);
     let (stream, text) = ("metrics".into(), "What happened then?".into());
-    let command = Command::AskQuestion {
+    let command = Command::Question(QuestionCommand::Ask {
         stream,
         text,
         window: Some(window(60, 360)),
         component: None,
         metric: None,
-    };
+    });
     fixture.execute(&person("carla"), command);
     fixture.advance_secs(7_200);
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Nobody knows.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteParagraph { text: "Nobody knows.".into() }),
+    );
     assert_eq!(asked(&fixture), Some(QuestionId(1)));
 }
 
@@ -118,9 +129,9 @@ fn the_window_and_gaps_start_at_the_onset() {
         NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "It began.") };
     fixture.execute(
         &person("max"),
-        Command::AddMoments {
+        Command::Timeline(TimelineCommand::Add {
             moments: vec![build_entry(-6_000, "Deployed."), onset, build_entry(200, "The alert.")],
-        },
+        }),
     );
     let page =
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
@@ -141,7 +152,9 @@ fn a_late_retraction_does_not_widen_the_default_window() {
         NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "It began.") };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![onset, build_entry(200, "The alert.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![onset, build_entry(200, "The alert.")],
+        }),
     );
     let page = |fixture: &Fixture| {
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
@@ -151,12 +164,12 @@ fn a_late_retraction_does_not_widen_the_default_window() {
     let why = "The disk is idle.".to_owned();
     fixture.execute(
         &person("max"),
-        Command::RetractClaim {
+        Command::Retraction(RetractionCommand::Retract {
             claim: finding.into(),
             reasons: vec![refuting.into()],
             why,
             believed: String::new(),
-        },
+        }),
     );
     let after = page(&fixture);
     assert_eq!(after.window, before);
@@ -170,7 +183,9 @@ fn a_finding_counts_as_a_citation_for_an_entry() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks (F-1).")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(0, "Broker A blocks (F-1).")],
+        }),
     );
     let rows = entries(&fixture.state, &names(), TimelineParams::default());
     assert_eq!(rows[0].evidence, [AnyId::from(finding)]);
@@ -192,12 +207,12 @@ fn an_item_without_a_stream_uses_the_lane_of_its_citation() {
         ActionCommand::Done { action: None, text, by: String::new(), at, how: String::new() };
     fixture.execute(&person("max"), Command::Action(done));
     let why = "The disk is idle.".to_owned();
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: finding.into(),
         reasons: vec![refuting.into()],
         why,
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred)
         .into_iter()
@@ -215,19 +230,25 @@ fn entries_are_added_atomically() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
     let entries = vec![build_entry(0, "Broker A blocks."), build_entry(10, "Broker B follows.")];
-    let result = fixture.execute(&person("max"), Command::AddMoments { moments: entries.clone() });
+    let result = fixture.execute(
+        &person("max"),
+        Command::Timeline(TimelineCommand::Add { moments: entries.clone() }),
+    );
     assert_eq!(result.ids.len(), 2);
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::AddMoments {
+            &Command::Timeline(TimelineCommand::Add {
                 moments: vec![build_entry(0, "One."), build_entry(10_000, "In a week.")],
-            },
+            }),
         )
         .expect_err("the time is in the future");
     assert_eq!((refused.kind, fixture.state.moments.len()), (RefusalKind::Invalid, 2));
     let refused = fixture
-        .try_execute(&person("max"), &Command::AddMoments { moments: Vec::new() })
+        .try_execute(
+            &person("max"),
+            &Command::Timeline(TimelineCommand::Add { moments: Vec::new() }),
+        )
         .expect_err("none");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred)
@@ -243,7 +264,9 @@ fn between_precision_requires_both_times() {
     fixture.now = NOON.plus_secs(86_400);
     let between = |until| {
         let occurred = Occurred { until, ..Occurred::point(NOON, Precision::Between) };
-        Command::AddMoments { moments: vec![NewTimelineEntry::at(occurred, "The disk filled up.")] }
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![NewTimelineEntry::at(occurred, "The disk filled up.")],
+        })
     };
     let refused = fixture.try_execute(&person("max"), &between(None)).expect_err("one time");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -259,7 +282,10 @@ fn an_export_lists_every_entry_of_the_window_in_order() {
     fixture.now = NOON.plus_secs(86_400);
     let timeline_entries =
         (0..100).map(|number| build_entry(number, &format!("Number {number}."))).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments: timeline_entries });
+    fixture.execute(
+        &person("max"),
+        Command::Timeline(TimelineCommand::Add { moments: timeline_entries }),
+    );
     let params = TimelineParams {
         from: Some(NOON.plus_secs(60)),
         to: Some(NOON.plus_secs(90 * 60)),
@@ -279,7 +305,7 @@ fn the_page_lists_the_window_newest_first() {
     fixture.now = NOON.plus_secs(86_400);
     let entries =
         (0..100).map(|number| build_entry(number, &format!("Number {number}."))).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     let slug = Slug("x".into());
     let all = timeline_page(&fixture.state, &names(), &slug, TimelineParams::default(), None);
     assert_eq!((all.rows.len(), all.more, all.rows[0].text.0.as_str()), (60, 40, "Number 99."));
@@ -298,7 +324,9 @@ fn a_correction_keeps_the_earlier_version() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(0, "Broker A blocks.")],
+        }),
     );
     let id = TimelineEntryId(1);
     let ended = |until: i64| NewTimelineEntry {
@@ -312,7 +340,7 @@ fn a_correction_keeps_the_earlier_version() {
     };
     fixture.execute(
         &person("carla"),
-        Command::Moment(TimelineEntryCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }),
+        Command::Timeline(TimelineCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }),
     );
     let page = timeline_entry_page(&fixture.state, &names(), &"carla".into(), id).expect("a page");
     assert_eq!(page.moment.occurred.until, Some(NOON.plus_secs(9_060)));
@@ -323,10 +351,7 @@ fn a_correction_keeps_the_earlier_version() {
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::Moment(TimelineEntryCommand::Correct {
-                moment: id,
-                anew: Box::new(ended(-60)),
-            }),
+            &Command::Timeline(TimelineCommand::Correct { moment: id, anew: Box::new(ended(-60)) }),
         )
         .expect_err("it can't end before it begins");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -338,12 +363,14 @@ fn a_correction_keeps_the_stream_unless_it_names_one() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(0, "Deployed 3.9.1.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(0, "Deployed 3.9.1.")],
+        }),
     );
     let mut correct = |corrected: NewTimelineEntry| {
         fixture.execute(
             &person("max"),
-            Command::Moment(TimelineEntryCommand::Correct {
+            Command::Timeline(TimelineCommand::Correct {
                 moment: TimelineEntryId(1),
                 anew: Box::new(corrected),
             }),
@@ -372,9 +399,12 @@ fn one_entry_can_mark_several_milestones_and_each_can_be_cleared() {
         milestone: Some(Milestone::Detected),
         ..build_entry(0, "The alert is seen, and somebody looks.")
     };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![detected] });
+    fixture.execute(
+        &person("max"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![detected] }),
+    );
     let name =
-        |milestone, entry| Command::Moment(TimelineEntryCommand::Name { milestone, moment: entry });
+        |milestone, entry| Command::Timeline(TimelineCommand::Name { milestone, moment: entry });
     let milestones = |fixture: &Fixture| {
         timeline_entry_page(&fixture.state, &names(), &"max".into(), TimelineEntryId(1))
             .expect("a page")
@@ -392,19 +422,20 @@ fn older_events_allow_one_milestone_per_entry() {
     let mut fixture = Fixture::open();
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(0, "It began.")] },
+        Command::Timeline(TimelineCommand::Add { moments: vec![build_entry(0, "It began.")] }),
     );
     for milestone in [Milestone::Onset, Milestone::Detected] {
-        let event = Content::Event(Event::MilestoneNamed {
+        let event = Content::Event(Event::Timeline(TimelineEvent::MilestoneNamed {
             milestone,
             moment: Some(TimelineEntryId(1)),
             also: false,
-        });
+        }));
         let entry = Entry {
             seq: fixture.state.seq + 1,
             at: fixture.now,
             wall: fixture.now,
             actor: "max".into(),
+            kind: String::new(),
             event,
         };
         apply(&mut fixture.state, &entry);
@@ -421,13 +452,13 @@ fn milestones_report_their_time_since_the_onset() {
         build_entry(50, "The alert."),
         build_entry(200, "The consumers are stopped."),
     ];
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     for (milestone, entry) in
         [(Milestone::Onset, 1), (Milestone::Detected, 2), (Milestone::Mitigated, 3)]
     {
         fixture.execute(
             &person("max"),
-            Command::Moment(TimelineEntryCommand::Name {
+            Command::Timeline(TimelineCommand::Name {
                 milestone,
                 moment: Some(TimelineEntryId(entry)),
             }),
@@ -436,13 +467,16 @@ fn milestones_report_their_time_since_the_onset() {
     let since = milestone_times(&fixture.state).map(|turn| turn.since_onset_secs);
     // The response began when the incident was opened, at 13:00.
     assert_eq!(since, [None, Some(3_000), Some(3_600), Some(12_000), None]);
-    let clear = TimelineEntryCommand::Name { milestone: Milestone::Detected, moment: None };
-    fixture.execute(&person("max"), Command::Moment(clear));
+    let clear = TimelineCommand::Name { milestone: Milestone::Detected, moment: None };
+    fixture.execute(&person("max"), Command::Timeline(clear));
     // Missing milestones become open points only after mitigation.
     assert!(missing_milestones(&fixture.state).is_empty());
     fixture.execute(
         &person("carla"),
-        Command::ChangeState { state: IncidentState::Mitigated, why: String::new() },
+        Command::Incident(IncidentCommand::ChangeState {
+            state: IncidentState::Mitigated,
+            why: String::new(),
+        }),
     );
     assert_eq!(missing_milestones(&fixture.state), [Milestone::Detected]);
     assert_eq!(
@@ -459,7 +493,9 @@ fn a_span_stays_open_until_its_end_is_recorded() {
     let begun = Occurred { open: true, ..Occurred::point(NOON, Precision::Minute) };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![NewTimelineEntry::at(begun, "Broker A blocks.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![NewTimelineEntry::at(begun, "Broker A blocks.")],
+        }),
     );
     let list = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred);
     assert_eq!(
@@ -488,7 +524,7 @@ fn a_span_stays_open_until_its_end_is_recorded() {
     let corrected = NewTimelineEntry::at(ended, "Broker A blocks.");
     fixture.execute(
         &person("max"),
-        Command::Moment(TimelineEntryCommand::Correct {
+        Command::Timeline(TimelineCommand::Correct {
             moment: TimelineEntryId(1),
             anew: Box::new(corrected),
         }),
@@ -497,7 +533,9 @@ fn a_span_stays_open_until_its_end_is_recorded() {
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::AddMoments { moments: vec![NewTimelineEntry::at(both, "Both.")] },
+            &Command::Timeline(TimelineCommand::Add {
+                moments: vec![NewTimelineEntry::at(both, "Both.")],
+            }),
         )
         .expect_err("a span cannot be both open and ended");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -516,7 +554,9 @@ fn changes_have_their_own_lane_and_label() {
     };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![change, build_entry(0, "Broker A blocks.")] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![change, build_entry(0, "Broker A blocks.")],
+        }),
     );
     let lanes = |lanes| {
         items(&fixture.state, &names(), lanes, Axis::Occurred)
@@ -564,7 +604,10 @@ fn a_feed_follows_the_latest_completed_rerun() {
         evidence: vec![(other, None)],
         ..build_entry(1, "The answer as a whole")
     };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![alert, whole] });
+    fixture.execute(
+        &person("max"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![alert, whole] }),
+    );
     let fed = |fixture: &Fixture| {
         feeds(&fixture.state).into_iter().map(|feed| (feed.evidence, feed.kind)).collect::<Vec<_>>()
     };
@@ -580,10 +623,13 @@ fn resolved_incident() -> Fixture {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
     let entries = (0..20).map(|number| build_entry(120 + number, "A step.")).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
     fixture.execute(
         &person("carla"),
-        Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
+        Command::Incident(IncidentCommand::ChangeState {
+            state: IncidentState::Resolved,
+            why: String::new(),
+        }),
     );
     fixture
 }
@@ -602,11 +648,9 @@ fn the_list_merges_automatic_entries_before_applying_its_limit() {
 #[test]
 fn the_strip_prefers_milestones_to_recent_entries() {
     let mut fixture = resolved_incident();
-    let onset = TimelineEntryCommand::Name {
-        milestone: Milestone::Onset,
-        moment: Some(TimelineEntryId(1)),
-    };
-    fixture.execute(&person("max"), Command::Moment(onset));
+    let onset =
+        TimelineCommand::Name { milestone: Milestone::Onset, moment: Some(TimelineEntryId(1)) };
+    fixture.execute(&person("max"), Command::Timeline(onset));
     let ids: Vec<_> = timeline_strip(&fixture.state).iter().map(|entry| entry.id).collect();
     // The opening precedes this onset, so only the resolution is an automatic milestone.
     let expected = [Some(1), Some(16), Some(17), Some(18), Some(19), Some(20), None];
@@ -620,7 +664,9 @@ fn the_default_window_includes_a_change_shortly_before_the_onset() {
         NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "Errors began.") };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![build_entry(-20, "Deployed."), onset] },
+        Command::Timeline(TimelineCommand::Add {
+            moments: vec![build_entry(-20, "Deployed."), onset],
+        }),
     );
     assert_eq!(entries(&fixture.state, &names(), TimelineParams::default()).len(), 2);
 }

@@ -5,7 +5,10 @@ use evidence::reading::{Outcome, Reason};
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, ParagraphId, QuestionId};
 use ledger::model::actor::Name;
-use ledger::model::command::{Command, SystemCommand};
+use ledger::model::command::{
+    Command, EvidenceCommand, FindingCommand, NoteCommand, QuestionCommand, RetractionCommand,
+    SystemCommand, TeamCommand,
+};
 use ledger::model::event::{Amendment, QuestionEnd, Role};
 use ledger::view::chat::chat_copy;
 use ledger::view::chip::{ItemStatus, chip};
@@ -37,12 +40,18 @@ fn ask(fixture: &mut Fixture) {
     let stream = "metrics".into();
     fixture.execute(
         &person("carla"),
-        Command::AskQuestion { stream, text, window: None, component: None, metric: None },
+        Command::Question(QuestionCommand::Ask {
+            stream,
+            text,
+            window: None,
+            component: None,
+            metric: None,
+        }),
     );
 }
 
 fn write(text: &str) -> Command {
-    Command::WriteParagraph { text: text.into() }
+    Command::Note(NoteCommand::WriteParagraph { text: text.into() })
 }
 
 /// N-1 (Carla) and F-2 cite F-1 (Max), and N-2 cites F-2. F-1 is retracted after an hour.
@@ -52,17 +61,20 @@ fn with_retraction() -> Fixture {
     fixture.execute(&person("carla"), write("Fine, says F-1."));
     fixture.execute(&person("max"), record("So it is elsewhere, F-1.", Vec::new()));
     fixture.execute(&person("max"), write("Elsewhere, F-2."));
-    fixture.execute(&person("carla"), Command::WriteStand { text: "Elsewhere: F-2.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::Note(NoteCommand::WriteStatus { text: "Elsewhere: F-2.".into() }),
+    );
     fixture.advance_secs(3_599);
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(
         &person("max"),
-        Command::RetractClaim {
+        Command::Retraction(RetractionCommand::Retract {
             claim: FindingId(1).into(),
             reasons: vec![refuting.into()],
             why: "It always reads zero.".into(),
             believed: String::new(),
-        },
+        }),
     );
     fixture
 }
@@ -164,11 +176,11 @@ fn a_rewritten_paragraph_is_no_longer_marked() {
     let bases = fixture.state.paragraphs[&ParagraphId(1)].heads.clone();
     fixture.execute(
         &person("carla"),
-        Command::ReviseParagraph {
+        Command::Note(NoteCommand::ReviseParagraph {
             paragraph: ParagraphId(1),
             bases,
             text: "Open again: F-1 fell.".into(),
-        },
+        }),
     );
     assert_eq!(chip(&fixture.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);
 }
@@ -205,11 +217,11 @@ fn amending_a_finding_flags_text_that_cites_it() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     fixture.execute(&person("carla"), write("Full, says F-1."));
-    let amend = Command::AmendFinding {
+    let amend = Command::Finding(FindingCommand::Amend {
         finding: FindingId(1),
         text: "It is full on A.".into(),
         why: Amendment::SharperReading,
-    };
+    });
     fixture.execute(&person("max"), amend);
     let note = note(&fixture.state, &names(), &"carla".into());
     assert_eq!(note.passes[0].entries[1].sharpened, [FindingId(1)]);
@@ -224,11 +236,11 @@ fn both_texts_of_a_conflict_are_shown() {
     for (who, text) in [("max", "two"), ("carla", "three")] {
         fixture.execute(
             &person(who),
-            Command::ReviseParagraph {
+            Command::Note(NoteCommand::ReviseParagraph {
                 paragraph: ParagraphId(1),
                 bases: vec![base],
                 text: text.into(),
-            },
+            }),
         );
     }
     let note = note(&fixture.state, &names(), &"carla".into());
@@ -245,7 +257,10 @@ fn a_new_question_notifies_the_owner_until_it_is_seen() {
     ask(&mut fixture);
     assert_eq!(header_of(&fixture, "max").needs_you.questions, [QuestionId(1)]);
     assert_eq!(header_of(&fixture, "carla").needs_you.questions, []);
-    fixture.execute(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
+    fixture.execute(
+        &person("max"),
+        Command::Question(QuestionCommand::See { question: QuestionId(1) }),
+    );
     assert_eq!(header_of(&fixture, "max").needs_you.count(), 0);
 }
 
@@ -262,7 +277,10 @@ fn the_coordinator_cannot_query_an_owned_stream() {
     assert_eq!(header_of(&fixture, "max").me.asks, ["metrics".into()]);
     fixture.execute(
         &person("max"),
-        Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) },
+        Command::Team(TeamCommand::OwnStream {
+            stream: "metrics".into(),
+            owner: Some("carla".into()),
+        }),
     );
     let me = header_of(&fixture, "carla").me;
     assert_eq!((me.owns, me.asks), (vec!["metrics".into()], vec![]));
@@ -279,23 +297,33 @@ fn a_question_goes_through_its_states() {
             .state
     };
     assert_eq!(state(&fixture), QuestionState::Unseen);
-    fixture.execute(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
+    fixture.execute(
+        &person("max"),
+        Command::Question(QuestionCommand::See { question: QuestionId(1) }),
+    );
     assert_eq!(state(&fixture), QuestionState::Seen);
-    fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
+    fixture.execute(
+        &person("max"),
+        Command::Question(QuestionCommand::Take { question: QuestionId(1) }),
+    );
     assert_eq!(state(&fixture), QuestionState::Taken);
     let evidence = vec![fixture.run_query(Outcome::Value, "500")];
     fixture.execute(
         &person("max"),
-        Command::AnswerQuestion { question: QuestionId(1), evidence, text: "Yes.".into() },
+        Command::Question(QuestionCommand::Answer {
+            question: QuestionId(1),
+            evidence,
+            text: "Yes.".into(),
+        }),
     );
     assert_eq!(state(&fixture), QuestionState::Answered { finding: None });
     fixture.execute(
         &person("max"),
-        Command::CloseQuestion {
+        Command::Question(QuestionCommand::Close {
             question: QuestionId(1),
             how: QuestionEnd::Answered,
             why: String::new(),
-        },
+        }),
     );
     assert!(matches!(state(&fixture), QuestionState::Closed { how: QuestionEnd::Answered, .. }));
 }
@@ -308,11 +336,11 @@ fn an_answer_shows_its_query_window_timing_and_value() {
     let executed_at = fixture.now;
     fixture.execute(
         &person("max"),
-        Command::AnswerQuestion {
+        Command::Question(QuestionCommand::Answer {
             question: QuestionId(1),
             evidence: vec![evidence],
             text: String::new(),
-        },
+        }),
     );
     let page =
         question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page");
@@ -340,15 +368,31 @@ fn attempts_for_one_question_form_a_chain() {
         todo: "Close it.".into(),
     };
     let query = crate::fixture::query("up(");
-    fixture.execute(&person("max"), Command::KeepTry { stream, source, query, reason, question });
+    fixture.execute(
+        &person("max"),
+        Command::Evidence(EvidenceCommand::RecordUnsent {
+            stream,
+            source,
+            query,
+            reason,
+            question,
+        }),
+    );
     for _ in 0..2 {
-        let Command::AskQuery { stream, source, query, policy, rerun_of, .. } = ask_query(None)
+        let Command::Evidence(EvidenceCommand::AskQuery {
+            stream,
+            source,
+            query,
+            policy,
+            rerun_of,
+            ..
+        }) = ask_query(None)
         else {
             panic!("a query")
         };
         fixture.execute(
             &person("max"),
-            Command::AskQuery {
+            Command::Evidence(EvidenceCommand::AskQuery {
                 stream,
                 source,
                 query,
@@ -357,7 +401,7 @@ fn attempts_for_one_question_form_a_chain() {
                 rerun_of,
                 control_of: None,
                 expects: None,
-            },
+            }),
         );
     }
     let page =
@@ -392,7 +436,7 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
     assert_eq!(chart_title(&fixture.state, by_itself).as_deref(), Some("up"));
     ask(&mut fixture);
     let mut query = ask_query(None);
-    if let Command::AskQuery { question, .. } = &mut query {
+    if let Command::Evidence(EvidenceCommand::AskQuery { question, .. }) = &mut query {
         *question = Some(QuestionId(1));
     }
     fixture.execute(&person("max"), query);
@@ -402,12 +446,12 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
     fixture.execute(&person("max"), record("It is full.", vec![evidence]));
     assert_eq!(title(&fixture), "F-1: It is full.");
     let refuting = fixture.run_query(Outcome::Value, "500");
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: FindingId(1).into(),
         reasons: vec![refuting.into()],
         why: "It is not.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(title(&fixture), "Q-1: Is it full?");
 }
@@ -417,7 +461,8 @@ fn pending_runs_appear_on_the_stream_card() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
     assert_eq!(build_investigation(&fixture).streams[0].pending[0].id, run);
-    fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
+    fixture
+        .execute(&person("max"), Command::Evidence(EvidenceCommand::CancelQuery { evidence: run }));
     assert_eq!(build_investigation(&fixture).streams[0].pending, []);
 }
 
@@ -430,12 +475,12 @@ fn the_median_of_an_even_count_averages_the_middle_values() {
         fixture.advance_secs(minutes * 60 - 1);
         fixture.execute(
             &person("max"),
-            Command::RetractClaim {
+            Command::Retraction(RetractionCommand::Retract {
                 claim: finding.into(),
                 reasons,
                 why: "It was not.".into(),
                 believed: String::new(),
-            },
+            }),
         );
     }
     assert_eq!(build_investigation(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
@@ -509,7 +554,7 @@ fn authors_who_joined_by_link_are_labeled() {
     let mut fixture = Fixture::open();
     fixture.execute(
         &by_link("guest", Role::Investigator),
-        Command::WriteParagraph { text: "Here.".into() },
+        Command::Note(NoteCommand::WriteParagraph { text: "Here.".into() }),
     );
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Dana".into(), by_link: true, agent: false });

@@ -3,12 +3,12 @@
 use crate::fixture::{Fixture, answer, names, person};
 use evidence::reading::Outcome;
 use ledger::id::EvidenceId;
-use ledger::model::command::{Command, SystemCommand, WatchCommand};
+use ledger::model::command::{Command, EvidenceCommand, SystemCommand, WatchCommand};
 use ledger::model::event::Event;
 use ledger::view::header::header;
 
 fn pin(evidence: EvidenceId, every_secs: u32) -> Command {
-    Command::Watch(WatchCommand::Pin { evidence, every_secs })
+    Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs }))
 }
 
 fn reading(fixture: &Fixture, evidence: EvidenceId, text: &str) -> SystemCommand {
@@ -46,7 +46,10 @@ fn reading_after_the_watch_ended_is_ignored() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), pin(run, 60));
-    fixture.execute(&person("carla"), Command::Watch(WatchCommand::End { why: String::new() }));
+    fixture.execute(
+        &person("carla"),
+        Command::Evidence(EvidenceCommand::Watch(WatchCommand::End { why: String::new() })),
+    );
     assert_eq!(fixture.execute_system(&reading(&fixture, run, "60")), Vec::<Event>::new());
     assert!(fixture.state.watch.is_none());
 }

@@ -6,7 +6,7 @@ use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use futures::future::join_all;
 use ledger::id::{ActorId, CommandId, LedgerId, ParagraphId, Slug};
-use ledger::model::event::{Event, RewrittenEvent};
+use ledger::model::event::{Event, IncidentEvent, NoteEvent, RewrittenEvent};
 use ledger_format::redaction::redact;
 use ledger_format::{Envelope, GENESIS, Record, body_sha256, seal, verify};
 use sqlx::Executor;
@@ -342,12 +342,12 @@ async fn events_are_immutable_except_for_redaction(fixture: Fixture) {
 }
 
 fn paragraph(number: u32, text: &str) -> Event {
-    Event::ParagraphWritten {
+    Event::Note(NoteEvent::ParagraphWritten {
         paragraph: ParagraphId(number),
         pass: 0,
         text: text.into(),
         cites: Vec::new(),
-    }
+    })
 }
 
 /// Writes two paragraphs, the first of which contains a secret.
@@ -366,11 +366,11 @@ async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
 fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>, Record) {
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
     let announced = RewrittenEvent { seq: 1, digest: body_sha256(&rewritten) };
-    let event = Event::TextRedacted {
+    let event = Event::Incident(IncidentEvent::TextRedacted {
         rewritten: vec![announced],
         bodies: Vec::new(),
         why: "It contained a password.".into(),
-    };
+    });
     (seal_events(head, ledger, "redaction", &[event]), rewritten)
 }
 

@@ -10,7 +10,9 @@ use engine::failed;
 use engine::requests::ids;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId};
-use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::command::{
+    Command, FindingCommand, NewTimelineEntry, QuestionCommand, TeamCommand, TimelineCommand,
+};
 use ledger::model::event::{Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::state::State;
 use simulator::drill::{DRAINED_NODE, Drill, RELEASED_VERSION};
@@ -63,7 +65,7 @@ async fn find_slow_broker(on_call: &Colleague<'_>) -> Result<(), ApiError> {
     let claim = "Follower fetches have become slow inside broker-a, as they did in September.";
     on_call.record_finding(METRICS, claim, vec![local_time]).await?;
     on_call.hand_over(METRICS, Some(COORDINATOR)).await?;
-    let question = Command::AskQuestion {
+    let question = Command::Question(QuestionCommand::Ask {
         stream: METRICS.into(),
         text: "Does any consumer group fetch thousands of partitions with one member? Try this: \
                `count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) \
@@ -72,7 +74,7 @@ async fn find_slow_broker(on_call: &Colleague<'_>) -> Result<(), ApiError> {
         window: None,
         component: None,
         metric: None,
-    };
+    });
     on_call.execute(question).await.map(drop)
 }
 
@@ -86,7 +88,7 @@ impl<'a> Colleague<'a> {
     /// Joining again changes nothing.
     pub async fn join(incident: &'a Incident<'a>, person: &str) -> Result<Self, ApiError> {
         let colleague = Self { incident, session: sign_in(incident.engine, person).await? };
-        colleague.execute(Command::Join { role: Role::Investigator }).await?;
+        colleague.execute(Command::Team(TeamCommand::Join { role: Role::Investigator })).await?;
         Ok(colleague)
     }
 
@@ -127,14 +129,14 @@ impl<'a> Colleague<'a> {
         text: &str,
         evidence: Vec<EvidenceId>,
     ) -> Result<(), ApiError> {
-        let finding = Command::RecordFinding {
+        let finding = Command::Finding(FindingCommand::Record {
             stream: stream.into(),
             text: text.to_owned(),
             evidence,
             question: None,
             severity: None,
             observed: None,
-        };
+        });
         self.execute(finding).await.map(drop)
     }
 
@@ -150,11 +152,15 @@ impl<'a> Colleague<'a> {
             evidence: vec![(evidence, None)],
             ..NewTimelineEntry::at(occurred, text)
         };
-        self.execute(Command::AddMoments { moments: vec![entry] }).await.map(drop)
+        self.execute(Command::Timeline(TimelineCommand::Add { moments: vec![entry] }))
+            .await
+            .map(drop)
     }
 
     async fn hand_over(&self, stream: &str, owner: Option<&str>) -> Result<(), ApiError> {
         let owner = owner.map(ActorId::from);
-        self.execute(Command::OwnStream { stream: stream.into(), owner }).await.map(drop)
+        self.execute(Command::Team(TeamCommand::OwnStream { stream: stream.into(), owner }))
+            .await
+            .map(drop)
     }
 }

@@ -6,8 +6,8 @@
 use super::{Entry, ReplayError, Replayer, locate};
 use evidence::query::Query;
 use ledger::id::{AnyId, EvidenceId, StreamKey};
-use ledger::model::command::Command;
-use ledger::model::event::{Attribute, Event};
+use ledger::model::command::{Command, EvidenceCommand};
+use ledger::model::event::{Attribute, Event, EvidenceEvent};
 use ledger::model::linked_runs::RunLink;
 use serde::Deserialize;
 use std::sync::LazyLock;
@@ -56,7 +56,7 @@ impl Replayer<'_> {
     fn send(&mut self, entry: &Entry, sent: &SentQuery) -> Result<(), ReplayError> {
         let SentQuery { source, query, evidence, .. } = sent;
         let (evidence, at) = (*evidence, self.incident.state.at.max(entry.at));
-        let command = Command::AskQuery {
+        let command = Command::Evidence(EvidenceCommand::AskQuery {
             stream: sent.stream.clone(),
             source: source.clone(),
             query: query.clone(),
@@ -65,9 +65,12 @@ impl Replayer<'_> {
             rerun_of: None,
             control_of: None,
             expects: None,
-        };
-        let mut events: Vec<_> =
-            sent.link.map(|link| Event::QueryLinked { evidence, link }).into_iter().collect();
+        });
+        let mut events: Vec<_> = sent
+            .link
+            .map(|link| Event::Evidence(EvidenceEvent::QueryLinked { evidence, link }))
+            .into_iter()
+            .collect();
         events.extend(self.decide_entry(entry, &command, at)?);
         events.extend(sent.attributes.iter().map(|(attribute, value)| Event::AttributeSet {
             item: Some(evidence.into()),

@@ -9,8 +9,10 @@ use evidence::reading::Reason;
 use evidence::time::parse_duration;
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use ledger::model::command::{
-    ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter,
-    NewStream, NewTimelineEntry, TimelineEntryCommand,
+    ActionCommand, Command, EvidenceCommand, Expectation, FindingCommand, FollowUpCommand,
+    HypothesisCommand, IncidentCommand, NewIncident, NewPrediction, NewRefuter, NewStream,
+    NewTimelineEntry, NoteCommand, QuestionCommand, ReportCommand, RetractionCommand, TeamCommand,
+    TimelineCommand,
 };
 use ledger::model::event::{
     Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role,
@@ -126,20 +128,22 @@ pub(super) fn parse(
         _ => parser.parse_note(verb)?,
     };
     entry.makes = match &command {
-        Command::AskQuestion { .. }
-        | Command::AskQuery { .. }
-        | Command::AddEvidence { .. }
-        | Command::RecordFinding { .. }
-        | Command::RetractClaim { .. }
-        | Command::WriteParagraph { .. }
-        | Command::NoteHunch { .. }
-        | Command::ProposeHypothesis { .. }
-        | Command::ProposeCause { .. }
-        | Command::SealPrediction(_)
+        Command::Question(QuestionCommand::Ask { .. })
+        | Command::Evidence(EvidenceCommand::AskQuery { .. })
+        | Command::Evidence(EvidenceCommand::Add { .. })
+        | Command::Finding(FindingCommand::Record { .. })
+        | Command::Retraction(RetractionCommand::Retract { .. })
+        | Command::Note(NoteCommand::WriteParagraph { .. })
+        | Command::Hypothesis(HypothesisCommand::NoteHunch { .. })
+        | Command::Hypothesis(HypothesisCommand::Propose { .. })
+        | Command::Hypothesis(HypothesisCommand::ProposeCause { .. })
+        | Command::Hypothesis(HypothesisCommand::SealPrediction(_))
         | Command::Action(ActionCommand::Propose { .. })
-        | Command::FollowUp(FollowUpCommand::Record { .. })
-        | Command::NoteContradiction { .. }
-        | Command::AddMoments { .. } => Some(parser.options.value::<AnyId>("")?),
+        | Command::Report(ReportCommand::FollowUp(FollowUpCommand::Record { .. }))
+        | Command::Hypothesis(HypothesisCommand::NoteContradiction { .. })
+        | Command::Timeline(TimelineCommand::Add { .. }) => {
+            Some(parser.options.value::<AnyId>("")?)
+        }
         _ => None,
     };
     entry.attached = parser.parse_attached(&command, files)?;
@@ -159,15 +163,20 @@ impl EntryParser<'_> {
         let why = join_lines(self.body);
         Ok(match verb {
             "open" => self.parse_open()?,
-            "join" => Command::Join { role: Role::Investigator },
-            "start-pass" => Command::StartPass { title: why },
-            "state" => Command::ChangeState {
+            "join" => Command::Team(TeamCommand::Join { role: Role::Investigator }),
+            "start-pass" => Command::Note(NoteCommand::StartPass { title: why }),
+            "state" => Command::Incident(IncidentCommand::ChangeState {
                 state: parse_variant::<IncidentState>(self.options.word("")?)?,
                 why,
-            },
-            "severity" => Command::ChangeSeverity { severity: self.options.value("")?, why },
-            "due" => Command::SetUpdateDue { at: Some(self.options.time("")?) },
-            _ => Command::SetUpdateDue { at: None },
+            }),
+            "severity" => Command::Incident(IncidentCommand::ChangeSeverity {
+                severity: self.options.value("")?,
+                why,
+            }),
+            "due" => Command::Incident(IncidentCommand::SetUpdateDue {
+                at: Some(self.options.time("")?),
+            }),
+            _ => Command::Incident(IncidentCommand::SetUpdateDue { at: None }),
         })
     }
 
@@ -188,7 +197,7 @@ impl EntryParser<'_> {
                 _ => {}
             }
         }
-        Ok(Command::OpenIncident(NewIncident {
+        Ok(Command::Incident(IncidentCommand::Open(NewIncident {
             title: find_field(self.body, &names, "title")
                 .ok_or("the incident has no line \"title\"")?,
             severity: self.options.value("severity")?,
@@ -198,49 +207,51 @@ impl EntryParser<'_> {
             streams,
             solo: self.options.has("solo"),
             private: false,
-        }))
+        })))
     }
 
     fn parse_question(&self, verb: &str) -> Result<Command, String> {
         let id = || self.options.value("");
         let text = join_lines(self.body);
         Ok(match verb {
-            "question" => Command::AskQuestion {
+            "question" => Command::Question(QuestionCommand::Ask {
                 stream: StreamKey(self.options.value("to")?),
                 text,
                 window: None,
                 component: self.options.optional("component")?,
                 metric: self.options.optional("metric")?,
-            },
-            "mark-seen" => Command::SeeQuestion { question: id()? },
-            "assign" => Command::TakeQuestion { question: id()? },
-            "reassign" => Command::ReassignQuestion {
+            }),
+            "mark-seen" => Command::Question(QuestionCommand::See { question: id()? }),
+            "assign" => Command::Question(QuestionCommand::Take { question: id()? }),
+            "reassign" => Command::Question(QuestionCommand::Reassign {
                 question: id()?,
                 stream: StreamKey(self.options.value("to")?),
-            },
-            "answer" => Command::AnswerQuestion {
+            }),
+            "answer" => Command::Question(QuestionCommand::Answer {
                 question: id()?,
                 evidence: self.options.evidence("on")?,
                 text,
-            },
-            _ => Command::CloseQuestion {
+            }),
+            _ => Command::Question(QuestionCommand::Close {
                 question: id()?,
                 how: parse_variant::<QuestionEnd>(self.options.word("as")?)?,
                 why: text,
-            },
+            }),
         })
     }
 
     fn parse_query_command(&self, verb: &str) -> Result<Command, String> {
         if verb == "cancel" {
-            return Ok(Command::CancelQuery { evidence: self.options.value::<EvidenceId>("")? });
+            return Ok(Command::Evidence(EvidenceCommand::CancelQuery {
+                evidence: self.options.value::<EvidenceId>("")?,
+            }));
         }
         let stream = self.stream()?;
         let source = self.author.source.clone().ok_or("the stream of this script has no source")?;
         let query = parse_query(self.body)?;
         let question = self.options.optional("for")?;
         Ok(if verb == "run" {
-            Command::AskQuery {
+            Command::Evidence(EvidenceCommand::AskQuery {
                 stream,
                 source,
                 query,
@@ -249,7 +260,7 @@ impl EntryParser<'_> {
                 rerun_of: self.options.optional("rerun-of")?,
                 control_of: self.options.optional("control-of")?,
                 expects: None,
-            }
+            })
         } else {
             let reason = Reason {
                 code: String::new(),
@@ -257,7 +268,13 @@ impl EntryParser<'_> {
                 detail: String::new(),
                 todo: String::new(),
             };
-            Command::KeepTry { stream, source, query, reason, question }
+            Command::Evidence(EvidenceCommand::RecordUnsent {
+                stream,
+                source,
+                query,
+                reason,
+                question,
+            })
         })
     }
 
@@ -293,13 +310,13 @@ impl EntryParser<'_> {
                 && !EVIDENCE_FIELDS.iter().any(|name| line.split_whitespace().next() == Some(name))
         };
         let title = join_lines(&self.body.iter().copied().take_while(is_title).collect::<Vec<_>>());
-        Ok(Command::AddEvidence {
+        Ok(Command::Evidence(EvidenceCommand::Add {
             stream: self.stream()?,
             title,
             material,
             raw: None,
             question: self.options.optional("for")?,
-        })
+        }))
     }
 
     /// Returns the content of a file, paste or image entry.
@@ -308,7 +325,9 @@ impl EntryParser<'_> {
         command: &Command,
         files: FileLookup<'_>,
     ) -> Result<Option<Attached>, String> {
-        let Command::AddEvidence { material, .. } = command else { return Ok(None) };
+        let Command::Evidence(EvidenceCommand::Add { material, .. }) = command else {
+            return Ok(None);
+        };
         let load = || {
             let name = self.options.word("named")?;
             files(name).map(<[u8]>::to_vec).ok_or_else(|| format!("there is no file {name}"))
@@ -325,7 +344,7 @@ impl EntryParser<'_> {
     fn parse_claim(&self, verb: &str) -> Result<Command, String> {
         let text = join_lines(self.body);
         Ok(match verb {
-            "finding" => Command::RecordFinding {
+            "finding" => Command::Finding(FindingCommand::Record {
                 stream: self.stream()?,
                 text,
                 evidence: self.options.evidence("on")?,
@@ -336,29 +355,29 @@ impl EntryParser<'_> {
                     .has("observed")
                     .then(|| parse_variant(self.options.word("observed")?))
                     .transpose()?,
-            },
+            }),
             "complete" => {
                 let names = ["reasoning", "ruled-out", "could-not-check"];
                 let [reasoning, ruled_out, could_not_check] =
                     names.map(|name| find_field(self.body, &names, name));
-                Command::CompleteFinding {
+                Command::Finding(FindingCommand::Complete {
                     finding: self.options.value("")?,
                     reasoning,
                     ruled_out,
                     could_not_check,
-                }
+                })
             }
-            "amend" => Command::AmendFinding {
+            "amend" => Command::Finding(FindingCommand::Amend {
                 finding: self.options.value("")?,
                 text,
                 why: parse_variant::<Amendment>(self.options.word("as")?)?,
-            },
-            _ => Command::RetractClaim {
+            }),
+            _ => Command::Retraction(RetractionCommand::Retract {
                 claim: self.options.value("of")?,
                 reasons: self.options.ids("by")?,
                 why: text,
                 believed: String::new(),
-            },
+            }),
         })
     }
 
@@ -368,34 +387,45 @@ impl EntryParser<'_> {
         let refuters =
             || Ok::<_, String>(vec![NewRefuter::Asked(self.options.value("refuted-by")?)]);
         Ok(match verb {
-            "hunch" => Command::NoteHunch { text },
-            "hypothesis" => Command::ProposeHypothesis { hunch: None, text, refuters: refuters()? },
-            "refuter" => Command::AddRefuters { hypothesis: named("")?, refuters: refuters()? },
-            "test-result" => Command::LookFor {
+            "hunch" => Command::Hypothesis(HypothesisCommand::NoteHunch { text }),
+            "hypothesis" => Command::Hypothesis(HypothesisCommand::Propose {
+                hunch: None,
+                text,
+                refuters: refuters()?,
+            }),
+            "refuter" => Command::Hypothesis(HypothesisCommand::AddRefuters {
+                hypothesis: named("")?,
+                refuters: refuters()?,
+            }),
+            "test-result" => Command::Hypothesis(HypothesisCommand::LookFor {
                 question: self.options.value("")?,
                 observed: parse_variant(self.options.word("observed")?)?,
                 evidence: self.options.evidence("on")?,
                 text,
-            },
-            "rate" => Command::RateEvidence {
+            }),
+            "rate" => Command::Hypothesis(HypothesisCommand::RateEvidence {
                 hypothesis: named("")?,
                 evidence: self.options.value("on")?,
                 rating: parse_variant(self.options.word("rating")?)?,
-            },
-            "relate" => Command::RelateHypothesis {
+            }),
+            "relate" => Command::Hypothesis(HypothesisCommand::Relate {
                 hypothesis: named("")?,
                 relation: parse_variant(self.options.word("as")?)?,
                 other: named("of")?,
-            },
-            "demote" => Command::DemoteHypothesis { hypothesis: named("")?, why: text },
-            "cause" => {
-                Command::ProposeCause { hypothesis: named("of")?, rival: named("against")?, text }
+            }),
+            "demote" => {
+                Command::Hypothesis(HypothesisCommand::Demote { hypothesis: named("")?, why: text })
             }
-            _ => Command::ExpectAnswer {
+            "cause" => Command::Hypothesis(HypothesisCommand::ProposeCause {
+                hypothesis: named("of")?,
+                rival: named("against")?,
+                text,
+            }),
+            _ => Command::Hypothesis(HypothesisCommand::ExpectAnswer {
                 question: self.options.value("")?,
                 hypothesis: named("of")?,
                 answer: text,
-            },
+            }),
         })
     }
 
@@ -468,36 +498,42 @@ impl EntryParser<'_> {
                     text: expected.unwrap_or_default(),
                     hypothesis: self.options.optional("of")?,
                 };
-                Command::SealPrediction(NewPrediction {
+                Command::Hypothesis(HypothesisCommand::SealPrediction(NewPrediction {
                     stream: self.stream()?,
                     expects,
                     concerns: None,
                     about: about.unwrap_or_default(),
-                })
+                }))
             }
-            "score" => Command::ScorePrediction {
+            "score" => Command::Hypothesis(HypothesisCommand::ScorePrediction {
                 prediction: self.options.value("")?,
                 score: parse_variant(self.options.word("as")?)?,
                 evidence: self.options.evidence("on")?,
                 why: text,
-            },
-            "contradiction" => Command::NoteContradiction { text, sides: self.options.ids("of")? },
-            _ => Command::ExplainContradiction { contradiction: self.options.value("")?, text },
+            }),
+            "contradiction" => Command::Hypothesis(HypothesisCommand::NoteContradiction {
+                text,
+                sides: self.options.ids("of")?,
+            }),
+            _ => Command::Hypothesis(HypothesisCommand::ExplainContradiction {
+                contradiction: self.options.value("")?,
+                text,
+            }),
         })
     }
 
     fn parse_note(&self, verb: &str) -> Result<Command, String> {
         let text = join_lines(self.body);
         Ok(match verb {
-            "impact" => Command::WriteImpact { text },
-            "summary" => Command::WriteStand { text },
-            "paragraph" => Command::WriteParagraph { text },
-            "revise" => Command::ReviseParagraph {
+            "impact" => Command::Note(NoteCommand::WriteImpact { text }),
+            "summary" => Command::Note(NoteCommand::WriteStatus { text }),
+            "paragraph" => Command::Note(NoteCommand::WriteParagraph { text }),
+            "revise" => Command::Note(NoteCommand::ReviseParagraph {
                 paragraph: self.options.value("")?,
                 bases: Vec::new(),
                 text,
-            },
-            "milestone" => Command::Moment(TimelineEntryCommand::Name {
+            }),
+            "milestone" => Command::Timeline(TimelineCommand::Name {
                 milestone: parse_variant(text.trim())?,
                 moment: Some(self.options.value("")?),
             }),
@@ -527,9 +563,9 @@ impl EntryParser<'_> {
                     ..NewTimelineEntry::at(occurred, text)
                 };
                 if verb == "entry" {
-                    Command::AddMoments { moments: vec![entry] }
+                    Command::Timeline(TimelineCommand::Add { moments: vec![entry] })
                 } else {
-                    Command::Moment(TimelineEntryCommand::Correct {
+                    Command::Timeline(TimelineCommand::Correct {
                         moment: self.options.value("")?,
                         anew: Box::new(entry),
                     })

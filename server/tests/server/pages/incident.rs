@@ -10,7 +10,9 @@ use ledger::id::{
     StreamKey, TimelineEntryId,
 };
 use ledger::model::event::{
-    BlobRef, CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind,
+    BlobRef, CitationKind, Cite, Event, EvidenceEvent, FindingEvent, IncidentEvent, Material,
+    NoteEvent, QueryEnd, QuestionEvent, RetractionEvent, Role, TeamEvent, TimelineEntryKind,
+    TimelineEvent,
 };
 use ledger_format::{Envelope, GENESIS, Record, seal};
 use serde_json::{Value, json};
@@ -92,22 +94,22 @@ impl IncidentBuilder {
     }
 
     fn open(&mut self) {
-        let opened = Event::IncidentOpened {
+        let opened = Event::Incident(IncidentEvent::Opened {
             title: "Publisher batches fail at their time budget".into(),
             severity: 1,
             onset: Some(WINDOW.start),
             description: String::new(),
             labels: BTreeMap::new(),
             solo: false,
-        };
+        });
         self.append("cora", opened);
         self.append(
             "cora",
-            Event::MemberJoined {
+            Event::Team(TeamEvent::MemberJoined {
                 member: ActorId("cora".into()),
                 role: Role::Coordinator,
                 by_link: false,
-            },
+            }),
         );
         for (key, source, owner) in [
             ("metrics", Some("prometheus-main"), Some("ana")),
@@ -115,16 +117,19 @@ impl IncidentBuilder {
             ("room", None, None),
             ("clients", Some("search-main"), Some("dan")),
         ] {
-            let stream = Event::StreamOpened {
+            let stream = Event::Team(TeamEvent::StreamOpened {
                 stream: key.into(),
                 name: key.into(),
                 source: source.map(str::to_owned),
                 owner: owner.map(|owner| ActorId(owner.into())),
-            };
+            });
             self.append("cora", stream);
         }
-        self.append("cora", Event::PassStarted { pass: 1, title: "Where does the time go".into() });
-        let asked = Event::QuestionAsked {
+        self.append(
+            "cora",
+            Event::Note(NoteEvent::PassStarted { pass: 1, title: "Where does the time go".into() }),
+        );
+        let asked = Event::Question(QuestionEvent::Asked {
             question: QuestionId(1),
             stream: "metrics".into(),
             text: "Which listener is starved?".into(),
@@ -132,12 +137,12 @@ impl IncidentBuilder {
             component: Some("broker-a".into()),
             metric: None,
             pass: 1,
-        };
+        });
         self.append("cora", asked);
     }
 
     fn add_query(&mut self, number: u32, text: &str) {
-        let asked = Event::QueryAsked {
+        let asked = Event::Evidence(EvidenceEvent::QueryAsked {
             evidence: EvidenceId(number),
             stream: "metrics".into(),
             source: "prometheus-main".into(),
@@ -146,7 +151,7 @@ impl IncidentBuilder {
             question: None,
             rerun_of: None,
             control_of: None,
-        };
+        });
         self.append("ana", asked);
     }
 
@@ -189,23 +194,23 @@ impl IncidentBuilder {
         self.add_query(6, "stopped");
         self.append(
             "ana",
-            Event::QueryEnded {
+            Event::Evidence(EvidenceEvent::QueryEnded {
                 evidence: EvidenceId(6),
                 how: QueryEnd::Cancelled,
                 why: String::new(),
-            },
+            }),
         );
         self.add_query(7, "slow");
-        let paste = Event::EvidenceAdded {
+        let paste = Event::Evidence(EvidenceEvent::Added {
             evidence: EvidenceId(8),
             stream: "room".into(),
             title: "Three thread dumps".into(),
             material: Material::Paste,
             raw: None,
             question: None,
-        };
+        });
         self.append("ana", paste);
-        let not_sent = Event::QueryNotSent {
+        let not_sent = Event::Evidence(EvidenceEvent::QueryNotSent {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
             query: Query { ask: QuerySpec::promql_range("sum(", 60), window: WINDOW },
@@ -216,7 +221,7 @@ impl IncidentBuilder {
                 todo: "Close the bracket.".into(),
             },
             question: None,
-        };
+        });
         self.append("ana", not_sent);
     }
 
@@ -226,7 +231,7 @@ impl IncidentBuilder {
             Query { ask: QuerySpec::lucene("kafka-*", "Timeout", "@timestamp", 1), window: WINDOW };
         let body = response.to_string();
         let reading = sources::parse_response(&query, 200, JSON, body.as_bytes(), usize::MAX);
-        let asked = Event::QueryAsked {
+        let asked = Event::Evidence(EvidenceEvent::QueryAsked {
             evidence: EvidenceId(9),
             stream: "clients".into(),
             source: "search-main".into(),
@@ -235,7 +240,7 @@ impl IncidentBuilder {
             question: None,
             rerun_of: None,
             control_of: None,
-        };
+        });
         self.append("dan", asked);
         self.append("dan", build_answer(9, &reading, Some(stored)));
     }
@@ -245,7 +250,7 @@ impl IncidentBuilder {
         for (number, text, evidence) in
             [(1, "Exactly one listener is starved.", 1), (2, "The request queue is fine.", 2)]
         {
-            let finding = Event::FindingRecorded {
+            let finding = Event::Finding(FindingEvent::Recorded {
                 finding: FindingId(number),
                 stream: "metrics".into(),
                 text: text.into(),
@@ -256,25 +261,25 @@ impl IncidentBuilder {
                 }],
                 severity: None,
                 pass: 1,
-            };
+            });
             self.append("ana", finding);
         }
-        let retracted = Event::ClaimRetracted {
+        let retracted = Event::Retraction(RetractionEvent::Retracted {
             retraction: RetractionId(1),
             claim: FindingId(2).into(),
             killed_by: vec![EvidenceId(1)],
             why: "The metric always reads zero here.".into(),
             believed: String::new(),
-        };
+        });
         self.append("ana", retracted);
-        let paragraph = Event::ParagraphWritten {
+        let paragraph = Event::Note(NoteEvent::ParagraphWritten {
             paragraph: ParagraphId(1),
             pass: 1,
             text: "The queue is no cause F-2.".into(),
             cites: vec![Cite { id: FindingId(2).into(), line: None, how: CitationKind::RestsOn }],
-        };
+        });
         self.append("cora", paragraph);
-        let entry = Event::MomentAdded {
+        let entry = Event::Timeline(TimelineEvent::Added {
             moment: TimelineEntryId(1),
             occurred: ledger::model::event::Occurred::point(
                 WINDOW.start,
@@ -285,13 +290,13 @@ impl IncidentBuilder {
             stream: Some(StreamKey("metrics".into())),
             kind: TimelineEntryKind::Moment,
             told: ledger::model::event::Provenance::default(),
-        };
+        });
         self.append("ana", entry);
     }
 }
 
 fn build_answer(number: u32, reading: &Reading, raw: Option<BlobRef>) -> Event {
-    Event::QueryAnswered {
+    Event::Evidence(EvidenceEvent::QueryAnswered {
         evidence: EvidenceId(number),
         summary: Box::new(reading.summary()),
         raw,
@@ -300,7 +305,7 @@ fn build_answer(number: u32, reading: &Reading, raw: Option<BlobRef>) -> Event {
         status: Some(200),
         source_build: Some("Prometheus 3.16.0".into()),
         replayed: None,
-    }
+    })
 }
 
 /// Builds one series with a point per minute.

@@ -18,8 +18,8 @@ use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 use ledger::access::solo::has_contributed;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
-use ledger::model::command::Command;
-use ledger::model::event::Event;
+use ledger::model::command::{Command, TeamCommand};
+use ledger::model::event::{Event, TeamEvent};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use store::child_tokens::ChildToken;
@@ -166,7 +166,7 @@ impl Engine {
         owner: Option<&ActorId>,
     ) -> Result<(), ApiError> {
         let agent = identify_agent(token, role.into()).actor;
-        let join = Command::Join { role: role.into() };
+        let join = Command::Team(TeamCommand::Join { role: role.into() });
         self.bind(token).execute(&agent, ledger, &ids::command(), &join).await?;
         let Some(key) = token.scope.stream() else { return Ok(()) };
         let take = |state: &State| streams::plan_taking(state, key, owner, &agent.id);
@@ -192,7 +192,10 @@ impl Engine {
             // A program that failed to start would otherwise leave an investigator behind, and
             // solo mode cannot start beside one.
             if state.members.contains_key(&child.agent) && !has_contributed(state, &child.agent) {
-                events.push(Event::RoleAssigned { member: child.agent.clone(), role: None });
+                events.push(Event::Team(TeamEvent::RoleAssigned {
+                    member: child.agent.clone(),
+                    role: None,
+                }));
             }
             events
         };

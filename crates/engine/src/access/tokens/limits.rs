@@ -9,8 +9,8 @@ use api::records::{TokenInfo, TokenScope};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{Command, WatchCommand};
-use ledger::model::event::{Event, Role};
+use ledger::model::command::{Command, EvidenceCommand, FindingCommand, TeamCommand, WatchCommand};
+use ledger::model::event::{Event, Role, TeamEvent};
 
 const BUDGET_EXHAUSTED: &str = "the token's query budget is used up";
 
@@ -67,8 +67,10 @@ impl Engine {
             // The ledger itself limits a credential's streams, by the seat from
             // `CredentialCaller::join`.
             return match command {
-                Command::Watch(WatchCommand::Pin { .. }) => self.reject_token("start a watch"),
-                Command::Join { .. } => self.reject_token("choose a role"),
+                Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { .. })) => {
+                    self.reject_token("start a watch")
+                }
+                Command::Team(TeamCommand::Join { .. }) => self.reject_token("choose a role"),
                 _ => Ok(()),
             };
         }
@@ -78,14 +80,18 @@ impl Engine {
             return if needs_token { Err(ApiError::SignIn) } else { Ok(()) };
         };
         let stream = match command {
-            Command::Watch(WatchCommand::Pin { .. }) => return self.reject_token("start a watch"),
-            Command::AskQuery { query, .. }
+            Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { .. })) => {
+                return self.reject_token("start a watch");
+            }
+            Command::Evidence(EvidenceCommand::AskQuery { query, .. })
                 if query.ask.is_calculation() && token.scope.stream().is_none() =>
             {
                 return Ok(());
             }
-            Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => stream,
-            Command::AddEvidence { stream, .. } | Command::RecordFinding { stream, .. }
+            Command::Evidence(EvidenceCommand::AskQuery { stream, .. })
+            | Command::Evidence(EvidenceCommand::RecordUnsent { stream, .. }) => stream,
+            Command::Evidence(EvidenceCommand::Add { stream, .. })
+            | Command::Finding(FindingCommand::Record { stream, .. })
                 if token.scope.stream().is_some() =>
             {
                 stream
@@ -107,8 +113,8 @@ impl Engine {
         events: &[Event],
     ) -> Result<(), ApiError> {
         for event in events {
-            if let Event::StreamOwned { stream, owner: Some(owner) }
-            | Event::StreamOpened { stream, owner: Some(owner), .. } = event
+            if let Event::Team(TeamEvent::StreamOwned { stream, owner: Some(owner) })
+            | Event::Team(TeamEvent::StreamOpened { stream, owner: Some(owner), .. }) = event
                 && !self.can_own(owner, ledger, stream).await?
             {
                 let reason = "the agent's token does not cover this stream";
@@ -134,7 +140,7 @@ impl Engine {
 
     /// Counts `command` against the token's budget if it queries a source.
     pub(crate) async fn charge_budget(&self, command: &Command) -> Result<(), ApiError> {
-        if let Command::AskQuery { query, .. } = command
+        if let Command::Evidence(EvidenceCommand::AskQuery { query, .. }) = command
             && !query.ask.is_calculation()
             && !self.charge_query().await?
         {

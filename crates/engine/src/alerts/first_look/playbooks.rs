@@ -9,7 +9,7 @@ use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use evidence::time::Window;
-use ledger::model::event::{Attribute, Event};
+use ledger::model::event::{Event, ItemEvent};
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 use playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 
@@ -78,12 +78,8 @@ impl FirstLook {
         for planned in plan {
             let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
             let (id, _) = self.run_query(&permit, || self.submit_check(target, planned)).await?;
-            let title = Event::AttributeSet {
-                item: Some(id.into()),
-                attribute: Attribute::Title,
-                value: planned.title.clone(),
-                cites: Vec::new(),
-            };
+            let title =
+                Event::Item(ItemEvent::Titled { item: id.into(), title: planned.title.clone() });
             self.record(|_| vec![title.clone()]).await?;
         }
         Ok(())

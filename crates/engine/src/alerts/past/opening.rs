@@ -14,7 +14,7 @@ use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
 use ledger::rules::alert::Alert;
@@ -172,7 +172,8 @@ impl Engine {
                 permitted.push(stream);
             }
         }
-        let command = Command::OpenIncident(plan_incident(&alerts, &json, permitted));
+        let command =
+            Command::Incident(IncidentCommand::Open(plan_incident(&alerts, &json, permitted)));
         let lock_name = format!("past-alert/{}/{}", choice.rule, choice.start.0);
         let (engine, session) = (self.clone(), session.clone());
         // Spawn a task, so that no incident is left without its alert if the client disconnects.

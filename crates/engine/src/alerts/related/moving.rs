@@ -14,19 +14,19 @@ use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::import::paste::{parse_severity, title_alerts};
-use ledger::decide::transfers::{
-    check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
-    plan_return,
-};
 use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::Actor;
-use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream, TeamCommand};
 use ledger::model::event::{Event, Role};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::State;
 use ledger::model::transfers::Departure;
 use ledger::model::webhook::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
 use ledger::rules::alert::plan_gap_start;
+use ledger::subjects::alert::transfers::{
+    check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
+    plan_return,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 use store::coordination::Lease;
@@ -159,7 +159,7 @@ impl Engine {
             (state.stream(&WEBHOOK_STREAM.into()).is_some(), state.alert().is_some());
         drop(state);
         if !has_stream && !source.list_alert_groups().is_empty() {
-            let command = Command::OpenStream(Self::plan_alert_stream());
+            let command = Command::Team(TeamCommand::OpenStream(Self::plan_alert_stream()));
             self.execute(&actor, &ledger, &ids::command(), &command).await?;
         }
         if departure.alert.is_none() {
@@ -251,12 +251,18 @@ impl Engine {
             solo: false,
             private: source.is_private(),
         };
-        self.open_incident(actor, &departure.command, &Command::OpenIncident(new)).await?;
+        self.open_incident(
+            actor,
+            &departure.command,
+            &Command::Incident(IncidentCommand::Open(new)),
+        )
+        .await?;
         let members = source.members.iter().filter(|_| source.is_private());
         for (id, member) in members.filter(|(id, member)| **id != actor.id && !member.by_link) {
             let role =
                 if member.role == Role::Coordinator { Role::Investigator } else { member.role };
-            let command = Command::SetMember { member: id.clone(), role: Some(role) };
+            let command =
+                Command::Team(TeamCommand::SetMember { member: id.clone(), role: Some(role) });
             self.execute(actor, &departure.to, &ids::command(), &command).await?;
         }
         Ok(())

@@ -21,7 +21,7 @@ use futures::{StreamExt, stream};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, AuthMethod};
-use ledger::model::command::{Command, NewStream};
+use ledger::model::command::{Command, NewStream, TimelineCommand};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
 use std::cmp::Reverse;
@@ -146,7 +146,7 @@ impl Engine {
         let mut actor = signed_in(session)?.actor.clone();
         // A token that follows its alerts to another incident does not make its owner a member there.
         // Nor does it stop delivering when its owner may only read.
-        let addition = Command::AddMoments { moments: Vec::new() };
+        let addition = Command::Timeline(TimelineCommand::Add { moments: Vec::new() });
         if !state.members.contains_key(&actor.id)
             || may(&state, &actor, Act::Write(&addition)).is_err()
         {

@@ -4,7 +4,7 @@
 //! proves neither, because a person can write the same.
 
 use crate::requests::ids;
-use ledger::model::event::{Attribute, Event, Material};
+use ledger::model::event::{Attribute, Event, EvidenceEvent, Material, TimelineEvent};
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
 use ledger::model::webhook::is_notification;
@@ -18,7 +18,10 @@ pub(super) fn is_touched(state: &State, records: &[Record]) -> bool {
     let Some(opening) = records.first().map(|first| &first.command) else { return true };
     // The first notification shows whether this incident's stored events mark the webhook's writes.
     let first_notification = records.iter().find(|record| {
-        matches!(decode::<Event>(record).event, Content::Event(Event::EvidenceAdded { .. }))
+        matches!(
+            decode::<Event>(record).event,
+            Content::Event(Event::Evidence(EvidenceEvent::Added { .. }))
+        )
     });
     let is_marked = first_notification.is_some_and(|first| ids::is_webhook_command(&first.command));
     let is_automatic = |write: &[Record]| {
@@ -40,11 +43,14 @@ fn is_unmarked_delivery(state: &State, first: &Record) -> bool {
     let step = first.command.0.get(Hyphenated::LENGTH..).unwrap_or_default();
     let is_import = step == "-timeline" || step.starts_with("-timeline-batch-");
     match decode::<Event>(first).event {
-        Content::Event(Event::EvidenceAdded { evidence, material, .. }) => {
+        Content::Event(Event::Evidence(EvidenceEvent::Added { evidence, material, .. })) => {
             is_notification(state, evidence)
                 && matches!(material, Material::File { name } if name == "alerts.json")
         }
-        Content::Event(Event::MomentAdded { .. } | Event::MomentCorrected { .. }) => is_import,
+        Content::Event(
+            Event::Timeline(TimelineEvent::Added { .. })
+            | Event::Timeline(TimelineEvent::Corrected { .. }),
+        ) => is_import,
         _ => false,
     }
 }

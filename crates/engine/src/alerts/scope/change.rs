@@ -16,7 +16,7 @@ use api::error::ApiError;
 use api::scope::NextScan;
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
-use ledger::model::event::{Event, QueryEnd};
+use ledger::model::event::{Event, EvidenceEvent, QueryEnd};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 use ledger::rules::alert::ScanPeriod;
@@ -173,10 +173,12 @@ fn cancel_scans(state: &State, person: &ActorId) -> Vec<Event> {
         state.is_pending(*id)
             && state.find_analysis_run(*id).is_some_and(|run| run.analysis == NAME)
     };
-    let cancel = |evidence| Event::QueryEnded {
-        evidence,
-        how: QueryEnd::Cancelled,
-        why: "the scope was changed".to_owned(),
+    let cancel = |evidence| {
+        Event::Evidence(EvidenceEvent::QueryEnded {
+            evidence,
+            how: QueryEnd::Cancelled,
+            why: "the scope was changed".to_owned(),
+        })
     };
     let own = (state.evidence.values())
         .filter(|record| record.recorded.by == *person || record.recorded.by.0 == ids::SYSTEM);

@@ -131,8 +131,8 @@ fn hash_evidence(state: &State) -> DefaultHasher {
     state.redactions.len().hash(&mut hasher);
     for record in state.evidence.values() {
         (record.id, record.blob().is_some()).hash(&mut hasher);
-        for (_, value) in state.item_attributes.get(&record.id.into()).into_iter().flatten() {
-            value.stamp.seq.hash(&mut hasher);
+        for write in state.field_writes.of_item(record.id.into()) {
+            write.stamp.seq.hash(&mut hasher);
         }
     }
     // A text may repeat a number that a finding has from its own citations.

@@ -8,7 +8,9 @@ use api::error::ApiError;
 use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{CommandId, Slug, StreamKey};
-use ledger::model::command::{Command, CommandResult, NewRefuter};
+use ledger::model::command::{
+    Command, CommandResult, HypothesisCommand, NewRefuter, QuestionCommand,
+};
 use ledger::model::state::State;
 use playbooks::{Playbook, StreamRole, Test};
 
@@ -65,20 +67,20 @@ impl Engine {
             })
         };
         let hypotheses = playbook.hypotheses.iter().map(|hypothesis| {
-            Some(Command::ProposeHypothesis {
+            Some(Command::Hypothesis(HypothesisCommand::Propose {
                 hunch: None,
                 text: format!("{}{}", hypothesis.text.trim(), cite_matches(playbook, report)),
                 refuters: hypothesis.tests.iter().map(to_refuter).collect::<Option<_>>()?,
-            })
+            }))
         });
         let questions = playbook.questions.iter().map(|question| {
-            Some(Command::AskQuestion {
+            Some(Command::Question(QuestionCommand::Ask {
                 stream: stream(question.stream)?,
                 text: question.text.clone(),
                 window: report.run.as_ref().map(|run| run.window),
                 component: None,
                 metric: None,
-            })
+            }))
         });
         hypotheses.chain(questions).collect()
     }

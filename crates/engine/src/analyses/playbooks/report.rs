@@ -13,7 +13,7 @@ use futures::FutureExt;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, HypothesisCommand};
 use ledger::model::state::{Progress, State};
 use ledger::view::chip::{Chips, chip};
 use playbooks::{
@@ -37,8 +37,11 @@ impl Engine {
         let run = history::select(&runs, selection);
         let playbooks = self.evaluate_run(&ledger, state, run).await?;
         let actor = &signed_in(session)?.actor;
-        let proposal =
-            Command::ProposeHypothesis { hunch: None, text: String::new(), refuters: Vec::new() };
+        let proposal = Command::Hypothesis(HypothesisCommand::Propose {
+            hunch: None,
+            text: String::new(),
+            refuters: Vec::new(),
+        });
         Ok(PlaybookReport {
             run: run.map(|run| run.summary.clone()),
             runs: runs.iter().map(|run| run.summary.clone()).collect(),

@@ -12,7 +12,7 @@ use api::records::RunStarted;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, ItemCommand};
 use playbooks::{
     LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries, plan_log_searches,
 };
@@ -52,7 +52,7 @@ impl Engine {
                     return Err(refuse(operation, reason.what, &reason.todo));
                 }
             };
-            let rename = Command::SetTitle { item: evidence.into(), title };
+            let rename = Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
             let rename_id = ids::derive_command(command_id, &format!("title-{index}"));
             self.execute(actor, &ledger, &rename_id, &rename).await?;
             queued.push(evidence);
@@ -106,7 +106,8 @@ impl Engine {
                 if let RunStarted::InLine { evidence, .. } =
                     source.submit_check(&key, query, check).await?
                 {
-                    let rename = Command::SetTitle { item: evidence.into(), title };
+                    let rename =
+                        Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
                     let rename_id = ids::derive_command(command_id, &format!("title-{key}"));
                     self.execute(actor, ledger, &rename_id, &rename).await?;
                     queued.push(evidence);

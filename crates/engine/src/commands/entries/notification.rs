@@ -12,7 +12,7 @@ use evidence::logs::entries::{Entries, EntriesError, Entry};
 use evidence::secrets::mask;
 use evidence::time::Micros;
 use ledger::id::AnyId;
-use ledger::model::event::{Event, Occurred, Precision};
+use ledger::model::event::{Event, Occurred, Precision, TimelineEvent};
 use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::alert::{UNKNOWN_START, record_reported_start};
 use ledger::rules::episodes::record_end_reason;
@@ -124,7 +124,9 @@ impl Notification {
     /// Adds the sender's start to each new entry among `events` that begins at another time.
     pub(crate) fn keep_reported_starts(&self, events: &mut Vec<Event>) {
         let keep = |event: &Event| {
-            let Event::MomentAdded { moment: entry, occurred, cites, .. } = event else {
+            let Event::Timeline(TimelineEvent::Added { moment: entry, occurred, cites, .. }) =
+                event
+            else {
                 return None;
             };
             let reported = *self.starts.get(&cites.first()?.line?)?;
@@ -137,8 +139,8 @@ impl Notification {
     /// Adds the sender's reason to each entry that `events` end.
     pub(crate) fn keep_end_reasons(&self, events: &mut Vec<Event>) {
         let keep = |event: &Event| {
-            let (Event::MomentAdded { moment: entry, cites, .. }
-            | Event::MomentCorrected { moment: entry, cites, .. }) = event
+            let (Event::Timeline(TimelineEvent::Added { moment: entry, cites, .. })
+            | Event::Timeline(TimelineEvent::Corrected { moment: entry, cites, .. })) = event
             else {
                 return None;
             };

@@ -135,10 +135,10 @@ fn add_events(state: &State, hasher: &mut DefaultHasher) {
     (&state.milestones, state.lifecycle.len()).hash(hasher);
 }
 
-/// Adds an item's retraction, and its attributes such as a title, a unit or a time zone.
+/// Adds an item's retraction, and its optional fields such as a title, a unit or a time zone.
 fn add_item(state: &State, id: AnyId, hasher: &mut DefaultHasher) {
     state.is_retracted(id).hash(hasher);
-    for (_, value) in state.item_attributes.get(&id).into_iter().flatten() {
-        value.stamp.seq.hash(hasher);
+    for write in state.field_writes.of_item(id) {
+        write.stamp.seq.hash(hasher);
     }
 }

@@ -4,7 +4,7 @@ use super::{AccessLevel, Act, describe_act};
 use crate::access::agents::{SeatRole, advise_on_second_stream, find_agent_role, find_seat};
 use crate::id::{ActorId, StreamKey};
 use crate::model::actor::{Actor, AuthMethod};
-use crate::model::command::Command;
+use crate::model::command::{Command, EvidenceCommand, FindingCommand, TeamCommand};
 use crate::model::event::Role;
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::State;
@@ -48,7 +48,10 @@ impl Seat {
         let forbid = |why: &str, next_step: &str| {
             Err(Refusal::new(RefusalKind::Forbidden, describe_act(act), why, next_step))
         };
-        if let Act::Write(Command::Join { .. } | Command::OwnStream { .. }) = act {
+        if let Act::Write(
+            Command::Team(TeamCommand::Join { .. }) | Command::Team(TeamCommand::OwnStream { .. }),
+        ) = act
+        {
             let why = "an agent gets its stream by joining, and only a person can change it";
             return forbid(why, "Join with a stream, or ask your owner.");
         }
@@ -75,10 +78,10 @@ fn find_stream(act: Act<'_>) -> Option<&StreamKey> {
     match act {
         Act::GetHelp(stream)
         | Act::Write(
-            Command::AskQuery { stream, .. }
-            | Command::KeepTry { stream, .. }
-            | Command::AddEvidence { stream, .. }
-            | Command::RecordFinding { stream, .. },
+            Command::Evidence(EvidenceCommand::AskQuery { stream, .. })
+            | Command::Evidence(EvidenceCommand::RecordUnsent { stream, .. })
+            | Command::Evidence(EvidenceCommand::Add { stream, .. })
+            | Command::Finding(FindingCommand::Record { stream, .. }),
         ) => Some(stream),
         _ => None,
     }

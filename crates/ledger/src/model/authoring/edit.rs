@@ -2,7 +2,7 @@
 
 use super::{PastBelief, SectionKey};
 use crate::id::{ActorId, AnyId};
-use crate::model::command::{Command, DocumentCommand};
+use crate::model::command::{Command, ReportCommand};
 use serde::{Deserialize, Serialize};
 
 /// A change that only a person may make.
@@ -118,7 +118,7 @@ pub enum FigureSlot {
 
 impl ReportEdit {
     pub fn to_command(&self) -> Command {
-        Command::Document(DocumentCommand::Edit(self.clone()))
+        Command::Report(ReportCommand::Edit(self.clone()))
     }
 }
 
@@ -138,6 +138,6 @@ pub struct SuggestedChange {
 
 impl SuggestedChange {
     pub fn to_command(&self) -> Command {
-        Command::Document(DocumentCommand::Suggest(self.clone()))
+        Command::Report(ReportCommand::Suggest(self.clone()))
     }
 }

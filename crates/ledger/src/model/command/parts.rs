@@ -1,6 +1,6 @@
 //! Command arguments and results.
 
-use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
+use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId, StreamKey};
 use crate::model::event::{
     Cite, Milestone, Occurred, PredictedQuery, Provenance, TimelineEntryKind, format_time_range,
 };
@@ -71,39 +71,6 @@ pub struct PassEnd {
     pub fell: String,
     /// Next steps. May be empty.
     pub next: String,
-}
-
-/// Tracks the fix for the problem that a finding describes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FixCommand {
-    /// Records a fix.
-    Mend {
-        finding: FindingId,
-        /// The fix, such as a commit, setting or release.
-        by: String,
-    },
-    /// Records whether the fix works.
-    Check {
-        finding: FindingId,
-        holds: bool,
-        /// Required if the fix does not work.
-        why: String,
-    },
-}
-
-/// Controls the watch, a periodically repeated query shown to all members.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum WatchCommand {
-    /// Starts repeating the query of a run.
-    Pin {
-        evidence: EvidenceId,
-        /// From 15 to 3600.
-        every_secs: u32,
-    },
-    End {
-        /// May be empty.
-        why: String,
-    },
 }
 
 /// A stream to open. Its key is derived from its name.

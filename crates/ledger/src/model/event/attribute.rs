@@ -1,6 +1,8 @@
 //! Optional fields of an incident and its items.
 
+use super::{Cite, Profile};
 use crate::id::{AnyId, EvidenceId};
+use crate::model::synopsis::Synopsis;
 use serde::{Deserialize, Serialize};
 
 /// An optional field. [`State`](crate::model::state::State) has typed getters for its value.
@@ -471,6 +473,72 @@ impl Attribute {
 
     pub(crate) fn is_searchable(self) -> bool {
         self.is_prose() || matches!(self, Self::Title | Self::ReportTitle | Self::KeyFigures)
+    }
+}
+
+impl Attribute {
+    pub(crate) fn synopsis<'a>(
+        self,
+        item: Option<AnyId>,
+        value: &'a str,
+        cites: &'a [Cite],
+    ) -> Synopsis<'a> {
+        let (label, is_set) = (self.label(), !value.is_empty());
+        let mut synopsis = item.map_or_else(Synopsis::default, Synopsis::of).citing(cites);
+        if self.is_searchable() {
+            synopsis = synopsis.searching(value);
+        }
+        synopsis = match self {
+            Self::RestoredLead | Self::UnlinkedFinding => {
+                synopsis.setting(label, false).keyed(value)
+            }
+            Self::DismissedLead | Self::StoredVersion => {
+                synopsis.setting(label, is_set).keyed(value)
+            }
+            _ if self.links_finding() || self.is_about_stream_request() || self.is_keyed() => {
+                synopsis.setting(label, is_set).keyed(value)
+            }
+            Self::AgentOwner | Self::StandIn => synopsis.setting(label, is_set).per_author(),
+            Self::EpisodeChange => synopsis.setting(Self::Episodes.label(), true),
+            Self::Alert | Self::AlertGaps | Self::FirstPass | Self::FirstPassLeads => {
+                synopsis.setting(label, is_set).unattended()
+            }
+            _ if !self.is_edited_whole() => synopsis.setting(label, is_set),
+            _ if self.is_quotable() => synopsis.editing(label, value),
+            _ => synopsis.editing_unquoted(label, is_set),
+        };
+        match self {
+            Self::ReportSuggestion
+            | Self::ReviewRequest
+            | Self::Appendices
+            | Self::ReportEdition
+            | Self::StoredVersion
+            | Self::AgentOwner
+            | Self::Invitations
+            | Self::SoloStart
+            | Self::StandIn
+            | Self::StreamRequest
+            | Self::DeclinedStreamRequest
+            | Self::DelegationEnds
+            | Self::Drill
+            | Self::CoordinatorActive => synopsis.unprinted(),
+            Self::CustomerTitle | Self::CustomerText => synopsis.printed_in(&[Profile::Customer]),
+            Self::ReportOutline | Self::ReportSection => {
+                synopsis.printed_in(&[Profile::Internal, Profile::Management])
+            }
+            Self::Assessment
+            | Self::AnalysisRun
+            | Self::Original
+            | Self::PlaybookCheck
+            | Self::MetricDescription
+            | Self::Simulated
+            | Self::Alert
+            | Self::AlertGaps
+            | Self::ReportedStart
+            | Self::EndReason => synopsis.automatic(),
+            Self::Supply | Self::FileView => synopsis.automatic_for_notification(),
+            _ => synopsis,
+        }
     }
 }
 

@@ -68,3 +68,16 @@ pub struct RewrittenEvent {
     /// Hex SHA-256 of the redacted body.
     pub digest: String,
 }
+
+pub fn heading(part: Part) -> &'static str {
+    match part {
+        Part::Summary => "Summary",
+        Part::Impact => "Impact",
+        Part::WhatHappened => "What happened",
+        Part::Findings => "Findings",
+        Part::Hypotheses => "Root cause",
+        Part::Actions => "Fix",
+        Part::NotKnown => "What could not be checked",
+        Part::FollowUps => "Follow-ups",
+    }
+}

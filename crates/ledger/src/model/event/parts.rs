@@ -91,6 +91,17 @@ pub enum Material {
 }
 
 impl Material {
+    /// Where it comes from, in the words by which a search finds it. May be empty.
+    pub(crate) fn location(&self) -> &str {
+        match self {
+            Self::File { name } => name,
+            Self::Link { url, .. } => url,
+            Self::Code { path, .. } => path,
+            Self::Statement { who, .. } => who,
+            Self::Paste | Self::Picture { .. } => "",
+        }
+    }
+
     /// Whether the evidence can be reproduced.
     pub(crate) fn can_be_repeated(&self) -> bool {
         !matches!(self, Self::Link { .. } | Self::Statement { .. } | Self::Picture { .. })

@@ -6,9 +6,13 @@
 use super::{Content, Entry, sign_text};
 use crate::id::AnyId;
 use crate::model::actor::SYSTEM_ACTOR;
-use crate::model::event::{Attribute, Event, Profile, TimelineEntryKind};
+use crate::model::event::{
+    Attribute, Event, EvidenceEvent, IncidentEvent, Profile, ReportEvent, TimelineEntryKind,
+    TimelineEvent,
+};
 use crate::model::publication::CurrentVersion;
 use crate::model::state::{Stamp, State};
+use crate::model::synopsis::Origin;
 use crate::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_STREAM, is_notification};
 use crate::text::citations;
 use serde_json::json;
@@ -31,7 +35,8 @@ pub(super) fn track(state: &mut State, entry: &Entry) {
             review(state, position, entry);
         }
     }
-    if let Content::Event(Event::PostMortemPublished { version, profile, .. }) = entry.event
+    if let Content::Event(Event::Report(ReportEvent::Published { version, profile, .. })) =
+        entry.event
         && state.find_stored_version(version).is_some()
     {
         let appendices =
@@ -61,19 +66,26 @@ fn review(state: &mut State, position: usize, entry: &Entry) {
     }
 }
 
-/// An event of a kind that is not listed counts as a change.
 fn judge(state: &State, entry: &Entry, profile: Profile) -> Consequence {
     let Content::Event(event) = &entry.event else { return Consequence::Change };
-    if is_unprinted(event, profile) {
+    let synopsis = event.synopsis();
+    if !synopsis.printed_in.contains(&profile) {
         return Consequence::Nothing;
     }
-    if entry.actor.0 != SYSTEM_ACTOR && !is_measurement(event) && !is_from_alert(state, event) {
+    let is_automatic = match synopsis.origin {
+        Origin::Automatic => true,
+        Origin::SameAsItem => synopsis.item.is_some_and(|item| is_sent(state, item)),
+        Origin::Author => is_from_alert(state, event),
+    };
+    if entry.actor.0 != SYSTEM_ACTOR && !is_automatic {
         return Consequence::Change;
     }
     // Besides its accepted text, the version for customers has only a date and a status.
     let is_for_customers = matches!(
         event,
-        Event::IncidentDescribed { .. } | Event::StateChanged { .. } | Event::IncidentClosed { .. }
+        Event::Incident(IncidentEvent::Described { .. })
+            | Event::Incident(IncidentEvent::StateChanged { .. })
+            | Event::Incident(IncidentEvent::Closed { .. })
     );
     if profile == Profile::Customer && !is_for_customers {
         Consequence::Nothing
@@ -82,93 +94,30 @@ fn judge(state: &State, entry: &Entry, profile: Profile) -> Consequence {
     }
 }
 
-fn is_unprinted(event: &Event, profile: Profile) -> bool {
-    match event {
-        Event::MemberJoined { .. }
-        | Event::RoleAssigned { .. }
-        | Event::SoloStarted {}
-        | Event::SoloEnded {}
-        | Event::StreamOpened { .. }
-        | Event::StreamOwned { .. }
-        | Event::QuestionSeen { .. }
-        | Event::UpdateDue { .. }
-        | Event::PostMortemSigned { .. } => true,
-        Event::PostMortemPublished { profile: published, .. } => *published != profile,
-        Event::AliasSet { .. } => profile == Profile::Internal,
-        Event::AttributeSet { attribute, .. } => match attribute {
-            Attribute::ReportSuggestion
-            | Attribute::ReviewRequest
-            | Attribute::Appendices
-            | Attribute::ReportEdition
-            | Attribute::StoredVersion
-            | Attribute::AgentOwner
-            | Attribute::Invitations
-            | Attribute::SoloStart
-            | Attribute::StandIn
-            | Attribute::StreamRequest
-            | Attribute::DeclinedStreamRequest
-            | Attribute::DelegationEnds
-            | Attribute::Drill
-            | Attribute::CoordinatorActive => true,
-            Attribute::CustomerTitle | Attribute::CustomerText => profile != Profile::Customer,
-            Attribute::ReportOutline | Attribute::ReportSection => profile == Profile::Customer,
-            _ => false,
-        },
-        _ => false,
-    }
-}
-
-/// Inquest also measures in the name of the person whose access to a source it uses.
-fn is_measurement(event: &Event) -> bool {
-    match event {
-        Event::QueryAsked { .. }
-        | Event::QueryLinked { .. }
-        | Event::QueryAnswered { .. }
-        | Event::QueryEnded { .. }
-        | Event::QueryNotSent { .. }
-        | Event::ResultDiagnosed(_)
-        | Event::TrapRaised(_)
-        | Event::EffectMeasured { .. } => true,
-        Event::AttributeSet { attribute, .. } => matches!(
-            attribute,
-            Attribute::Assessment
-                | Attribute::AnalysisRun
-                | Attribute::Original
-                | Attribute::PlaybookCheck
-                | Attribute::MetricDescription
-                | Attribute::Simulated
-        ),
-        _ => false,
-    }
-}
-
 /// The webhook writes in the name of the person who owns its token.
 fn is_from_alert(state: &State, event: &Event) -> bool {
-    let is_sent = |id: AnyId| matches!(id, AnyId::EvidenceId(id) if is_notification(state, id));
+    let is_sent = |id| is_sent(state, id);
     match event {
-        Event::EvidenceAdded { stream, title, .. } => {
+        Event::Evidence(EvidenceEvent::Added { stream, title, .. }) => {
             stream.0 == WEBHOOK_STREAM && title == NOTIFICATION_TITLE
         }
-        Event::MomentAdded { kind: TimelineEntryKind::Alert, cites, .. } => {
+        Event::Timeline(TimelineEvent::Added { kind: TimelineEntryKind::Alert, cites, .. }) => {
             cites.iter().any(|cite| is_sent(cite.id))
         }
         // The webhook adds the notification that ends an alert, and keeps the words.
-        Event::MomentCorrected { moment, text, cites, .. } => {
+        Event::Timeline(TimelineEvent::Corrected { moment, text, cites, .. }) => {
             state.moments.get(moment).is_some_and(|old| {
                 old.text == *text
                     && cites.iter().any(|cite| is_sent(cite.id) && !old.cites.contains(cite))
             })
         }
-        Event::AttributeSet {
-            item: Some(item),
-            attribute: Attribute::Supply | Attribute::FileView,
-            ..
-        } => is_sent(*item),
-        Event::AttributeSet { attribute, .. } => {
-            matches!(attribute, Attribute::Alert | Attribute::AlertGaps | Attribute::ReportedStart)
-                || *attribute == Attribute::EndReason
+        Event::Incident(IncidentEvent::SeverityChanged { why, .. }) => {
+            citations(why).into_iter().any(|(id, _)| is_sent(id))
         }
-        Event::SeverityChanged { why, .. } => citations(why).into_iter().any(|(id, _)| is_sent(id)),
         _ => false,
     }
+}
+
+fn is_sent(state: &State, item: AnyId) -> bool {
+    matches!(item, AnyId::EvidenceId(id) if is_notification(state, id))
 }

@@ -7,7 +7,8 @@
 use super::{Episode, Lookback};
 use crate::id::{ActorId, AnyId, EvidenceId, TimelineEntryId};
 use crate::model::event::{
-    Attribute, CitationKind, Cite, Event, Occurred, Pin, Precision, Provenance, TimelineEntryKind,
+    Attribute, CitationKind, Cite, Event, EvidenceEvent, IncidentEvent, Occurred, Pin, Precision,
+    Provenance, TimelineEntryKind, TimelineEvent,
 };
 use crate::model::state::State;
 use crate::rules;
@@ -105,7 +106,9 @@ impl ChartLevel {
             );
         }
         let pin = state.find_alert_chart().map(|evidence| Pin { evidence, view: String::new() });
-        events.extend(pin.map(|pin| Event::ChartPinned { pin, pinned: false }));
+        events.extend(
+            pin.map(|pin| Event::Evidence(EvidenceEvent::ChartPinned { pin, pinned: false })),
+        );
         // An onset that was estimated for the earlier level must not pass for a person's own.
         events.extend(state.qualify_onset().map(|_| self.to_onset_event()));
         events
@@ -145,7 +148,7 @@ impl ChartLevel {
 
     fn to_onset_event(&self) -> Event {
         let onset = Some(self.find_latest_start());
-        Event::IncidentDescribed { title: None, onset, description: None }
+        Event::Incident(IncidentEvent::Described { title: None, onset, description: None })
     }
 
     fn to_entry_event(&self, state: &State) -> Event {
@@ -157,17 +160,25 @@ impl ChartLevel {
         let cites = vec![Cite { id: evidence.into(), line: None, how: CitationKind::RestsOn }];
         let stream = state.evidence.get(&evidence).map(|record| record.stream.clone());
         if state.moments.contains_key(&entry) {
-            return Event::MomentCorrected {
+            return Event::Timeline(TimelineEvent::Corrected {
                 moment: entry,
                 occurred,
                 text,
                 cites,
                 kind: None,
                 stream,
-            };
+            });
         }
         let (kind, provenance) = (TimelineEntryKind::default(), Provenance::default());
-        Event::MomentAdded { moment: entry, occurred, text, cites, stream, kind, told: provenance }
+        Event::Timeline(TimelineEvent::Added {
+            moment: entry,
+            occurred,
+            text,
+            cites,
+            stream,
+            kind,
+            told: provenance,
+        })
     }
 }
 

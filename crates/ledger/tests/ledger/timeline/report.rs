@@ -5,8 +5,8 @@ use crate::steps::investigated;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, HypothesisId, TimelineEntryId};
 use ledger::model::command::{
-    ActionCommand, Command, DocumentCommand, NewTimelineEntry, ResolutionCommand,
-    TimelineEntryCommand,
+    ActionCommand, Command, IncidentCommand, NewTimelineEntry, ReportCommand, ResolutionCommand,
+    TimelineCommand,
 };
 use ledger::model::event::{
     EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
@@ -26,7 +26,10 @@ fn after_trigger(secs: i64) -> Micros {
 }
 
 fn add_entry(fixture: &mut Fixture, entry: NewTimelineEntry) -> TimelineEntryId {
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![entry] }),
+    );
     *fixture.state.moments.last_key_value().expect("an entry was added").0
 }
 
@@ -46,7 +49,10 @@ fn log_action(fixture: &mut Fixture, secs: i64, text: &str) {
 }
 
 fn set_status(fixture: &mut Fixture, state: IncidentState) {
-    fixture.execute(&person("carla"), Command::ChangeState { state, why: String::new() });
+    fixture.execute(
+        &person("carla"),
+        Command::Incident(IncidentCommand::ChangeState { state, why: String::new() }),
+    );
 }
 
 /// A release, errors 242 s later, an alert 128 s after that, and a rollback 65 s after the alert.
@@ -111,7 +117,7 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
     );
 
     let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
-    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+    let set_type = Command::Timeline(TimelineCommand::SetType {
         moment: recovery,
         entry_type: Some(EntryType::Recovery),
     });
@@ -124,7 +130,9 @@ fn a_named_fix_is_no_longer_presumed() {
     let mut fixture = rolled_back(Precision::Second);
     fixture.execute(
         &person("carla"),
-        Command::Resolution(ResolutionCommand::NameFixes(vec![ActionId(1)])),
+        Command::Incident(IncidentCommand::Resolution(ResolutionCommand::NameFixes(vec![
+            ActionId(1),
+        ]))),
     );
     assert_eq!(list_durations(&fixture)[3], "Alert to fix: 1 min 5 s");
 }
@@ -135,7 +143,9 @@ fn an_alert_after_the_choice_of_periods_is_an_open_point() {
     let period = Window { start: after_trigger(242), end: after_trigger(455) };
     fixture.execute(
         &person("carla"),
-        Command::Resolution(ResolutionCommand::ChoosePeriods(vec![period])),
+        Command::Incident(IncidentCommand::Resolution(ResolutionCommand::ChoosePeriods(vec![
+            period,
+        ]))),
     );
     let has_point = |fixture: &Fixture| {
         let (appendices, numbers) = ([Appendix::OpenPoints], NumberPoints::default());
@@ -209,12 +219,13 @@ fn a_webhook_is_no_first_response() {
     let first_response = |fixture: &Fixture| milestone_times(&fixture.state)[2].at;
     assert_eq!(first_response(&Fixture::open()), Some(START));
 
-    let Command::OpenIncident(mut incident) = open_incident(Vec::new(), false) else {
+    let Command::Incident(IncidentCommand::Open(mut incident)) = open_incident(Vec::new(), false)
+    else {
         panic!("not a command that opens an incident");
     };
     incident.labels.insert(WEBHOOK_LABEL.to_owned(), "5f1c".to_owned());
     let mut fixture = Fixture::empty();
-    fixture.execute(&person("carla"), Command::OpenIncident(incident));
+    fixture.execute(&person("carla"), Command::Incident(IncidentCommand::Open(incident)));
     assert_eq!(first_response(&fixture), None);
 
     fixture.advance_secs(420);
@@ -226,7 +237,7 @@ fn a_webhook_is_no_first_response() {
 fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
     let mut fixture = rolled_back(Precision::Second);
     let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
-    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+    let set_type = Command::Timeline(TimelineCommand::SetType {
         moment: recovery,
         entry_type: Some(EntryType::Recovery),
     });
@@ -242,7 +253,7 @@ fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
 
 fn add_recovery(fixture: &mut Fixture, secs: i64) {
     let recovery = add_entry(fixture, entry_at(secs, "Errors stop"));
-    let set_type = Command::Moment(TimelineEntryCommand::SetType {
+    let set_type = Command::Timeline(TimelineCommand::SetType {
         moment: recovery,
         entry_type: Some(EntryType::Recovery),
     });
@@ -290,10 +301,8 @@ fn an_onset_after_a_recovery_starts_a_period_and_any_other_corrects_one() {
     assert_eq!(list_impact_periods(&fixture.state), periods);
     assert_eq!(list_durations(&fixture)[0], "Impact lasted: 20 min in 2 periods");
 
-    let clear = Command::Moment(TimelineEntryCommand::MarkFurtherOnset {
-        moment: second,
-        is_marked: false,
-    });
+    let clear =
+        Command::Timeline(TimelineCommand::MarkFurtherOnset { moment: second, is_marked: false });
     fixture.execute(&person("carla"), clear);
     assert_eq!(list_impact_periods(&fixture.state), [period(60, Some(3_600))]);
 }
@@ -315,7 +324,7 @@ fn a_further_onset_needs_no_recovery_before_it() {
     add_onset(&mut fixture, 0);
     let again = add_entry(&mut fixture, entry_at(3_000, "Errors again"));
     let mark =
-        Command::Moment(TimelineEntryCommand::MarkFurtherOnset { moment: again, is_marked: true });
+        Command::Timeline(TimelineCommand::MarkFurtherOnset { moment: again, is_marked: true });
     fixture.execute(&person("carla"), mark);
     add_recovery(&mut fixture, 3_600);
     assert_eq!(list_impact_periods(&fixture.state), [period(0, None), period(3_000, Some(3_600))]);
@@ -329,10 +338,8 @@ fn the_relapses_of_a_flapping_alert_are_counted_instead_of_listed() {
     add_onset(&mut fixture, 0);
     for flap in 1..=40 {
         let again = add_entry(&mut fixture, entry_at(1_800 * flap, "Errors again"));
-        let mark = Command::Moment(TimelineEntryCommand::MarkFurtherOnset {
-            moment: again,
-            is_marked: true,
-        });
+        let mark =
+            Command::Timeline(TimelineCommand::MarkFurtherOnset { moment: again, is_marked: true });
         fixture.execute(&person("carla"), mark);
     }
     let rows = list_content(&fixture).into_iter().find_map(|content| match content {
@@ -370,8 +377,8 @@ fn a_version_keeps_the_periods_of_its_edition() {
     restore_edition(&mut earlier);
     assert_eq!(list_impact_periods(&earlier), [period(0, Some(600))]);
 
-    let publish = DocumentCommand::Publish { profile: Profile::Internal, why: String::new() };
-    fixture.execute(&person("carla"), Command::Document(publish));
+    let publish = ReportCommand::Publish { profile: Profile::Internal, why: String::new() };
+    fixture.execute(&person("carla"), Command::Report(publish));
     restore_edition(&mut fixture.state);
     assert_eq!(list_impact_periods(&fixture.state).len(), 2);
 }

@@ -5,7 +5,8 @@ use crate::steps::investigated;
 use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, Slug, TimelineEntryId};
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisCommand, NewTimelineEntry, TimelineEntryCommand,
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, NewTimelineEntry,
+    RetractionCommand, TimelineCommand,
 };
 use ledger::model::event::{EntryType, Milestone, Occurred, Precision, TimelineEntryKind};
 use ledger::rules::steps::{Step, StepRole};
@@ -59,7 +60,8 @@ fn a_trigger_takes_the_time_and_the_place_of_the_entry_that_it_cites() {
     let mut fixture = investigated();
     let at = START.plus_secs(-300);
     let entry = NewTimelineEntry::at(Occurred::point(at, Precision::Second), "Deploy of 4.2");
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![entry] });
+    fixture
+        .execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: vec![entry] }));
     add_trigger(&mut fixture, "Release 4.2 went out (M-1)", None);
     assert_eq!(list_marks(&fixture), [(at, "Trigger: Release 4.2 went out".to_owned())]);
 }
@@ -68,19 +70,20 @@ fn a_trigger_takes_the_time_and_the_place_of_the_entry_that_it_cites() {
 fn the_mark_goes_with_a_retraction_or_a_ruling_out() {
     let at = Some(START.plus_secs(-49));
     let mut fixture = investigated();
-    let retract = Command::RetractClaim {
+    let retract = Command::Retraction(RetractionCommand::Retract {
         claim: add_trigger(&mut fixture, "Release 4.2 went out", at).into(),
         reasons: vec![EvidenceId(2).into()],
         why: "It went to staging.".into(),
         believed: String::new(),
-    };
+    });
     fixture.execute(&person("max"), retract);
     assert_eq!(list_marks(&fixture), []);
 
     let mut fixture = investigated();
     add_trigger(&mut fixture, "Release 4.2 went out", at);
     let against = fixture.record_finding("The disk is empty");
-    let rule_out = Command::Hypothesis(H1, HypothesisCommand::RuleOut(against));
+    let rule_out =
+        Command::Hypothesis(HypothesisCommand::Change(H1, HypothesisChange::RuleOut(against)));
     fixture.execute(&person("carla"), rule_out);
     assert_eq!(list_marks(&fixture), []);
 }
@@ -91,7 +94,10 @@ fn add_change(fixture: &mut Fixture, secs: i64, text: &str, milestone: Option<Mi
     let occurred = Occurred::point(START.plus_secs(secs), Precision::Second);
     let entry = NewTimelineEntry::at(occurred, text);
     let entry = NewTimelineEntry { kind: TimelineEntryKind::Change, milestone, ..entry };
-    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] });
+    fixture.execute(
+        &person("carla"),
+        Command::Timeline(TimelineCommand::Add { moments: vec![entry] }),
+    );
 }
 
 /// The rows of the Timeline page that mention the release.
@@ -136,7 +142,7 @@ fn another_change_near_the_trigger_keeps_its_row() {
     ] {
         let mut fixture = investigated();
         add_change(&mut fixture, secs, text, None);
-        let set_type = Command::Moment(TimelineEntryCommand::SetType {
+        let set_type = Command::Timeline(TimelineCommand::SetType {
             moment: TimelineEntryId(1),
             entry_type: EntryType::parse(entry_type),
         });

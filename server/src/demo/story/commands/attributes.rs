@@ -3,8 +3,8 @@
 use super::{EntryParser, parse_variant};
 use ledger::id::{ActionId, FindingId, NotAnId};
 use ledger::model::command::{
-    Command, FollowUpCommand, HypothesisCommand, ReportField, ResolutionCommand,
-    TimelineEntryCommand,
+    Command, EvidenceCommand, FollowUpCommand, HypothesisChange, HypothesisCommand,
+    IncidentCommand, ItemCommand, ReportCommand, ReportField, ResolutionCommand, TimelineCommand,
 };
 use ledger::model::event::Attribute;
 use ledger::rules::steps::Step;
@@ -28,26 +28,37 @@ impl EntryParser<'_> {
         let options = &self.options;
         let describe = |error: NotAnId| error.to_string();
         Ok(match attribute {
-            Attribute::NextStep => Command::SetNextStep { text },
+            Attribute::NextStep => Command::Incident(IncidentCommand::SetNextStep { text }),
             Attribute::KeyFigures => ReportField::KeyFigures.to_command(text),
             Attribute::Resolution => ReportField::Resolution.to_command(text),
             Attribute::PostMortemOwner => ReportField::Owner.to_command(text),
-            Attribute::Title => Command::SetTitle { item: options.value("")?, title: text },
-            Attribute::Unit => Command::SetUnit { evidence: options.value("")?, unit: text },
-            Attribute::Priority => Command::FollowUp(FollowUpCommand::Prioritize {
-                follow_up: options.value("")?,
-                priority: text,
+            Attribute::Title => {
+                Command::Item(ItemCommand::SetTitle { item: options.value("")?, title: text })
+            }
+            Attribute::Unit => Command::Evidence(EvidenceCommand::SetUnit {
+                evidence: options.value("")?,
+                unit: text,
             }),
-            Attribute::EntryType => Command::Moment(TimelineEntryCommand::SetType {
+            Attribute::Priority => {
+                Command::Report(ReportCommand::FollowUp(FollowUpCommand::Prioritize {
+                    follow_up: options.value("")?,
+                    priority: text,
+                }))
+            }
+            Attribute::EntryType => Command::Timeline(TimelineCommand::SetType {
                 moment: options.value("")?,
                 entry_type: Some(parse_variant(&text)?),
             }),
-            Attribute::Conclusion => {
-                Command::Hypothesis(options.value("")?, HypothesisCommand::Conclude { text })
-            }
+            Attribute::Conclusion => Command::Hypothesis(HypothesisCommand::Change(
+                options.value("")?,
+                HypothesisChange::Conclude { text },
+            )),
             Attribute::RuledOutBy => {
                 let finding: FindingId = text.parse().map_err(describe)?;
-                Command::Hypothesis(options.value("")?, HypothesisCommand::RuleOut(finding))
+                Command::Hypothesis(HypothesisCommand::Change(
+                    options.value("")?,
+                    HypothesisChange::RuleOut(finding),
+                ))
             }
             Attribute::Steps => {
                 let steps: Option<Vec<_>> = text.lines().map(Step::parse).collect();
@@ -57,7 +68,9 @@ impl EntryParser<'_> {
             Attribute::Fixes => {
                 let fixes: Result<Vec<ActionId>, _> =
                     text.split_whitespace().map(str::parse).collect();
-                Command::Resolution(ResolutionCommand::NameFixes(fixes.map_err(describe)?))
+                Command::Incident(IncidentCommand::Resolution(ResolutionCommand::NameFixes(
+                    fixes.map_err(describe)?,
+                )))
             }
             _ => return Err(format!("a script cannot set the {}", attribute.label())),
         })

@@ -2,7 +2,7 @@
 
 use super::{EntryParser, parse_variant};
 use crate::demo::story::body::{find_field, join_lines};
-use ledger::model::command::{Command, DocumentCommand, FollowUpCommand, PassEnd};
+use ledger::model::command::{Command, FollowUpCommand, NoteCommand, PassEnd, ReportCommand};
 
 impl EntryParser<'_> {
     pub(super) fn parse_document(&self, verb: &str) -> Result<Command, String> {
@@ -13,23 +13,22 @@ impl EntryParser<'_> {
         Ok(match verb {
             "end-pass" => {
                 let names = ["believed", "retracted", "next"];
-                Command::EndPass(PassEnd {
+                Command::Note(NoteCommand::EndPass(PassEnd {
                     believed: required(&names, "believed")?,
                     fell: optional(&names, "retracted").unwrap_or_default(),
                     next: optional(&names, "next").unwrap_or_default(),
-                })
+                }))
             }
-            "section" => Command::Document(DocumentCommand::Write {
+            "section" => Command::Report(ReportCommand::Write {
                 part: parse_variant(self.options.word("")?)?,
                 text: join_lines(self.body),
             }),
-            "pin" => Command::Document(DocumentCommand::Pin {
-                id: self.options.value("")?,
-                pinned: true,
-            }),
+            "pin" => {
+                Command::Report(ReportCommand::Pin { id: self.options.value("")?, pinned: true })
+            }
             "alias" => {
                 let names = ["name", "reads"];
-                Command::Document(DocumentCommand::SetAlias {
+                Command::Report(ReportCommand::SetAlias {
                     name: required(&names, "name")?,
                     alias: required(&names, "reads")?,
                 })
@@ -37,13 +36,13 @@ impl EntryParser<'_> {
             _ => {
                 let names = ["text", "ticket"];
                 let due = self.options.has("until").then(|| self.options.time("until"));
-                Command::FollowUp(FollowUpCommand::Record {
+                Command::Report(ReportCommand::FollowUp(FollowUpCommand::Record {
                     text: required(&names, "text")?,
                     answers: self.options.optional("of")?,
                     owner: self.options.words("by").join(" "),
                     due: due.transpose()?,
                     ticket: optional(&names, "ticket").unwrap_or_default(),
-                })
+                }))
             }
         })
     }

@@ -3,7 +3,7 @@
 use super::{EntryParser, find_field, parse_variant};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
-use ledger::model::command::Command;
+use ledger::model::command::{Command, EvidenceCommand};
 use ledger::rules::episodes::LevelChoice;
 
 impl EntryParser<'_> {
@@ -19,7 +19,7 @@ impl EntryParser<'_> {
 
     /// Until the replay, the query's text is the level above which a value counts as raised.
     pub(super) fn parse_comparison(&self) -> Result<Command, String> {
-        Ok(Command::AskQuery {
+        Ok(Command::Evidence(EvidenceCommand::AskQuery {
             stream: self.author.stream.clone().ok_or("a comparison needs a stream")?,
             source: evidence::query::calculation::SOURCE.to_owned(),
             query: Query {
@@ -31,6 +31,6 @@ impl EntryParser<'_> {
             rerun_of: None,
             control_of: None,
             expects: None,
-        })
+        }))
     }
 }

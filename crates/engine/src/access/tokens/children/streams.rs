@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::records::AgentRole;
 use ledger::access::agents::needs_stream;
 use ledger::id::{ActorId, Slug, StreamKey};
-use ledger::model::event::{Attribute, Event, Role};
+use ledger::model::event::{Attribute, Event, Role, TeamEvent};
 use ledger::model::state::{State, Stream};
 use store::child_tokens::ChildToken;
 
@@ -101,7 +101,10 @@ pub(super) fn plan_taking(
     if state.stream(key).is_none_or(|stream| stream.owner.as_ref() != owner) {
         return Vec::new();
     }
-    let mut events = vec![Event::StreamOwned { stream: key.clone(), owner: Some(agent.clone()) }];
+    let mut events = vec![Event::Team(TeamEvent::StreamOwned {
+        stream: key.clone(),
+        owner: Some(agent.clone()),
+    })];
     if state.is_dismissed(key) {
         let still_dismissed: Vec<&str> = (state.streams.iter())
             .filter(|stream| stream.key != *key && state.is_dismissed(&stream.key))
@@ -121,9 +124,11 @@ pub(super) fn plan_taking(
 pub(super) fn plan_return(state: &State, agent: &ActorId, heir: Option<&ActorId>) -> Vec<Event> {
     (state.streams.iter())
         .filter(|stream| stream.owner.as_ref() == Some(agent))
-        .map(|stream| Event::StreamOwned {
-            stream: stream.key.clone(),
-            owner: heir.filter(|heir| can_work_on(state, heir, stream)).cloned(),
+        .map(|stream| {
+            Event::Team(TeamEvent::StreamOwned {
+                stream: stream.key.clone(),
+                owner: heir.filter(|heir| can_work_on(state, heir, stream)).cloned(),
+            })
         })
         .collect()
 }

@@ -1,0 +1,61 @@
+//! Decides who is to perform an action. The state does not say which other members are agents, so
+//! the engine refuses those.
+
+use crate::decide::Context;
+use crate::id::{ActionId, ActorId};
+use crate::model::actor::ActorKind;
+use crate::model::event::{Attribute, Event, Role};
+use crate::model::refusal::Refusal;
+
+/// `None` leaves the action unassigned. Returns no event if nothing would change.
+pub(crate) fn assign(
+    context: &Context<'_>,
+    id: ActionId,
+    person: Option<&ActorId>,
+) -> Result<Vec<Event>, Refusal> {
+    context.require_item(id)?;
+    let action = context.action(id)?;
+    if action.done.is_some() {
+        return Err(context.conflict(format!("{id} is already done"), "Add another action."));
+    }
+    let item = Some(id.into());
+    let is_unchanged = if let Some(person) = person {
+        if matches!(action.decided, Some((_, false, _))) {
+            let next_step = "Ask the coordinator to approve it first.";
+            return Err(context.conflict(format!("{id} was declined"), next_step));
+        }
+        check_can_perform(context, person)?;
+        let is_taking = *person == context.permit.actor().id;
+        let current = context.state.assignee(id);
+        current
+            .is_some_and(|current| current.person == *person && (current.is_taken() || !is_taking))
+    } else {
+        context.state.attribute(item, Attribute::Assignee).is_none()
+    };
+    if is_unchanged {
+        return Ok(Vec::new());
+    }
+    let attribute = Attribute::Assignee;
+    let value = person.map(|person| person.0.clone()).unwrap_or_default();
+    Ok(vec![Event::AttributeSet { item, attribute, value, cites: Vec::new() }])
+}
+
+fn check_can_perform(context: &Context<'_>, person: &ActorId) -> Result<(), Refusal> {
+    let actor = context.permit.actor();
+    let is_actor = *person == actor.id;
+    if is_actor && actor.nature != ActorKind::Person {
+        return Err(context.invalid("only people change production", "Assign it to a person."));
+    }
+    match context.state.members.get(person).map(|member| member.role) {
+        Some(Role::Coordinator | Role::Investigator | Role::Responder) => Ok(()),
+        Some(Role::Reader) => {
+            Err(context.invalid("that person has read-only access", "Change their role first."))
+        }
+        // The first write makes the actor a member.
+        None if is_actor => Ok(()),
+        None => {
+            Err(context
+                .invalid("that person is not a member of this incident", "Invite them first."))
+        }
+    }
+}

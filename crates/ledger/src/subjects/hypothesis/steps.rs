@@ -1,0 +1,49 @@
+//! Decides the steps of a hypothesis.
+
+use super::revision;
+use crate::decide::{Context, field};
+use crate::id::HypothesisId;
+use crate::model::event::{Attribute, Event};
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::rules::steps::{MAX_STEP_CHARS, Step, StepRole};
+
+/// Inserts a step after the steps with the same or an earlier role.
+pub(crate) fn insert(steps: &mut Vec<Step>, step: Step) {
+    let rank = |role| StepRole::ALL.iter().position(|other| *other == role);
+    let before = steps.iter().rposition(|other| rank(other.role) <= rank(step.role));
+    steps.insert(before.map_or(0, |index| index + 1), step);
+}
+
+/// A step may keep a retracted finding, so that the others stay editable. Views flag it.
+pub(crate) fn write(
+    context: &Context<'_>,
+    id: HypothesisId,
+    steps: &[Step],
+) -> Result<Vec<Event>, Refusal> {
+    revision::check_may_revise(context, id)?;
+    for (step, number) in steps.iter().zip(1..) {
+        check_step(context, step, number)?;
+    }
+    let value = Step::write_all(steps);
+    Ok(field::set(context, Some(id.into()), Attribute::Steps, &value)?.events)
+}
+
+fn check_step(context: &Context<'_>, step: &Step, number: usize) -> Result<(), Refusal> {
+    let refuse =
+        |why: String, next_step: &str| context.refuse(RefusalKind::Invalid, why, next_step);
+    if step.role == StepRole::Unknown {
+        return Err(refuse(format!("step {number} cannot be read"), "Edit the steps first."));
+    }
+    context.optional_text(&format!("step {number}"), &step.text, MAX_STEP_CHARS)?;
+    if step.at.is_some_and(|at| at > context.now) {
+        return Err(refuse(format!("step {number} is in the future"), "Enter an earlier time."));
+    }
+    match step.finding {
+        Some(finding) => context.finding(finding).map(drop),
+        None if step.text.is_empty() => {
+            let why = format!("step {number} has no text and no finding");
+            Err(refuse(why, "Say what happened, or choose a finding."))
+        }
+        None => Ok(()),
+    }
+}

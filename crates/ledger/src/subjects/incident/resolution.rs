@@ -1,0 +1,64 @@
+//! Decides the answers that [`crate::rules::resolution`] reads.
+
+use crate::decide::check::MAX_PARAGRAPH_CHARS;
+use crate::decide::{Context, Decision};
+use crate::id::ActionId;
+use crate::model::command::ResolutionCommand;
+use crate::model::event::{Attribute, Event};
+use crate::model::refusal::Refusal;
+use crate::rules::incident_start;
+use crate::rules::resolution::{NO_FIX, are_in_order, encode_period};
+use evidence::time::Window;
+
+/// Bounds the size of one event. More than a thousand periods fit.
+const MAX_PERIOD_LIST_CHARS: usize = 100_000;
+/// The key chart is queried from the first period on, and no episode is found a year before the onset.
+const MAX_LEAD_SECS: i64 = 366 * 86_400;
+
+pub(crate) fn decide(
+    context: &Context<'_>,
+    command: &ResolutionCommand,
+) -> Result<Decision, Refusal> {
+    match command {
+        ResolutionCommand::NameFixes(fixes) => name_fixes(context, fixes),
+        ResolutionCommand::ChoosePeriods(periods) => choose_periods(context, periods),
+    }
+}
+
+fn name_fixes(context: &Context<'_>, fixes: &[ActionId]) -> Result<Decision, Refusal> {
+    let names: Vec<_> = fixes.iter().map(ActionId::to_string).collect();
+    let value = if names.is_empty() { NO_FIX.to_owned() } else { names.join(" ") };
+    let value = context.optional_text("the list of fixes", &value, MAX_PARAGRAPH_CHARS)?;
+    for &id in fixes {
+        context.done(id)?;
+        context.require_active(id)?;
+    }
+    Ok(record(context, Attribute::Fixes, value))
+}
+
+fn choose_periods(context: &Context<'_>, periods: &[Window]) -> Result<Decision, Refusal> {
+    let value = periods.iter().copied().map(encode_period).collect::<Vec<_>>().join(" ");
+    let value = context.optional_text("the list of periods", &value, MAX_PERIOD_LIST_CHARS)?;
+    if !are_in_order(periods) {
+        let hint = "Give each as START/END in RFC 3339 format, oldest first and without overlap.";
+        return Err(context.invalid("the periods of impact are not valid", hint));
+    }
+    if periods.iter().any(|period| context.now < period.end) {
+        return Err(context.invalid("a period of impact ends in the future", "Leave it out."));
+    }
+    let earliest = incident_start(context.state).plus_secs(-MAX_LEAD_SECS);
+    if periods.iter().any(|period| period.start < earliest) {
+        let why = "a period of impact begins more than a year before the onset";
+        return Err(context.invalid(why, "Leave it out."));
+    }
+    Ok(record(context, Attribute::ImpactPeriods, value))
+}
+
+/// An answer that has lapsed is recorded again, even with the same value.
+fn record(context: &Context<'_>, attribute: Attribute, value: String) -> Decision {
+    let current = context.state.find_current_answer(attribute);
+    if current.map_or("", |answer| answer.text.as_str()) == value {
+        return Decision::default();
+    }
+    Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }.into()
+}

@@ -1,0 +1,81 @@
+//! Decides changes to the title, the text and the comments of an item.
+
+use super::TITLE;
+use crate::access::authorization::{Act, may};
+use crate::decide::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use crate::decide::{Context, Decision};
+use crate::id::AnyId;
+use crate::model::command::{ActionCommand, Command};
+use crate::model::event::ItemEvent;
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::subjects::hypothesis::revision;
+
+pub(crate) fn edit_text(
+    context: &Context<'_>,
+    item: AnyId,
+    text: &str,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    let current = match item {
+        AnyId::HypothesisId(id) => {
+            state.hypotheses.get(&id).map(|found| (&found.text, &found.cites))
+        }
+        AnyId::ActionId(id) => state.actions.get(&id).map(|found| (&found.text, &found.cites)),
+        _ => {
+            let why = format!("{item} is not a hypothesis or an action");
+            return Err(context.invalid(why, "Correct it on its own page."));
+        }
+    };
+    let current = current.ok_or_else(|| context.not_found(item))?;
+    context.require_active(item)?;
+    let text = context.text("the text", text, MAX_SENTENCE_CHARS)?;
+    let mut cites = context.resolve_citations(&text)?;
+    cites.retain(|cite| cite.id != item);
+    if current == (&text, &cites) {
+        return Ok(Decision::default());
+    }
+    check_may_reword(context, item)?;
+    if let AnyId::HypothesisId(id) = item {
+        revision::check_may_revise(context, id)?;
+    }
+    Ok(ItemEvent::TextEdited { item, text, cites }.into())
+}
+
+/// An approval or refusal applies to an action's exact wording. Until a decided action is done,
+/// only someone who may decide actions can reword it.
+pub(crate) fn check_may_reword(context: &Context<'_>, item: AnyId) -> Result<(), Refusal> {
+    let AnyId::ActionId(id) = item else { return Ok(()) };
+    let action = context.state.actions.get(&id);
+    let is_locked = action.is_some_and(|action| action.decided.is_some() && action.done.is_none());
+    let approve =
+        Command::Action(ActionCommand::Decide { action: id, approve: true, why: String::new() });
+    if is_locked && may(context.state, context.permit.actor(), Act::Write(&approve)).is_err() {
+        return Err(context.refuse(
+            RefusalKind::Forbidden,
+            "only the coordinator can edit an approved or declined action",
+            "Ask the coordinator, or propose a new action.",
+        ));
+    }
+    Ok(())
+}
+
+pub(crate) fn set_title(
+    context: &Context<'_>,
+    item: AnyId,
+    title: &str,
+) -> Result<Decision, Refusal> {
+    context.require_item(item)?;
+    let title = context.field_text(TITLE, title, MAX_TITLE_CHARS)?;
+    if context.state.title(item).unwrap_or_default() == title {
+        return Ok(Decision::default());
+    }
+    check_may_reword(context, item)?;
+    Ok(ItemEvent::Titled { item, title }.into())
+}
+
+pub(crate) fn comment(context: &Context<'_>, on: AnyId, text: &str) -> Result<Decision, Refusal> {
+    context.require_item(on)?;
+    let text = context.text("the comment", text, MAX_SENTENCE_CHARS)?;
+    context.resolve_citations(&text)?;
+    Ok(ItemEvent::CommentMade { on, text }.into())
+}

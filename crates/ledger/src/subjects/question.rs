@@ -1,0 +1,233 @@
+//! Questions and their answers.
+
+use crate::id::{EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
+use crate::model::event::{Attribute, QuestionEnd};
+use crate::model::state::{AuthoredText, Stamp, State};
+use crate::model::synopsis::Synopsis;
+use crate::model::wording::{Row, Wording, item_row};
+use crate::replay::apply::links::link;
+use crate::replay::apply::{Touched, ensure_new, get_mut};
+use evidence::time::Window;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub(crate) mod answers;
+pub(crate) mod broad_question;
+pub mod commands;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum QuestionEvent {
+    Asked {
+        question: QuestionId,
+        stream: StreamKey,
+        text: String,
+        /// Defaults to the incident's window.
+        window: Option<Window>,
+        component: Option<String>,
+        metric: Option<String>,
+        /// The current pass, or 0 before the first.
+        pass: u32,
+    },
+    /// The stream's owner viewed the question.
+    Seen {
+        question: QuestionId,
+    },
+    /// The actor started working on the question.
+    Taken {
+        question: QuestionId,
+    },
+    Reassigned {
+        question: QuestionId,
+        stream: StreamKey,
+    },
+    /// The query, window, timing and value of the answer come from its evidence.
+    Answered {
+        question: QuestionId,
+        finding: Option<FindingId>,
+        evidence: Vec<EvidenceId>,
+        /// The answer as free text, if there is no finding.
+        text: String,
+    },
+    Closed {
+        question: QuestionId,
+        how: QuestionEnd,
+        /// Required unless the question was answered.
+        why: String,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Question {
+    pub id: QuestionId,
+    pub stream: StreamKey,
+    pub text: String,
+    /// Defaults to the incident's window.
+    pub window: Option<Window>,
+    /// Given by the author or derived from the evidence.
+    pub component: Option<String>,
+    /// Given by the author or derived from the evidence.
+    pub metric: Option<String>,
+    pub pass: u32,
+    pub asked: Stamp,
+    /// When the stream's owner first viewed it.
+    pub seen: Option<Stamp>,
+    /// Who is working on it, and since when.
+    pub taken: Option<Stamp>,
+    /// Oldest first.
+    pub answers: Vec<Answer>,
+    /// Set if the question is a refuter.
+    pub refutes: Option<HypothesisId>,
+    /// The answer that each hypothesis predicts.
+    pub expected: BTreeMap<HypothesisId, String>,
+    /// The resolution and reason.
+    pub closed: Option<(Stamp, QuestionEnd, String)>,
+}
+
+impl Question {
+    /// Leaves out each text that its author corrected by answering again with the same evidence.
+    pub fn current_answers(&self) -> impl Iterator<Item = &Answer> {
+        let corrects = |later: &Answer, answer: &Answer| {
+            later.stamp.seq > answer.stamp.seq
+                && later.stamp.by == answer.stamp.by
+                && answer.evidence.iter().all(|id| later.evidence.contains(id))
+        };
+        self.answers.iter().filter(move |answer| {
+            answer.finding.is_some() || !self.answers.iter().any(|later| corrects(later, answer))
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Answer {
+    pub stamp: Stamp,
+    pub finding: Option<FindingId>,
+    pub evidence: Vec<EvidenceId>,
+    pub text: String,
+}
+
+impl State {
+    /// The latest dispute of a test. It covers the results recorded before it.
+    pub fn dispute(&self, test: QuestionId) -> Option<&AuthoredText> {
+        self.authored_attribute(Some(test.into()), Attribute::Dispute)
+    }
+
+    /// Whether a question awaits an answer: it is not closed, and has none that is undisputed.
+    pub fn is_open(&self, question: &Question) -> bool {
+        let is_disputed = |seq| self.dispute(question.id).is_some_and(|by| seq < by.stamp.seq);
+        question.closed.is_none()
+            && question.answers.last().is_none_or(|answer| is_disputed(answer.stamp.seq))
+    }
+}
+
+impl QuestionEvent {
+    pub(crate) fn synopsis(&self) -> Synopsis<'_> {
+        match self {
+            Self::Asked { question, text, component, metric, .. } => Synopsis::creating(*question)
+                .searching(text)
+                .searching_all(component.iter().chain(metric)),
+            Self::Seen { question } => Synopsis::of(*question).unprinted(),
+            Self::Taken { question } => Synopsis::of(*question),
+            Self::Reassigned { question, stream } => {
+                Synopsis::of(*question).replacing("stream", stream)
+            }
+            Self::Answered { question, text, .. } | Self::Closed { question, why: text, .. } => {
+                Synopsis::of(*question).searching(text)
+            }
+        }
+    }
+
+    pub(crate) fn describe(&self, wording: &Wording<'_>) -> Option<Row> {
+        match self {
+            Self::Asked { question, stream, text, .. } => {
+                item_row(*question, format!("asked of {}", wording.stream(stream)), text)
+            }
+            Self::Taken { question } => item_row(*question, "taken", ""),
+            Self::Reassigned { question, stream } => {
+                item_row(*question, format!("sent to {}", wording.stream(stream)), "")
+            }
+            Self::Answered { question, finding, text, .. } => {
+                let answer = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
+                item_row(*question, "answered", &answer)
+            }
+            Self::Closed { question, how, why } => {
+                let label = match how {
+                    QuestionEnd::Answered => "closed, answered",
+                    QuestionEnd::Unproven => "closed, nothing proven",
+                    QuestionEnd::CouldNotLook => "closed, could not be checked",
+                };
+                item_row(*question, label, why)
+            }
+            Self::Seen { .. } => None,
+        }
+    }
+}
+
+pub(crate) fn apply(
+    state: &mut State,
+    stamp: &Stamp,
+    event: &QuestionEvent,
+) -> Result<Touched, String> {
+    match event {
+        QuestionEvent::Asked { question, stream, text, window, component, metric, pass } => {
+            ensure_new(&state.questions, question)?;
+            let asked = Question {
+                id: *question,
+                stream: stream.clone(),
+                text: text.clone(),
+                window: *window,
+                component: component.clone(),
+                metric: metric.clone(),
+                pass: *pass,
+                asked: stamp.clone(),
+                seen: None,
+                taken: None,
+                answers: Vec::new(),
+                refutes: None,
+                expected: BTreeMap::new(),
+                closed: None,
+            };
+            state.questions.insert(*question, Arc::new(asked));
+            Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Seen { question } => {
+            get_mut(&mut state.questions, question)?.seen.get_or_insert_with(|| stamp.clone());
+            Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Taken { question } => {
+            let question = get_mut(&mut state.questions, question)?;
+            question.seen.get_or_insert_with(|| stamp.clone());
+            question.taken = Some(stamp.clone());
+            Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Reassigned { question, stream } => {
+            let question = get_mut(&mut state.questions, question)?;
+            question.stream = stream.clone();
+            question.seen = None;
+            question.taken = None;
+            Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Answered { question, finding, evidence, text } => {
+            let answer = Answer {
+                stamp: stamp.clone(),
+                finding: *finding,
+                evidence: evidence.clone(),
+                text: text.clone(),
+            };
+            get_mut(&mut state.questions, question)?.answers.push(answer);
+            for cited in evidence {
+                link(state, (*cited).into(), (*question).into());
+            }
+            if let Some(finding) = finding {
+                link(state, (*finding).into(), (*question).into());
+                get_mut(&mut state.findings, finding)?.answers.push(*question);
+            }
+            Ok(Touched::QUESTIONS | Touched::FINDINGS)
+        }
+        QuestionEvent::Closed { question, how, why } => {
+            get_mut(&mut state.questions, question)?.closed =
+                Some((stamp.clone(), *how, why.clone()));
+            Ok(Touched::QUESTIONS)
+        }
+    }
+}
