@@ -87,8 +87,7 @@ pub async fn set_level(
     // The engine records a level without a command, so it has no base to check.
     if let Some(base) = read_base()? {
         let state = backend.load_snapshot(&session, &slug, None).await?.state;
-        let saved = state.authored_attribute(None, ledger::model::event::Attribute::Level);
-        if saved.is_some_and(|saved| saved.stamp.seq > base) {
+        if state.alerts.level.as_ref().is_some_and(|saved| saved.stamp.seq > base) {
             return Err(ApiError::outdated_save("somebody has set a level since you began"));
         }
     }

@@ -11,7 +11,6 @@ use api::records::{Page, SourceDescription};
 use evidence::time::{Micros, Window};
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
-use ledger::model::event::Attribute;
 use ledger::model::state::{Progress, State};
 use ledger::view::header::Me;
 use leptos::prelude::*;
@@ -98,15 +97,13 @@ impl SharedState {
                 request: request.map(|question| (question.id, question.window)),
             })
         });
-        let dismissed =
-            state.attributes.iter().filter(|(attribute, _)| *attribute == Attribute::DismissedLead);
         let pending = state.evidence.values().filter(|record| {
             record.run().is_some_and(|run| matches!(run.progress, Progress::Pending))
         });
         Self {
             streams: streams.collect(),
             code_streams: list_code_streams(state, sources),
-            dismissed: dismissed.map(|(_, key)| key.text.clone()).collect(),
+            dismissed: state.list_dismissed_leads().map(str::to_owned).collect(),
             can_start_solo: ledger::access::team::can_start_solo(state),
             pending_queries: pending.map(|record| record.id).collect(),
             is_first_look_running: state.is_first_look_running(),

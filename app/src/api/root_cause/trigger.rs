@@ -13,8 +13,8 @@ use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::{Command, FindingCommand};
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
+use ledger::rules::alert::RecordedLeads;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{is_change, root_cause};
 use ledger::text::{escape_markdown, one_line};
@@ -137,7 +137,7 @@ fn date_trigger(
     Ok(Command::write_steps(hypothesis, &steps))
 }
 
-/// The part of [`Attribute::FirstPassLeads`] that lists changes.
+/// The part of the [`RecordedLeads`] that lists changes.
 #[derive(Deserialize)]
 struct StoredLeads {
     view: ServicesView,
@@ -149,8 +149,7 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
         return Ok(Vec::new());
     }
     if root_cause(state).is_some() {
-        let stored = state.attribute(None, Attribute::FirstPassLeads).unwrap_or_default();
-        let leads = serde_json::from_str::<StoredLeads>(stored);
+        let leads = state.find_leads().and_then(RecordedLeads::read::<StoredLeads>);
         return Ok(leads.map(|leads| leads.view.events).unwrap_or_default());
     }
     let (backend, session) = request_context().await?;

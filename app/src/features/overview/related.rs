@@ -7,7 +7,6 @@ use crate::markup::fragments::RelatedScreen;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
-use ledger::model::event::Attribute;
 use leptos::prelude::*;
 use std::time::Duration;
 
@@ -30,9 +29,8 @@ pub(super) fn follow_related(
     });
     let live = use_context::<Live>().unwrap_or_default();
     let inputs = Memo::new(move |_| {
-        let moved_seq = live.with_displayed(|incident| {
-            Some(incident?.state.authored_attribute(None, Attribute::Transfers)?.stamp.seq)
-        });
+        let moved_seq = live
+            .with_displayed(|incident| Some(incident?.state.alerts.transfers.as_ref()?.stamp.seq));
         let header = page.header.read();
         let status = (header.state, header.closed.is_some(), live.past.at.get());
         (header.onset, status, moved_seq.filter(|latest| *latest > seq))

@@ -2,11 +2,12 @@
 
 use super::recovery::find_last_change;
 use evidence::time::Micros;
-use ledger::model::event::{Attribute, Event};
+use ledger::model::event::Event;
 use ledger::model::state::State;
 use ledger::rules::action_status::find_current_assessment;
 use ledger::rules::assessment::Judgement;
 use ledger::rules::episodes::{Lane, Lanes, RuleStatus, Unconfirmed};
+use ledger::subjects::alert::AlertEvent;
 use std::time::Duration;
 
 /// Alertmanager waits 30 seconds by default before it reports an alert, which then is the news.
@@ -50,7 +51,7 @@ impl Correction {
 pub(super) fn concerns_reading(event: &Event) -> bool {
     matches!(
         event,
-        Event::AttributeSet { attribute: Attribute::Episodes | Attribute::EpisodeChange, .. }
+        Event::Alert(AlertEvent::HistoryRecorded { .. } | AlertEvent::HistoryChanged { .. })
     )
 }
 

@@ -12,12 +12,13 @@ use api::changes::{
 };
 use evidence::display::shorten;
 use ledger::id::EvidenceId;
-use ledger::model::event::{Attribute, Event};
+use ledger::model::event::Event;
 use ledger::model::state::State;
+use ledger::rules::alert::RecordedLeads;
 use ledger::rules::find_onset_of;
+use ledger::subjects::alert::AlertEvent;
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// The chat gets this many, like the overview.
 const MAX_POSTED: usize = 3;
@@ -85,8 +86,16 @@ impl Leads {
         }
     }
 
+    pub(super) fn of(state: &State) -> Option<Self> {
+        Self::read(state.find_leads()?)
+    }
+
     pub fn parse(value: &str) -> Option<Self> {
-        let mut leads: Self = serde_json::from_str(value).ok()?;
+        Self::read(&serde_json::from_str(value).ok()?)
+    }
+
+    pub fn read(recorded: &RecordedLeads) -> Option<Self> {
+        let mut leads: Self = recorded.read()?;
         leads.view.services.extend(leads.lines.drain(..).map(LeadLine::into_service));
         // Some stored leads do not mark their log patterns.
         let OrderOfEvents { moved, failing, .. } = &mut leads.view.order;
@@ -97,9 +106,7 @@ impl Leads {
     }
 
     pub(super) fn to_event(&self) -> Event {
-        let attribute = Attribute::FirstPassLeads;
-        let value = json!(self).to_string();
-        Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
+        AlertEvent::LeadsRecorded { leads: Some(RecordedLeads::new(self)) }.into()
     }
 
     /// Adds the list of leads, the headline, and a line for each of the first leads. They go to the
@@ -308,6 +315,7 @@ fn write_line(service: &Service) -> String {
 mod tests {
     use super::*;
     use evidence::time::Micros;
+    use serde_json::json;
 
     #[test]
     fn leads_that_were_recorded_as_lines_keep_their_text() {
@@ -319,7 +327,7 @@ mod tests {
             "services": [{ "key": "service api", "name": "api", "stands_out": true, "text": text }],
         });
         let mut view = AlertView::default();
-        Leads::parse(&recorded.to_string()).unwrap().describe(&State::default(), &mut view);
+        Leads::read(&RecordedLeads::new(&recorded)).unwrap().describe(&State::default(), &mut view);
         assert_eq!(view.headline, "api stands out.");
         assert_eq!(view.leads, [text]);
         assert!(view.order.is_empty());
@@ -350,7 +358,7 @@ mod tests {
             ..Leads::default()
         };
         let mut posted = AlertView::default();
-        Leads::parse(&json!(leads).to_string()).unwrap().describe(&State::default(), &mut posted);
+        Leads::read(&RecordedLeads::new(&leads)).unwrap().describe(&State::default(), &mut posted);
         let expected = [
             "Latest changes:",
             "• by 00:01:00 api 2.0 deployed.",
@@ -369,7 +377,7 @@ mod tests {
         });
         let stored = json!({ "headline": "api stands out.", "quotes": ["log 1"], "view": { "order": order } });
         let mut posted = AlertView::default();
-        Leads::parse(&stored.to_string()).unwrap().describe(&State::default(), &mut posted);
+        Leads::read(&RecordedLeads::new(&stored)).unwrap().describe(&State::default(), &mut posted);
         let expected = [
             "New in the logs:",
             "• db: Logs.",

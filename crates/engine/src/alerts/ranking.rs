@@ -9,7 +9,6 @@ use api::error::ApiError;
 use api::explore::{Change, Severity};
 use evidence::time::Micros;
 use ledger::id::LedgerId;
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::alert::FirstLookStatus;
 use std::collections::{BTreeMap, HashMap};
@@ -87,7 +86,7 @@ impl Engine {
         status: FirstLookStatus,
     ) -> Result<Option<Leads>, ApiError> {
         if state.first_look_status().is_some() || status == FirstLookStatus::Running {
-            return Ok(state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse));
+            return Ok(Leads::of(state));
         }
         let ranker = &self.0.first_looks.ranker;
         let key = (ledger.clone(), state.redactions.len());

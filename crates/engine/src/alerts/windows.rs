@@ -16,7 +16,6 @@ use super::leads::Leads;
 use crate::following::{is_ongoing, may_fail_until};
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::alert::MIN_SCAN_SECS;
 use ledger::rules::episodes::Lookback;
@@ -105,7 +104,7 @@ impl FirstLook {
             return windows;
         }
         let state = self.engine.state(&self.ledger).await.unwrap_or_default();
-        let leads = state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse);
+        let leads = Leads::of(&state);
         // A scan of the fault's origin may have ended days before the incident began.
         let is_of_incident =
             |windows: &Windows| Some(windows.incident.end) >= timeline::onset(&state);

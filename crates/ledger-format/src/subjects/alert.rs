@@ -1,15 +1,146 @@
 //! The stored form of the events about alerts.
 
 use super::{Form, Kind};
-use crate::attribute::Stored;
-use ledger::model::event::{AlertEvent, Event};
+use crate::attribute::{Name, Stored};
+use evidence::time::Micros;
+use ledger::id::{AnyId, TimelineEntryId};
+use ledger::model::event::Event;
+use ledger::model::redacted::{REDACTED, has_redaction_mark};
+use ledger::rules::alert::{DelegationEnds, FirstLookStatus};
+use ledger::rules::episodes::SetAside;
+use ledger::rules::scope::Scope;
+use ledger::subjects::alert::AlertEvent;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 pub(super) const KINDS: &[Kind] = &[];
 
-pub(super) fn encode(event: &AlertEvent) -> Form {
-    match *event {}
+#[derive(Serialize, Deserialize)]
+struct RememberedScope {
+    scope: Option<Box<Scope>>,
 }
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) fn decode(stored: &Stored) -> Option<Event> {
+    let event = match stored.item {
+        None => decode_of_incident(stored),
+        Some(AnyId::MomentId(entry)) => decode_of_entry(stored, entry),
+        Some(_) => None,
+    };
+    event.map(Event::from)
+}
+
+fn decode_of_incident(stored: &Stored) -> Option<AlertEvent> {
+    Some(match stored.name {
+        Name::Alert => AlertEvent::Recorded { alert: stored.json() },
+        Name::FirstPass => AlertEvent::FirstLookChanged {
+            status: stored.json().unwrap_or(FirstLookStatus::Unreadable),
+        },
+        Name::FirstPassLeads => {
+            if has_redacted_name(&stored.value) {
+                stored.report_damage();
+            }
+            AlertEvent::LeadsRecorded { leads: stored.json() }
+        }
+        Name::DismissedLead => AlertEvent::LeadDismissed { key: stored.text() },
+        Name::RestoredLead => AlertEvent::LeadRestored { key: stored.text() },
+        Name::Transfers => AlertEvent::Transferred { transfers: stored.json().unwrap_or_default() },
+        Name::AlertGaps => AlertEvent::GapsChanged { gaps: stored.json().unwrap_or_default() },
+        Name::Lookback => AlertEvent::LookedBack { lookback: stored.json() },
+        Name::Level => AlertEvent::LevelSet { level: stored.json() },
+        Name::Scope => AlertEvent::ScopeSet { scope: stored.json() },
+        Name::RememberedScope => AlertEvent::ScopeRemembered { scope: read_remembered(stored) },
+        Name::DelegationEnds => AlertEvent::DelegationsEnded { ends: read_delegation_ends(stored) },
+        _ => return None,
+    })
+}
+
+fn decode_of_entry(stored: &Stored, entry: TimelineEntryId) -> Option<AlertEvent> {
+    Some(match stored.name {
+        Name::ReportedStart => {
+            AlertEvent::StartReported { entry, start: stored.parse().map(Micros) }
+        }
+        Name::EndReason => AlertEvent::EndExplained { entry, reason: stored.text() },
+        Name::AlertRule => AlertEvent::RuleRecorded { entry, rule: stored.json() },
+        Name::Episodes => AlertEvent::HistoryRecorded { entry, history: stored.json() },
+        Name::EpisodeChange => AlertEvent::HistoryChanged { entry, change: stored.json() },
+        Name::SetAside => {
+            AlertEvent::SetAside { entry, choice: stored.require(SetAside::parse(&stored.text())) }
+        }
+        _ => return None,
+    })
+}
+
+/// The leads are opaque here, so any name in them may be that of a field.
+fn has_redacted_name(value: &Value) -> bool {
+    match value {
+        Value::Array(items) => items.iter().any(has_redacted_name),
+        Value::Object(fields) => {
+            fields.iter().any(|(name, field)| has_redaction_mark(name) || has_redacted_name(field))
+        }
+        _ => false,
+    }
+}
+
+/// A scope that has lost a field to a redaction would select too much, so it counts as forgotten.
+fn read_remembered(stored: &Stored) -> Option<Box<Scope>> {
+    let scope = stored.json::<RememberedScope>()?.scope?;
+    let has_lost_field =
+        has_redaction_mark(&stored.text()) && !has_redaction_mark(&json!(scope).to_string());
+    stored.require((!has_lost_field).then_some(scope))
+}
+
+/// A redacted name matches no source, whose delegation would then go on.
+fn read_delegation_ends(stored: &Stored) -> Option<DelegationEnds> {
+    if stored.is_cleared() {
+        return Some(DelegationEnds::new());
+    }
+    stored.require(stored.json().filter(|_| !has_redaction_mark(&stored.text())))
+}
+
+pub(super) fn encode(event: &AlertEvent) -> Form {
+    let stored = match event {
+        AlertEvent::Recorded { alert } => Stored::from_optional_json(Name::Alert, alert.as_ref()),
+        AlertEvent::FirstLookChanged { status } => Stored::from_json(Name::FirstPass, status),
+        AlertEvent::LeadsRecorded { leads } => {
+            Stored::from_optional_json(Name::FirstPassLeads, leads.as_ref())
+        }
+        AlertEvent::LeadDismissed { key } => Stored::from_text(Name::DismissedLead, key),
+        AlertEvent::LeadRestored { key } => Stored::from_text(Name::RestoredLead, key),
+        AlertEvent::Transferred { transfers } => Stored::from_json(Name::Transfers, transfers),
+        AlertEvent::GapsChanged { gaps } => Stored::from_json(Name::AlertGaps, gaps),
+        AlertEvent::LookedBack { lookback } => {
+            Stored::from_optional_json(Name::Lookback, lookback.as_ref())
+        }
+        AlertEvent::LevelSet { level } => Stored::from_optional_json(Name::Level, level.as_ref()),
+        AlertEvent::ScopeSet { scope } => Stored::from_optional_json(Name::Scope, scope.as_ref()),
+        AlertEvent::ScopeRemembered { scope } => {
+            Stored::from_json(Name::RememberedScope, &RememberedScope { scope: scope.clone() })
+        }
+        AlertEvent::DelegationsEnded { ends: Some(ends) } => {
+            Stored::from_optional_json(Name::DelegationEnds, (!ends.is_empty()).then_some(ends))
+        }
+        AlertEvent::DelegationsEnded { ends: None } => {
+            Stored::from_text(Name::DelegationEnds, REDACTED)
+        }
+        AlertEvent::StartReported { entry, start } => {
+            Stored::from_optional_text(Name::ReportedStart, start.map(|start| start.0)).on(*entry)
+        }
+        AlertEvent::EndExplained { entry, reason } => {
+            Stored::from_text(Name::EndReason, reason).on(*entry)
+        }
+        AlertEvent::RuleRecorded { entry, rule } => {
+            Stored::from_optional_json(Name::AlertRule, rule.as_ref()).on(*entry)
+        }
+        AlertEvent::HistoryRecorded { entry, history } => {
+            Stored::from_optional_json(Name::Episodes, history.as_ref()).on(*entry)
+        }
+        AlertEvent::HistoryChanged { entry, change } => {
+            Stored::from_optional_json(Name::EpisodeChange, change.as_ref()).on(*entry)
+        }
+        AlertEvent::SetAside { entry, choice } => {
+            let choice = choice.as_ref().map(SetAside::to_value);
+            Stored::from_optional_text(Name::SetAside, choice).on(*entry)
+        }
+    };
+    stored.into()
 }

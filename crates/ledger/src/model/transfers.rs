@@ -6,13 +6,13 @@
 //! may be redacted or become private.
 
 use crate::id::{ActorId, CommandId, EvidenceId, LedgerId};
-use crate::model::event::{Attribute, Event, TimelineEntryKind};
+use crate::model::event::{Event, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::WEBHOOK_LABEL;
+use crate::subjects::alert::AlertEvent;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
-/// The value of [`Attribute::Transfers`]. It is stored, so its JSON must stay readable.
+/// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Transfers {
@@ -90,19 +90,17 @@ impl Transfers {
     }
 
     pub(crate) fn to_event(&self) -> Event {
-        let (attribute, value) = (Attribute::Transfers, json!(self).to_string());
-        Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
+        AlertEvent::Transferred { transfers: self.clone() }.into()
     }
 }
 
 impl State {
-    /// Parses the stored value if any alerts have moved, so call it outside of loops.
+    /// Copies the lists if any alerts have moved, so call it outside of loops.
     pub fn transfers(&self) -> Transfers {
-        let stored = self.attribute(None, Attribute::Transfers);
-        stored.and_then(|value| serde_json::from_str(value).ok()).unwrap_or_default()
+        self.alerts.transfers.as_ref().map(|transfers| transfers.value.clone()).unwrap_or_default()
     }
 
-    /// Whether [`Self::list_alert_groups`] has any. It parses nothing if the webhook opened the incident.
+    /// Whether [`Self::list_alert_groups`] has any.
     pub(crate) fn has_alert_groups(&self) -> bool {
         self.incident.as_ref().is_some_and(|incident| incident.labels.contains_key(WEBHOOK_LABEL))
             || self.transfers().arrivals.iter().any(|arrival| !arrival.groups.is_empty())

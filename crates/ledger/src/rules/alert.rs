@@ -4,13 +4,15 @@ mod delegation;
 mod firings;
 mod first_look;
 mod gaps;
+mod leads;
 mod metric;
 mod starts;
 
 pub use delegation::{DelegationEnds, record_delegation_ends};
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS, PastedRule, ScanPeriod, ScanRequest};
-pub use gaps::{plan_gap_end, plan_gap_start};
+pub use gaps::{Gaps, plan_gap_end, plan_gap_start};
+pub use leads::RecordedLeads;
 pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 
@@ -18,15 +20,14 @@ pub(crate) use firings::Span;
 
 use crate::id::{EvidenceId, TimelineEntryId};
 use crate::model::event::{
-    Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
-    TimelineEvent,
+    Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind, TimelineEvent,
 };
 use crate::model::state::{State, is_web_url};
 use crate::rules::episodes::Lane;
+use crate::subjects::alert::AlertEvent;
 use crate::text::{escape_markdown, printable};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeSet;
 
 /// An alert comes from outside, so these bound what is recorded of it.
@@ -140,8 +141,7 @@ impl Alert {
     }
 
     pub fn to_event(&self) -> Event {
-        let value = json!(self).to_string();
-        Event::AttributeSet { item: None, attribute: Attribute::Alert, value, cites: Vec::new() }
+        AlertEvent::Recorded { alert: Some(Box::new(self.clone())) }.into()
     }
 
     /// The events that record this alert. If the alert has a deadline, they also start the first
@@ -181,7 +181,7 @@ impl Alert {
 
 impl State {
     pub fn alert(&self) -> Option<Alert> {
-        serde_json::from_str(self.attribute(None, Attribute::Alert)?).ok()
+        Some(self.alerts.alert.as_ref()?.value.clone())
     }
 
     /// A warning that names the alerts whose timeline entries have no end, or else says that some

@@ -14,8 +14,7 @@
 //! - `notifications` gives the episodes of a rule that cannot be read.
 //! - `verdict` says what the rules did after an action.
 //!
-//! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
-//! that entry.
+//! A rule is identified by the first timeline entry of its alerts.
 
 mod background;
 mod clearing;
@@ -42,4 +41,5 @@ pub use notifications::record_end_reason;
 pub use recurrence::{Quiet, Recurrence};
 pub use rule::{AlertRule, LabelValues, RuleQuery, Symptom, UnassignedAlert};
 pub use set_aside::SetAside;
+pub use storage::HistoryChange;
 pub use verdict::RuleFindings;

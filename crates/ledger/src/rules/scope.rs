@@ -17,11 +17,11 @@ pub use kafka::KafkaCluster;
 pub use matchers::match_values;
 pub use remembered::{RuleChoice, RuleKey};
 
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 use crate::model::state::State;
+use crate::subjects::alert::AlertEvent;
 use evidence::telemetry::{is_usual_place_label, normalize_service, parse_stage};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeSet;
 
 /// A scope is stored, so its JSON must stay readable. The default selects everything.
@@ -276,8 +276,7 @@ impl Scope {
     }
 
     pub fn to_event(&self) -> Event {
-        let value = json!(self).to_string();
-        Event::AttributeSet { item: None, attribute: Attribute::Scope, value, cites: Vec::new() }
+        AlertEvent::ScopeSet { scope: Some(Box::new(self.clone())) }.into()
     }
 }
 
@@ -290,7 +289,7 @@ impl State {
     }
 
     pub fn find_recorded_scope(&self) -> Option<Scope> {
-        serde_json::from_str(self.attribute(None, Attribute::Scope)?).ok()
+        Some(self.alerts.scope.as_ref()?.value.clone())
     }
 }
 

@@ -1,8 +1,9 @@
 //! Finds the changes that a finding or a hypothesis cites, which the report's timeline must have.
 
 use crate::id::{AnyId, EvidenceId};
-use crate::model::event::{Attribute, Cite};
+use crate::model::event::Cite;
 use crate::model::state::{State, TimelineEntry};
+use crate::rules::alert::RecordedLeads;
 use crate::text::escape_markdown;
 use evidence::time::Micros;
 use serde::Deserialize;
@@ -14,7 +15,7 @@ pub(crate) struct CitedChange {
     pub text: String,
 }
 
-/// The part of [`Attribute::FirstPassLeads`] that lists changes.
+/// The part of the [`RecordedLeads`] that lists changes.
 #[derive(Deserialize)]
 struct StoredLeads {
     view: StoredView,
@@ -34,8 +35,8 @@ struct StoredChange {
 }
 
 pub(crate) fn list_cited_changes(state: &State) -> Vec<CitedChange> {
-    let stored = state.attribute(None, Attribute::FirstPassLeads).unwrap_or_default();
-    let Ok(leads) = serde_json::from_str::<StoredLeads>(stored) else { return Vec::new() };
+    let leads = state.find_leads().and_then(RecordedLeads::read::<StoredLeads>);
+    let Some(leads) = leads else { return Vec::new() };
     let describe = |change: StoredChange| {
         let (evidence, row) = (change.evidence?, change.row?);
         let of_entries = state.moments.values().flat_map(|entry| &entry.cites);

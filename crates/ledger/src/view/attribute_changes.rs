@@ -2,9 +2,8 @@
 
 use crate::id::AnyId;
 use crate::model::event::{Attribute, Event};
-use crate::model::wording::{Row, format_code, item_row, row};
-use crate::rules::episodes::{ChartLevel, SetAside};
-use crate::rules::scope::{Origin, RuleChoice, Scope};
+use crate::model::wording::{Row, format_code, row};
+use crate::rules::episodes::SetAside;
 use crate::view::context::ViewContext;
 use crate::view::report_changes::describe_report_change;
 
@@ -34,24 +33,6 @@ pub(super) fn describe(context: &ViewContext<'_>, event: &Event) -> Option<Row> 
             let (stream, member) = value.split_once(':')?;
             let name = context.person(&member.into()).name;
             row(None, format!("{}: {name}", attribute.label()), stream)
-        }
-        Event::AttributeSet { attribute: Attribute::Level, value, .. } => {
-            let level = ChartLevel::parse(value)?;
-            item_row(level.entry, "level set", &format_code(&level.describe()))
-        }
-        Event::AttributeSet { attribute: Attribute::Scope, value, .. } => {
-            let scope: Scope = serde_json::from_str(value).ok()?;
-            // Inquest records a person's scope a second time, once it has measured it.
-            if scope.origin != Origin::Person || scope.is_measured() {
-                return None;
-            }
-            row(None, "scope changed", &scope.describe(&format_code))
-        }
-        Event::AttributeSet { attribute: Attribute::RememberedScope, value, .. } => {
-            match RuleChoice::parse_scope(value) {
-                Some(scope) => row(None, "scope remembered", &scope.describe(&format_code)),
-                None => row(None, "scope forgotten", ""),
-            }
         }
         Event::AttributeSet { item, attribute: Attribute::SetAside, value, .. } => {
             let verb = if value.is_empty() { "restored" } else { "set aside" };

@@ -5,10 +5,11 @@ use ledger::access::authorization::{Act, may};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::ActorKind;
 use ledger::model::command::{Command, NewTimelineEntry, SetAside, TimelineCommand};
-use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
+use ledger::model::event::{Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry};
 use ledger::rules::episodes::{AlertRule, History};
+use ledger::subjects::alert::AlertEvent;
 use ledger::view::changes::changes;
 
 const RULE: TimelineEntryId = TimelineEntryId(1);
@@ -65,8 +66,7 @@ fn the_activity_log_shows_what_a_person_chose_but_not_what_was_read() {
         ("2026-09-10T13:00:00Z", "set aside: Unrelated episodes: 10 Sep 13:00 UTC."),
         ("", "restored: All episodes of the alert rule count again."),
     ] {
-        let (item, attribute, value) = (Some(RULE.into()), Attribute::SetAside, value.to_owned());
-        let event = Event::AttributeSet { item, attribute, value, cites: Vec::new() };
+        let event = AlertEvent::SetAside { entry: RULE, choice: SetAside::parse(value) }.into();
         assert_eq!(describe(event).as_deref(), Some(expected));
     }
 }

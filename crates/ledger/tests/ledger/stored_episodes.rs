@@ -4,8 +4,9 @@ use crate::fixture::{Fixture, person};
 use evidence::time::Micros;
 use ledger::id::TimelineEntryId;
 use ledger::model::command::{Command, NewTimelineEntry, TimelineCommand};
-use ledger::model::event::{Attribute, Event, Occurred, Precision};
+use ledger::model::event::{Occurred, Precision};
 use ledger::rules::episodes::{Episode, History};
+use ledger::subjects::alert::AlertEvent;
 use serde_json::json;
 
 const RULE: TimelineEntryId = TimelineEntryId(1);
@@ -48,8 +49,7 @@ fn the_two_thousandth_flap_stores_no_more_than_twice_the_second() {
         history.episodes.pop();
         history.episodes.push(episode);
         event_sizes.push(firing_size + record(&mut fixture, &history));
-        let attributes = fixture.state.item_attributes.values().flatten();
-        state_sizes.push(attributes.map(|(_, value)| value.text.len()).sum::<usize>());
+        state_sizes.push(json!(fixture.state.find_history(RULE)).to_string().len());
     }
     assert!(event_sizes.iter().all(|size| *size <= 2 * event_sizes[1]), "{event_sizes:?}");
     assert_eq!(state_sizes[1_999], state_sizes[MAX_EPISODES]);
@@ -69,9 +69,7 @@ fn a_change_that_cannot_be_read_leaves_the_history_as_it_was() {
     let (mut fixture, mut history) = (open_with_rule(), History::default());
     history.episodes.push(build_episode(0));
     record(&mut fixture, &history);
-    let (item, value) = (Some(RULE.into()), "[redacted]".to_owned());
-    let attribute = Attribute::EpisodeChange;
-    let event = Event::AttributeSet { item, attribute, value, cites: Vec::new() };
+    let event = AlertEvent::HistoryChanged { entry: RULE, change: None }.into();
     fixture.append(&"max".into(), &[event]);
     assert_eq!(fixture.state.find_history(RULE), Some(history));
 }

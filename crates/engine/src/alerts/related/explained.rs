@@ -18,7 +18,6 @@ use api::changes::{Answer, ChangedSetting, Event, EventKind, OrderOfEvents, Reso
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::steps::trigger::{Trigger, list_triggers};
 use ledger::text::one_line;
@@ -146,8 +145,7 @@ impl Earlier {
     fn new(summary: &Summary, state: &State) -> Option<Self> {
         // People often resolve an incident long after its alerts have cleared.
         let end = summary.ended().into_iter().chain(state.find_all_resolved()).min()?;
-        let leads = state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse);
-        let order = leads.map(Leads::into_order).unwrap_or_default();
+        let order = Leads::of(state).map(Leads::into_order).unwrap_or_default();
         let mut names = list_affected(&order, state);
         names.extend(order.changed.into_iter().map(|answer| answer.service));
         let done = state.actions.values().filter(|action| action.done.is_some());

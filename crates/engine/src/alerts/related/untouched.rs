@@ -4,12 +4,13 @@
 //! proves neither, because a person can write the same.
 
 use crate::requests::ids;
-use ledger::model::event::{Attribute, Event, EvidenceEvent, Material, TimelineEvent};
+use ledger::model::event::{Event, EvidenceEvent, Material, TimelineEvent};
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
 use ledger::model::webhook::is_notification;
 use ledger::replay::apply::Content;
-use ledger::rules::alert::{Alert, FirstLookStatus};
+use ledger::rules::alert::FirstLookStatus;
+use ledger::subjects::alert::AlertEvent;
 use ledger_format::{Record, decode};
 use uuid::fmt::Hyphenated;
 
@@ -68,10 +69,8 @@ fn has_requested_first_look(records: &[Record]) -> bool {
     let mut automatic_command = None;
     for record in records {
         let Content::Event(event) = decode::<Event>(record).event else { continue };
-        if let Event::AttributeSet { attribute: Attribute::Alert, value, .. } = &event {
-            let is_resumed =
-                || serde_json::from_str::<Alert>(value).is_ok_and(|alert| alert.is_resumed);
-            if automatic_command.is_none() || is_resumed() {
+        if let Event::Alert(AlertEvent::Recorded { alert }) = &event {
+            if automatic_command.is_none() || alert.as_ref().is_some_and(|alert| alert.is_resumed) {
                 automatic_command = Some(&record.command);
             }
         } else if event == start && automatic_command != Some(&record.command) {

@@ -1,13 +1,12 @@
 //! The times for which Inquest reads a source with one account's access at another's request.
 //!
 //! The delegation ends with the incident. Somebody without access to a source can still reopen the incident or
-//! move its resolution, so the engine then records in [`Attribute::DelegationEnds`] when it had ended.
+//! move its resolution, so the engine then records in [`DelegationEnds`] when it had ended.
 
-use crate::model::event::{Attribute, Event, IncidentState};
-use crate::model::redacted::has_redaction_mark;
+use crate::model::event::{Event, IncidentState};
 use crate::model::state::{LifecycleChange, State};
+use crate::subjects::alert::AlertEvent;
 use evidence::time::{Micros, Window};
-use serde_json::json;
 use std::collections::BTreeMap;
 
 /// People act before an alert fires and after it has resolved, and an action's windows reach further.
@@ -18,13 +17,7 @@ pub type DelegationEnds = BTreeMap<String, Micros>;
 
 /// The event that replaces the recorded ends.
 pub fn record_delegation_ends(ends: &DelegationEnds) -> Event {
-    let value = if ends.is_empty() { String::new() } else { json!(ends).to_string() };
-    Event::AttributeSet {
-        item: None,
-        attribute: Attribute::DelegationEnds,
-        value,
-        cites: Vec::new(),
-    }
+    AlertEvent::DelegationsEnded { ends: Some(ends.clone()) }.into()
 }
 
 impl State {
@@ -52,16 +45,10 @@ impl State {
 
     /// If a redaction has made the record unreadable, every delegation ends at the incident's opening.
     pub fn list_delegation_ends(&self) -> DelegationEnds {
-        let (Some(value), Some(incident)) =
-            (self.attribute(None, Attribute::DelegationEnds), &self.incident)
-        else {
-            return DelegationEnds::new();
-        };
-        let readable = serde_json::from_str(value).ok().filter(|_| !has_redaction_mark(value));
-        readable.unwrap_or_else(|| {
-            let sources = self.streams.iter().filter_map(|stream| stream.source.clone());
-            sources.map(|source| (source, incident.opened.at)).collect()
-        })
+        let lost = self.incident.as_ref().filter(|_| self.alerts.are_delegation_ends_lost);
+        let Some(incident) = lost else { return self.alerts.delegation_ends.clone() };
+        let sources = self.streams.iter().filter_map(|stream| stream.source.clone());
+        sources.map(|source| (source, incident.opened.at)).collect()
     }
 
     fn delegate_until(&self, ended: Option<Micros>) -> Option<Window> {

@@ -5,7 +5,7 @@
 
 use super::gaps::Gaps;
 use crate::id::TimelineEntryId;
-use crate::model::event::{Attribute, TimelineEntryKind};
+use crate::model::event::TimelineEntryKind;
 use crate::model::state::{Stamp, State, TimelineEntry};
 use evidence::time::Micros;
 use std::collections::BTreeMap;
@@ -148,7 +148,7 @@ impl State {
         }
         if let Some(mut resolved) = resolution.filter(|_| !self.has_unknown_alerts()) {
             // Only the end of a gap shows that no other alert fires.
-            if let Some(gap_end) = self.authored_attribute(None, Attribute::AlertGaps)
+            if let Some(gap_end) = &self.alerts.gaps
                 && gap_end.stamp.seq > resolved.known.seq
             {
                 resolved.known = gap_end.stamp.clone();

@@ -1,8 +1,9 @@
 //! Whether an incident's first look runs, and how it ended.
 
 use crate::id::{ActorId, EvidenceId};
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 use crate::model::state::{Stamp, State};
+use crate::subjects::alert::AlertEvent;
 use serde::{Deserialize, Serialize};
 
 /// For how long after its start a first look may query.
@@ -35,7 +36,8 @@ pub struct PastedRule {
 }
 
 /// Every status but [`Self::Running`] is final.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum FirstLookStatus {
     Running,
     /// The first look tried everything, although parts may have failed.
@@ -51,58 +53,22 @@ pub enum FirstLookStatus {
 }
 
 impl FirstLookStatus {
-    const STORED: [Self; 7] = [
-        Self::Running,
-        Self::Finished,
-        Self::LeftOut,
-        Self::Redacted,
-        Self::Closed,
-        Self::TimedOut,
-        Self::ServerStopped,
-    ];
-
-    /// The stored name.
-    fn as_str(self) -> &'static str {
-        match self {
-            Self::Running => "running",
-            Self::Finished => "finished",
-            Self::LeftOut => "left_out",
-            Self::Redacted => "redacted",
-            Self::Closed => "closed",
-            Self::TimedOut => "timed_out",
-            Self::ServerStopped => "server_stopped",
-            Self::Unreadable => "unreadable",
-        }
-    }
-
-    fn parse(name: &str) -> Self {
-        Self::STORED.into_iter().find(|status| status.as_str() == name).unwrap_or(Self::Unreadable)
-    }
-
     /// How the first look ended, if this event ends it.
     pub fn find_end(event: &Event) -> Option<Self> {
-        let Event::AttributeSet { attribute: Attribute::FirstPass, value, .. } = event else {
-            return None;
-        };
-        Some(Self::parse(value)).filter(|status| *status != Self::Running)
+        let Event::Alert(AlertEvent::FirstLookChanged { status }) = event else { return None };
+        (*status != Self::Running).then_some(*status)
     }
 
     pub fn to_event(self) -> Event {
-        let value = self.as_str().to_owned();
-        Event::AttributeSet {
-            item: None,
-            attribute: Attribute::FirstPass,
-            value,
-            cites: Vec::new(),
-        }
+        AlertEvent::FirstLookChanged { status: self }.into()
     }
 }
 
 impl State {
-    /// The recorded status of the first look. `None` if there was no first look, or if version
-    /// 0.3.0 ran it, which recorded only the [`Alert`](super::Alert).
+    /// The recorded status of the first look. `None` if there was no first look, or if it recorded only
+    /// the [`Alert`](super::Alert).
     pub fn first_look_status(&self) -> Option<FirstLookStatus> {
-        self.attribute(None, Attribute::FirstPass).map(FirstLookStatus::parse)
+        Some(self.alerts.first_look.as_ref()?.value)
     }
 
     pub fn is_first_look_running(&self) -> bool {
@@ -134,6 +100,6 @@ impl State {
     }
 
     fn find_first_look_stamp(&self) -> Option<&Stamp> {
-        Some(&self.authored_attribute(None, Attribute::FirstPass)?.stamp)
+        Some(&self.alerts.first_look.as_ref()?.stamp)
     }
 }

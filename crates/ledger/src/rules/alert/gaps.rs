@@ -4,10 +4,10 @@
 //! these two have resolved says nothing about the other eight. The gap lasts until a notification
 //! lists the whole group.
 
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 use crate::model::state::{Stamp, State};
+use crate::subjects::alert::AlertEvent;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -15,10 +15,10 @@ use std::ops::Range;
 /// Beyond this many, the oldest two count as one.
 const MAX_PAST_GAPS: usize = 32;
 
-/// The value of [`Attribute::AlertGaps`]. It is stored, so its JSON must stay readable.
-#[derive(Default, Serialize, Deserialize)]
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Gaps {
+pub struct Gaps {
     /// The groups whose last notification was incomplete.
     groups: BTreeSet<String>,
     /// The sequence number of the event that began the current gap.
@@ -28,21 +28,15 @@ pub(super) struct Gaps {
 }
 
 impl Gaps {
-    pub fn of(state: &State) -> Self {
-        let stored = state.attribute(None, Attribute::AlertGaps);
-        stored.and_then(|value| serde_json::from_str(value).ok()).unwrap_or_default()
+    pub(super) fn of(state: &State) -> Self {
+        state.alerts.gaps.as_ref().map(|gaps| gaps.value.clone()).unwrap_or_default()
     }
 
     /// Whether some alerts were unknown for all the time between two events.
-    pub fn covers(&self, one: &Stamp, other: &Stamp) -> bool {
+    pub(super) fn covers(&self, one: &Stamp, other: &Stamp) -> bool {
         let current = self.since_seq.map(|since| since..u64::MAX);
         let mut gaps = self.past.iter().chain(&current);
         gaps.any(|gap| gap.contains(&one.seq) && gap.contains(&other.seq))
-    }
-
-    fn to_event(&self) -> Event {
-        let (attribute, value) = (Attribute::AlertGaps, json!(self).to_string());
-        Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
     }
 }
 
@@ -54,7 +48,7 @@ impl State {
 
     /// Whether alerts may be firing that the timeline lacks.
     pub fn has_unknown_alerts(&self) -> bool {
-        !self.list_incomplete_groups().is_empty()
+        self.alerts.gaps.as_ref().is_some_and(|gaps| !gaps.value.groups.is_empty())
     }
 }
 
@@ -65,7 +59,7 @@ pub fn plan_gap_start(state: &State, group: &str) -> Vec<Event> {
         return Vec::new();
     }
     gaps.since_seq.get_or_insert(state.seq + 1);
-    vec![gaps.to_event()]
+    vec![AlertEvent::GapsChanged { gaps }.into()]
 }
 
 /// Records that all alerts of `group` are known again. Empty if the state already says so.
@@ -83,5 +77,5 @@ pub fn plan_gap_end(state: &State, group: &str) -> Vec<Event> {
         next.start = oldest.start;
         gaps.past.remove(0);
     }
-    vec![gaps.to_event()]
+    vec![AlertEvent::GapsChanged { gaps }.into()]
 }

@@ -1,7 +1,7 @@
 //! The alert's own metric, and what Inquest may measure under its own name.
 
 use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
-use crate::model::event::{Attribute, Direction, Effect, IncidentState};
+use crate::model::event::{Direction, Effect, IncidentState};
 use crate::model::redacted::has_redaction_mark;
 use crate::model::state::{Action, Evidence, State};
 use crate::rules::shows_kafka_views;
@@ -183,7 +183,7 @@ impl State {
 
     /// Whether Inquest chose the action's metric, because nobody else had.
     pub(crate) fn has_default_metric(&self, action: &Action) -> bool {
-        let inquest = self.authored_attribute(None, Attribute::Alert).map(|alert| &alert.stamp.by);
+        let inquest = self.alerts.alert.as_ref().map(|alert| &alert.stamp.by);
         action.expects.as_ref().is_some_and(|(chosen, _)| Some(&chosen.by) == inquest)
     }
 

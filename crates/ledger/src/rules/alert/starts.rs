@@ -5,8 +5,9 @@
 
 use super::Alert;
 use crate::id::TimelineEntryId;
-use crate::model::event::{Attribute, Event, TimelineEntryKind};
+use crate::model::event::{Event, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
+use crate::subjects::alert::AlertEvent;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,18 +50,13 @@ impl KnownFirings {
 
 /// The event that keeps the sender's `start` for a timeline entry that begins at another time.
 pub fn record_reported_start(entry: TimelineEntryId, start: Micros) -> Event {
-    Event::AttributeSet {
-        item: Some(entry.into()),
-        attribute: Attribute::ReportedStart,
-        value: start.0.to_string(),
-        cites: Vec::new(),
-    }
+    AlertEvent::StartReported { entry, start: Some(start) }.into()
 }
 
 impl State {
     /// `None` if the entry was recorded with the start that its sender gave.
     pub fn find_reported_start(&self, entry: TimelineEntryId) -> Option<Micros> {
-        self.attribute(Some(entry.into()), Attribute::ReportedStart)?.parse().ok().map(Micros)
+        self.alerts.entries.get(&entry)?.reported_start
     }
 }
 

@@ -4,20 +4,20 @@
 //! first crossing. If Inquest follows it on its source, the incident also has an [`Alert`] whose
 //! `level` is that entry.
 
-use super::{Episode, Lookback};
-use crate::id::{ActorId, AnyId, EvidenceId, TimelineEntryId};
+use super::{Episode, Lookback, SetAside};
+use crate::id::{ActorId, EvidenceId, TimelineEntryId};
 use crate::model::event::{
-    Attribute, CitationKind, Cite, Event, EvidenceEvent, IncidentEvent, Occurred, Pin, Precision,
-    Provenance, TimelineEntryKind, TimelineEvent,
+    CitationKind, Cite, Event, EvidenceEvent, IncidentEvent, Occurred, Pin, Precision, Provenance,
+    TimelineEntryKind, TimelineEvent,
 };
 use crate::model::state::State;
 use crate::rules;
 use crate::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use crate::subjects::alert::AlertEvent;
 use crate::text::escape_markdown;
 use evidence::display::format_value;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// The side of a level on which the incident is broken.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,16 +95,9 @@ impl ChartLevel {
 
     /// The events that record this level, and drop what was learned of an earlier one.
     pub fn list_events(&self, state: &State) -> Vec<Event> {
-        use Attribute::{AlertRule, Episodes, FirstPassLeads, Lookback, SetAside};
-        let level = set(None, Attribute::Level, json!(self).to_string());
-        let mut events = vec![self.to_entry_event(state), level];
-        let of_incident = [Attribute::Alert, Lookback, FirstPassLeads].map(|name| (None, name));
-        let of_entry = [AlertRule, Episodes, SetAside].map(|name| (Some(self.entry.into()), name));
-        for (item, attribute) in of_incident.into_iter().chain(of_entry) {
-            events.extend(
-                state.attribute(item, attribute).map(|_| set(item, attribute, String::new())),
-            );
-        }
+        let level = AlertEvent::LevelSet { level: Some(Box::new(self.clone())) };
+        let mut events = vec![self.to_entry_event(state), level.into()];
+        events.extend(self.list_clearing_events(state).map(Event::from));
         let pin = state.find_alert_chart().map(|evidence| Pin { evidence, view: String::new() });
         events.extend(
             pin.map(|pin| Event::Evidence(EvidenceEvent::ChartPinned { pin, pinned: false })),
@@ -140,6 +133,21 @@ impl ChartLevel {
         let is_older = |episode: &Episode| !episode.lasts_until(start);
         lookback.episodes.splice(..0, self.crossings.episodes.iter().copied().filter(is_older));
         lookback
+    }
+
+    fn list_clearing_events(&self, state: &State) -> impl Iterator<Item = AlertEvent> {
+        let (alerts, entry) = (&state.alerts, self.entry);
+        let own = alerts.entries.get(&entry).cloned().unwrap_or_default();
+        let nothing = Some(SetAside::Episodes(Vec::new()));
+        let events = [
+            alerts.alert.is_some().then_some(AlertEvent::Recorded { alert: None }),
+            alerts.lookback.is_some().then_some(AlertEvent::LookedBack { lookback: None }),
+            alerts.leads.is_some().then_some(AlertEvent::LeadsRecorded { leads: None }),
+            own.rule.is_some().then_some(AlertEvent::RuleRecorded { entry, rule: None }),
+            own.history.is_some().then_some(AlertEvent::HistoryRecorded { entry, history: None }),
+            own.set_aside.is_some().then_some(AlertEvent::SetAside { entry, choice: nothing }),
+        ];
+        events.into_iter().flatten()
     }
 
     fn find_first_start(&self) -> Micros {
@@ -182,17 +190,13 @@ impl ChartLevel {
     }
 }
 
-fn set(item: Option<AnyId>, attribute: Attribute, value: String) -> Event {
-    Event::AttributeSet { item, attribute, value, cites: Vec::new() }
-}
-
 impl State {
     /// `None` if its timeline entry or its result is retracted.
     pub fn find_level(&self) -> Option<ChartLevel> {
-        let level = ChartLevel::parse(self.attribute(None, Attribute::Level)?)?;
+        let level = &self.alerts.level.as_ref()?.value;
         let retraction =
             self.retraction_of(level.entry).or_else(|| self.retraction_of(level.choice.evidence));
-        retraction.is_none().then_some(level)
+        retraction.is_none().then(|| level.clone())
     }
 
     /// Like [`Self::alert`], but `None` for a level, since no alert fired for that.
@@ -204,7 +208,7 @@ impl State {
     /// whoever set the level, or else the incident's opener. `None` once the level is redacted.
     pub fn find_rule_sponsor(&self) -> Option<&ActorId> {
         match self.alert().and_then(|alert| alert.level) {
-            Some(_) => self.authored_attribute(None, Attribute::Level).map(|set| &set.stamp.by),
+            Some(_) => self.alerts.level.as_ref().map(|set| &set.stamp.by),
             None => Some(&self.incident.as_ref()?.opened.by),
         }
     }

@@ -2,11 +2,11 @@
 
 use super::Episode;
 use crate::id::EvidenceId;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 use crate::model::state::State;
+use crate::subjects::alert::AlertEvent;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// A shorter history without a healthy period says more about its length than about the fault.
 const MIN_TELLING_SECS: i64 = 3_600;
@@ -86,17 +86,15 @@ impl Lookback {
     }
 
     pub fn to_event(&self) -> Event {
-        let value = json!(self).to_string();
-        Event::AttributeSet { item: None, attribute: Attribute::Lookback, value, cites: Vec::new() }
+        AlertEvent::LookedBack { lookback: Some(Box::new(self.clone())) }.into()
     }
 }
 
 impl State {
     /// `None` once one of its runs is retracted.
     pub fn find_lookback(&self) -> Option<Lookback> {
-        let lookback: Lookback =
-            serde_json::from_str(self.attribute(None, Attribute::Lookback)?).ok()?;
+        let lookback = &self.alerts.lookback.as_ref()?.value;
         let mut runs = lookback.chart.into_iter().chain(lookback.firings);
-        runs.all(|id| !self.is_retracted(id)).then_some(lookback)
+        runs.all(|id| !self.is_retracted(id)).then(|| lookback.clone())
     }
 }

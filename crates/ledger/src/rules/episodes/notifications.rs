@@ -5,9 +5,10 @@
 
 use super::{Doubt, Episode, History};
 use crate::id::TimelineEntryId;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 use crate::model::state::State;
 use crate::rules::alert::Span;
+use crate::subjects::alert::AlertEvent;
 
 /// Those of Grafana's reasons that mean a lack of data. The others mean a change of the rule.
 const REASONS_OF_DATA: [&str; 3] = ["MissingSeries", "NoData", "Error"];
@@ -23,8 +24,7 @@ pub(super) struct Reported {
 
 /// The event that keeps the reason which its sender gave for the end of an alert.
 pub fn record_end_reason(entry: TimelineEntryId, reason: String) -> Event {
-    let item = Some(entry.into());
-    Event::AttributeSet { item, attribute: Attribute::EndReason, value: reason, cites: Vec::new() }
+    AlertEvent::EndExplained { entry, reason }.into()
 }
 
 impl State {
@@ -49,8 +49,8 @@ impl State {
     }
 
     fn doubt_end(&self, span: &Span<'_>) -> Option<Doubt> {
-        let reason =
-            span.end.and(self.attribute(Some(span.entry.id.into()), Attribute::EndReason))?;
+        let entry = span.end.and(self.alerts.entries.get(&span.entry.id))?;
+        let reason = entry.end_reason.as_ref()?;
         let lacks_data = REASONS_OF_DATA.iter().any(|known| reason.contains(known));
         Some(if lacks_data { Doubt::DataMissing } else { Doubt::Unproven })
     }

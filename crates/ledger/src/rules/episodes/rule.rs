@@ -2,14 +2,14 @@
 
 use super::Episode;
 use crate::id::{AnyId, EvidenceId, TimelineEntryId};
-use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
+use crate::model::event::{Effect, Event, TimelineEntryKind};
 use crate::model::redacted::has_redaction_mark;
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::is_notification;
 use crate::rules::recovery_proof::Proof;
+use crate::subjects::alert::AlertEvent;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The values that each label has among several alerts. An empty set stands for any value.
@@ -107,8 +107,7 @@ impl AlertRule {
     }
 
     pub fn to_event(&self, id: TimelineEntryId) -> Event {
-        let (item, value) = (Some(id.into()), json!(self).to_string());
-        Event::AttributeSet { item, attribute: Attribute::AlertRule, value, cites: Vec::new() }
+        AlertEvent::RuleRecorded { entry: id, rule: Some(Box::new(self.clone())) }.into()
     }
 
     fn has_redaction_mark(&self) -> bool {
@@ -128,7 +127,7 @@ impl AlertRule {
 
 impl State {
     pub fn find_alert_rule(&self, id: TimelineEntryId) -> Option<AlertRule> {
-        AlertRule::parse(self.attribute(Some(id.into()), Attribute::AlertRule)?)
+        self.alerts.entries.get(&id)?.rule.clone()
     }
 
     /// Whether a redaction has removed text that is needed to read the rule.

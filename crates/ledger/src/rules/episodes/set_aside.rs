@@ -3,12 +3,25 @@
 use super::{Episode, Lanes};
 use crate::id::TimelineEntryId;
 pub use crate::model::command::SetAside;
-use crate::model::event::Attribute;
 use crate::model::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 const WHOLE_RULE: &str = "rule";
+
+impl Serialize for SetAside {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.to_value().serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for SetAside {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Self::parse(&String::deserialize(deserializer)?)
+            .ok_or_else(|| serde::de::Error::custom("not a choice of episodes"))
+    }
+}
 
 impl SetAside {
     /// Reads the word `rule`, or RFC 3339 times that are separated by spaces. The word outweighs any
@@ -28,6 +41,11 @@ impl SetAside {
                 times.iter().map(|at| at.rfc3339()).collect::<Vec<_>>().join(" ")
             }
         }
+    }
+
+    /// Whether all episodes count.
+    pub(crate) fn is_empty(&self) -> bool {
+        matches!(self, Self::Episodes(times) if times.is_empty())
     }
 
     /// A sentence for the activity log.
@@ -91,6 +109,6 @@ impl State {
     }
 
     pub fn find_set_aside(&self, rule: TimelineEntryId) -> Option<SetAside> {
-        SetAside::parse(self.attribute(Some(rule.into()), Attribute::SetAside)?)
+        self.alerts.entries.get(&rule)?.set_aside.clone()
     }
 }

@@ -1,19 +1,19 @@
 //! Stores the history of a rule, so that a further episode costs the same however many came before.
 //!
-//! An [`Attribute::EpisodeChange`] leaves out the episodes that have stayed the same. The fold merges it
-//! into the rule's [`Attribute::Episodes`], so the state always has one whole history for each rule.
+//! A [`HistoryChange`] leaves out the episodes that have stayed the same. The fold merges it into the
+//! rule's [`History`], so the state always has one whole history for each rule.
 
 use super::{Episode, History};
-use crate::id::{AnyId, TimelineEntryId};
-use crate::model::event::{Attribute, Event};
+use crate::id::TimelineEntryId;
+use crate::model::event::Event;
 use crate::model::state::State;
+use crate::subjects::alert::AlertEvent;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// It is stored, so its JSON must stay readable.
-#[derive(Serialize, Deserialize)]
-struct HistoryChange {
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct HistoryChange {
     /// The recorded episodes that began from the first time to the second stay as they are.
     first_kept: Micros,
     last_kept: Micros,
@@ -24,15 +24,13 @@ struct HistoryChange {
 impl History {
     /// An event that holds the whole history.
     pub fn to_event(&self, rule: TimelineEntryId) -> Event {
-        let (item, value) = (Some(rule.into()), json!(self).to_string());
-        Event::AttributeSet { item, attribute: Attribute::Episodes, value, cites: Vec::new() }
+        AlertEvent::HistoryRecorded { entry: rule, history: Some(Box::new(self.clone())) }.into()
     }
 
     /// An event that turns the `recorded` history into this one.
     pub fn to_change_event(&self, rule: TimelineEntryId, recorded: &Self) -> Event {
         let Some(change) = self.find_change(recorded) else { return self.to_event(rule) };
-        let (item, value) = (Some(rule.into()), json!(change).to_string());
-        Event::AttributeSet { item, attribute: Attribute::EpisodeChange, value, cites: Vec::new() }
+        AlertEvent::HistoryChanged { entry: rule, change: Some(Box::new(change)) }.into()
     }
 
     /// `None` if no episode can be left out.
@@ -53,6 +51,12 @@ impl History {
 }
 
 impl HistoryChange {
+    /// The whole history after the change.
+    pub(crate) fn merge_into(&self, recorded: &History) -> History {
+        let episodes = self.list_kept(recorded).chain(&self.history.episodes).copied().collect();
+        History { episodes, ..self.history.clone() }
+    }
+
     fn list_kept<'a>(&self, recorded: &'a History) -> impl Iterator<Item = &'a Episode> + use<'a> {
         let kept = self.first_kept..=self.last_kept;
         recorded.episodes.iter().filter(move |episode| kept.contains(&episode.began))
@@ -62,16 +66,6 @@ impl HistoryChange {
 impl State {
     /// The history as of its last change.
     pub fn find_history(&self, rule: TimelineEntryId) -> Option<History> {
-        serde_json::from_str(self.attribute(Some(rule.into()), Attribute::Episodes)?).ok()
-    }
-
-    /// The value of [`Attribute::Episodes`] after a change. `None` if the change cannot be read.
-    pub(crate) fn merge_episode_change(&self, item: Option<AnyId>, value: &str) -> Option<String> {
-        let Some(AnyId::MomentId(rule)) = item else { return None };
-        let change: HistoryChange = serde_json::from_str(value).ok()?;
-        let recorded = self.find_history(rule).unwrap_or_default();
-        let episodes =
-            change.list_kept(&recorded).chain(&change.history.episodes).copied().collect();
-        serde_json::to_string(&History { episodes, ..change.history }).ok()
+        self.alerts.entries.get(&rule)?.history.clone()
     }
 }

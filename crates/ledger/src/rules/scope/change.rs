@@ -4,7 +4,6 @@
 //! `mail`, both changes therefore count.
 
 use super::{Extent, Member, Origin, Scope};
-use crate::model::event::Attribute;
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::State;
 use crate::text::printable;
@@ -174,7 +173,7 @@ impl Scope {
 impl State {
     /// Whether a person has changed the scope since the running first look began.
     pub fn is_first_look_superseded(&self) -> bool {
-        let status = self.authored_attribute(None, Attribute::FirstPass);
+        let status = self.alerts.first_look.as_ref();
         self.is_first_look_running()
             && status.is_some_and(|start| start.stamp.seq <= self.scope().changed_after)
     }

@@ -66,6 +66,6 @@ impl Contents {
     }
 }
 
-fn is_marked(part: &impl Serialize) -> bool {
+pub(super) fn is_marked(part: &impl Serialize) -> bool {
     has_redaction_mark(&json!(part).to_string())
 }

@@ -3,15 +3,15 @@
 //! The choice is an event of the incident in which it was made. It is therefore backed up, redacted and
 //! deleted with that incident, and needs no table of its own.
 
+use super::redacted::is_marked;
 use super::{Contents, Link, Origin, Scope};
-use crate::model::event::{Attribute, Event};
-use crate::model::redacted::has_redaction_mark;
+use crate::model::event::Event;
 use crate::model::state::State;
 use crate::rules::alert::Alert;
+use crate::subjects::alert::AlertEvent;
 use evidence::telemetry::{LabelRole, parse_ip, strip_port, workload_of_pod};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeMap;
 
 /// These differ between the firings of one team. Every unknown label counts as naming a team or an
@@ -91,26 +91,10 @@ pub struct RuleChoice {
     pub scope: Option<Scope>,
 }
 
-/// The value of [`Attribute::RememberedScope`].
-#[derive(Serialize, Deserialize)]
-struct Stored {
-    scope: Option<Scope>,
-}
-
 impl RuleChoice {
     /// The event that remembers a scope for the rule of the incident's alert, or with `None` forgets it.
     pub fn build_event(scope: Option<&Scope>) -> Event {
-        let value = json!(Stored { scope: scope.map(keep_lasting_parts) }).to_string();
-        Event::AttributeSet {
-            item: None,
-            attribute: Attribute::RememberedScope,
-            value,
-            cites: Vec::new(),
-        }
-    }
-
-    pub(crate) fn parse_scope(value: &str) -> Option<Scope> {
-        serde_json::from_str::<Stored>(value).ok()?.scope
+        AlertEvent::ScopeRemembered { scope: scope.map(keep_lasting_parts).map(Box::new) }.into()
     }
 }
 
@@ -155,10 +139,9 @@ impl State {
 
     /// A choice counts as forgotten while its incident is private, and once a part of it is redacted.
     pub fn find_rule_choice(&self) -> Option<RuleChoice> {
-        let stored = self.authored_attribute(None, Attribute::RememberedScope)?;
-        let is_usable = !self.is_private() && !has_redaction_mark(&stored.text);
-        let scope = RuleChoice::parse_scope(&stored.text).filter(|_| is_usable);
-        Some(RuleChoice { key: self.find_rule_key()?, at: stored.stamp.at, scope })
+        let choice = self.alerts.remembered_scope.as_ref()?;
+        let scope = choice.value.clone().filter(|scope| !self.is_private() && !is_marked(scope));
+        Some(RuleChoice { key: self.find_rule_key()?, at: choice.stamp.at, scope })
     }
 }
 

@@ -1,10 +1,11 @@
 //! Decides which episodes of an alert rule are set aside as unrelated.
 
-use crate::decide::{Context, Decision, field};
+use crate::decide::check::MAX_PARAGRAPH_CHARS;
+use crate::decide::{Context, Decision};
 use crate::id::TimelineEntryId;
-use crate::model::event::Attribute;
 use crate::model::refusal::Refusal;
 use crate::rules::episodes::SetAside;
+use crate::subjects::alert::{AlertEvent, SET_ASIDE};
 
 pub(crate) fn choose(
     context: &Context<'_>,
@@ -24,5 +25,9 @@ pub(crate) fn choose(
         let why = format!("{rule} has no episode at {} UTC", at.day_time());
         return Err(context.invalid(why, HINT));
     }
-    field::set(context, Some(rule.into()), Attribute::SetAside, &choice.to_value())
+    context.field_text(SET_ASIDE, &choice.to_value(), MAX_PARAGRAPH_CHARS)?;
+    if context.state.find_set_aside(rule).map_or(choice.is_empty(), |current| current == *choice) {
+        return Ok(Decision::default());
+    }
+    Ok(AlertEvent::SetAside { entry: rule, choice: Some(choice.clone()) }.into())
 }
