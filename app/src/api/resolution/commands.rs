@@ -15,7 +15,6 @@ use ledger::model::command::{
     ActionCommand, Command, CommandResult, HypothesisChange, HypothesisCommand, IncidentCommand,
     ItemCommand, NoteCommand, ReportField, ResolutionCommand,
 };
-use ledger::model::event::Attribute;
 use ledger::model::state::{Action, State};
 use ledger::rules::resolution::parse_period;
 use ledger::rules::summary::{SummaryTexts, find_kept_status, quote_item};
@@ -226,7 +225,7 @@ fn write_own_cause(state: &State, text: &str) -> Result<Option<Command>, ApiErro
         let why = "the cause is empty. Describe it, or choose that it is not known";
         return Err(invalid("resolve the incident", why));
     }
-    let written = state.attribute(None, Attribute::RootCause).unwrap_or_default();
+    let written = state.report_text(ReportField::RootCause).unwrap_or_default();
     let is_new = !is_same_text(written, text);
     Ok(is_new.then(|| ReportField::RootCause.to_command(text)))
 }

@@ -6,7 +6,7 @@ use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::field::{Checkbox, TextAreaField, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
-use ledger::model::event::Attribute;
+use ledger::model::command::ReportField;
 use ledger::model::state::{Hypothesis, State};
 use ledger::view::finding_uses::{OtherFinding, list_other_findings};
 use leptos::prelude::*;
@@ -35,7 +35,7 @@ pub(super) fn render_form(state: &State, hypothesis: Option<&Hypothesis>) -> Any
     let (name, value) = match hypothesis {
         Some(hypothesis) => (format!("{DIALOG}-{}", hypothesis.id), hypothesis.text.clone()),
         None => {
-            let written = state.attribute(None, Attribute::RootCause);
+            let written = state.report_text(ReportField::RootCause);
             (DIALOG.to_owned(), written.unwrap_or_default().to_owned())
         }
     };

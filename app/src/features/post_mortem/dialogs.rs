@@ -16,7 +16,8 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::FollowUpId;
 use ledger::model::authoring::{ReportEdit, SectionKey};
-use ledger::model::event::{Attribute, Profile, Role};
+use ledger::model::command::ReportField;
+use ledger::model::event::{Profile, Role};
 use ledger::model::state::{FollowUp, State};
 use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
@@ -41,7 +42,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn review_customer_text(request: &DialogRequest<'_>) -> Dialog {
     let CustomerDraft { title, text: draft, .. } = CustomerDraft::of(request.state);
-    let accepted = request.state.attribute(None, Attribute::CustomerText);
+    let accepted = request.state.report_text(ReportField::CustomerText);
     let value = match accepted {
         Some(accepted) if request.param("from") != Some("draft") => accepted.to_owned(),
         _ => draft,
@@ -135,8 +136,7 @@ fn assignment_fields(state: &State, task: Option<&FollowUp>) -> AnyView {
     let due = task
         .and_then(|task| Some(task.due?.rfc3339().split_once('T')?.0.to_owned()))
         .unwrap_or_default();
-    let priority = task.and_then(|task| state.attribute(Some(task.id.into()), Attribute::Priority));
-    let priority = priority.unwrap_or_default().to_owned();
+    let priority = task.map(|task| task.priority.clone()).unwrap_or_default();
     let mut priorities = options(&[("", "None"), ("P1", "P1"), ("P2", "P2"), ("P3", "P3")]);
     if priorities.iter().all(|(value, _)| *value != priority) {
         priorities.push((priority.clone(), priority.clone()));

@@ -11,7 +11,7 @@ use crate::ui::field::{hidden, use_hydrated};
 use crate::ui::list::CollectView;
 use crate::ui::raw_text::TextArea;
 use crate::ui::status::{Tone, notice};
-use ledger::model::event::Attribute;
+use ledger::model::command::ReportField;
 use ledger::model::state::{Hypothesis, State};
 use ledger::rules::drafts::draft_conclusion;
 use ledger::rules::titles::explanation_title;
@@ -44,7 +44,7 @@ fn render_marked(request: &DialogRequest<'_>, causes: &[&Hypothesis]) -> AnyView
 fn render_choices(request: &DialogRequest<'_>) -> AnyView {
     let state = request.state;
     let supported = list_supported(state);
-    let written = state.attribute(None, Attribute::RootCause);
+    let written = state.report_text(ReportField::RootCause);
     let leading = leading_hypothesis(state)
         .map(|leading| leading.id)
         .filter(|id| written.is_none() && supported.iter().any(|other| other.id == *id));

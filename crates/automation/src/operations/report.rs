@@ -168,7 +168,8 @@ async fn suggest_section(
 
     context.refresh().await?;
     let open = context.state.list_suggestions();
-    let saved = open.into_iter().find(|open| open.stamp.seq == result.seq).map(|open| open.value);
+    let saved =
+        open.into_iter().find(|open| open.stamp.seq == result.seq).map(|open| open.value.clone());
     let numbers = check_text(&context, change.text, &[]).await;
     Ok(SuggestionReceipt {
         section: saved.as_ref().map(|suggestion| suggestion.section.to_string()),

@@ -13,7 +13,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::Profile;
-use ledger::model::publication::{encode_appendices, restore_edition};
+use ledger::model::publication::restore_edition;
 use ledger::model::state::{Published, State};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, published};
@@ -197,7 +197,7 @@ impl Engine {
         let own = published::list_appendices(state);
         let is_as_published = request.keeps_published_appendices()
             || version.profile != Profile::Internal
-            || encode_appendices(&request.appendices) == encode_appendices(&own);
+            || Appendix::sort(&request.appendices) == Appendix::sort(&own);
         if is_as_published && let Some(stored) = find_content(current, version) {
             let mut content = self.read_version(ledger, &stored).await?;
             content.isolate_unknown_markup();

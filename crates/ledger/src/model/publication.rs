@@ -6,24 +6,23 @@ mod current;
 mod stored;
 
 use crate::model::command::ReportField;
-use crate::model::event::{Attribute, Part};
-use crate::model::state::{AuthoredText, State};
+use crate::model::event::Part;
+use crate::model::state::State;
 use std::sync::Arc;
 
-pub use appendix::{Appendix, encode_appendices};
+pub use appendix::Appendix;
 pub(crate) use current::CurrentVersion;
 pub use stored::StoredVersion;
 
-/// The value of [`Attribute::ReportEdition`] that publishing sets.
-pub(crate) const EDITION: &str = "2";
-/// These two values are never stored. They mark a state from which an old version is rebuilt.
-const FIRST_EDITION: &str = "1";
-const EDITION_BEFORE_EDITOR: &str = "2, before the editor";
+/// The edition of the rules that publishing sets.
+pub(crate) const EDITION: u32 = 2;
+/// No event has this edition. It marks a state from which a version without one is rebuilt.
+const FIRST_EDITION: u32 = 1;
 
 impl State {
     /// Whether this is the state of a version that was published in the first edition.
     pub(crate) fn is_first_edition(&self) -> bool {
-        match self.attribute(None, Attribute::ReportEdition) {
+        match self.report.edition {
             Some(edition) => edition == FIRST_EDITION,
             None => self.ends_with_publishing(),
         }
@@ -32,8 +31,7 @@ impl State {
     /// Whether this is the state of a version that must be rebuilt as it was before reports had an
     /// editor: without figures in its texts or reasoning in its steps.
     pub fn predates_editor(&self) -> bool {
-        self.is_first_edition()
-            || self.attribute(None, Attribute::ReportEdition) == Some(EDITION_BEFORE_EDITOR)
+        self.is_first_edition() || self.report.predates_editor
     }
 
     /// Whether only signatures were recorded since the last version was published.
@@ -47,22 +45,13 @@ impl State {
 
 /// Prepares the state from which a version was published, so that the rules of its edition apply.
 pub fn restore_edition(state: &mut State) {
-    let Some(incident) = &state.incident else { return };
-    let edition = match state.attribute(None, Attribute::ReportEdition) {
-        None => FIRST_EDITION,
-        Some(EDITION) if !state.is_report_edited() => EDITION_BEFORE_EDITOR,
-        Some(_) => return,
-    };
-    let (stamp, text) = (incident.opened.clone(), edition.to_owned());
-    let edition = AuthoredText { stamp, text, cites: Vec::new() };
-    state.attributes.retain(|(name, _)| *name != Attribute::ReportEdition);
-    state.attributes.push((Attribute::ReportEdition, Arc::new(edition)));
-}
-
-/// The attribute that holds the root cause or the resolution. Text written for the part itself
-/// stands in for it, except in the draft for customers.
-pub(crate) fn attribute_for(part: Part) -> Option<Attribute> {
-    ReportField::of_part(part).map(ReportField::attribute)
+    match state.report.edition {
+        None => Arc::make_mut(&mut state.report).edition = Some(FIRST_EDITION),
+        Some(EDITION) if !state.is_report_edited() => {
+            Arc::make_mut(&mut state.report).predates_editor = true;
+        }
+        Some(_) => {}
+    }
 }
 
 /// The text of a section, unless it is generated.
@@ -72,6 +61,6 @@ pub fn section_text(state: &State, part: Part) -> Option<&str> {
         Part::Impact => state.impact.last(),
         _ => None,
     };
-    let attribute = attribute_for(part).and_then(|attribute| state.attribute(None, attribute));
-    attribute.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
+    let field = ReportField::of_part(part).and_then(|field| state.report_text(field));
+    field.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
 }

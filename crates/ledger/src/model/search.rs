@@ -1,8 +1,7 @@
 //! Extracts the searchable text of events.
 
 use crate::id::AnyId;
-use crate::model::authoring::SectionEdits;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::Event;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchDocument {
@@ -14,10 +13,6 @@ pub struct SearchDocument {
 
 /// Returns `None` if the event has no searchable text.
 pub fn extract_document(event: &Event) -> Option<SearchDocument> {
-    if let Event::AttributeSet { attribute: Attribute::ReportSection, value, .. } = event {
-        let text = serde_json::from_str::<SectionEdits>(value).ok()?.text?;
-        return (!text.is_empty()).then_some(SearchDocument { thing: None, text });
-    }
     let synopsis = event.synopsis();
     let text = synopsis.texts.join("\n");
     (!text.is_empty()).then_some(SearchDocument { thing: synopsis.item, text })

@@ -10,7 +10,8 @@ use super::{
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
 use crate::model::authoring::SectionKey;
-use crate::model::event::{Attribute, Material, Part, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::{Material, Part, Profile};
 use crate::model::state::State;
 use crate::proof::{Claim, ProofRequest};
 use crate::text::{citations, escape_markdown, images, single_line};
@@ -61,15 +62,15 @@ fn choose_anchor(state: &State, part: Part, own: &'static str) -> &'static str {
 }
 
 /// The text of a part is on page one, unless a root cause or resolution has replaced it there.
-fn find_replaced_text(state: &State, part: Part, replacement: Attribute) -> Vec<Block> {
-    match state.attribute(None, replacement) {
+fn find_replaced_text(state: &State, part: Part, replacement: ReportField) -> Vec<Block> {
+    match state.report_text(replacement) {
         Some(_) => prose_blocks(state.parts.get(&part)),
         None => Vec::new(),
     }
 }
 
 fn build_hypotheses(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
-    let mut hypotheses = find_replaced_text(state, Part::Hypotheses, Attribute::RootCause);
+    let mut hypotheses = find_replaced_text(state, Part::Hypotheses, ReportField::RootCause);
     hypotheses.extend(investigation::list_hypotheses(state));
     let statistics = closing::list_metrics(state, &list_cited(earlier));
     vec![
@@ -99,7 +100,7 @@ fn build_findings(state: &State, quoted: &BTreeSet<FindingId>) -> Vec<Section> {
 }
 
 fn build_actions(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<ReportSection> {
-    let mut actions = find_replaced_text(state, Part::Actions, Attribute::Resolution);
+    let mut actions = find_replaced_text(state, Part::Actions, ReportField::Resolution);
     actions.extend(investigation::list_actions(state));
     let charts = show_evidence(state, names, figures::list_pinned(state), earlier);
     vec![

@@ -52,8 +52,10 @@ pub(super) fn arrange(compiler: Compiler<'_>, incident: &Incident) -> Body {
         .chain(account)
         .map(|section| (section.anchor.as_str().into(), section))
         .collect();
-    let mut all_edits: BTreeMap<SectionKey, SectionEdits> =
-        state.list_section_edits().map(|stored| (stored.value.key.clone(), stored.value)).collect();
+    let mut all_edits: BTreeMap<SectionKey, SectionEdits> = state
+        .list_section_edits()
+        .map(|stored| (stored.value.key.clone(), stored.value.clone()))
+        .collect();
     let mut sections = Vec::new();
     for entry in state.read_outline().entries {
         let key = &entry.key;

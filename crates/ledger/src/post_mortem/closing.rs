@@ -4,8 +4,8 @@ use super::Block;
 use super::format::{cite, format_time};
 use super::sections::table;
 use crate::id::{ActorId, AnyId, EvidenceId};
-use crate::model::event::{Attribute, Profile, QuestionEnd, Role};
-use crate::model::state::{FollowUp, State};
+use crate::model::event::{Profile, QuestionEnd, Role};
+use crate::model::state::State;
 use crate::rules::{Absence, absence_of, hit_rate};
 use crate::text::{escape_markdown, single_line};
 use crate::view::investigation::median;
@@ -14,13 +14,12 @@ use std::collections::BTreeSet;
 
 /// Lists open follow-ups first, by priority and due date.
 pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
-    let priority = |task: &FollowUp| state.attribute(Some(task.id.into()), Attribute::Priority);
     let mut tasks: Vec<_> = state.follow_ups.values().collect();
     tasks.sort_by_key(|task| {
         (
             task.closed.is_some(),
-            priority(task).is_none(),
-            priority(task),
+            task.priority.is_empty(),
+            &task.priority,
             task.due.is_none(),
             task.due,
         )
@@ -34,7 +33,7 @@ pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
         }
         [
             text,
-            escape_markdown(priority(task).unwrap_or_default()),
+            escape_markdown(&task.priority),
             escape_markdown(&task.owner),
             task.due.map(|due| due.day()).unwrap_or_default(),
             match &task.closed {

@@ -9,7 +9,8 @@ use super::format::STATUS;
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
 use crate::model::authoring::SectionKey;
-use crate::model::event::{Attribute, IncidentState, Part, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::{IncidentState, Part, Profile};
 use crate::model::state::{Incident, LifecycleChange, State};
 use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
@@ -33,7 +34,7 @@ pub enum CustomerStatus {
 
 impl CustomerStatus {
     pub fn of(state: &State) -> Self {
-        let Some(accepted) = state.authored_attribute(None, Attribute::CustomerText) else {
+        let Some(accepted) = state.report_field(ReportField::CustomerText) else {
             return Self::NotAccepted;
         };
         let impact = state.parts.get(&Part::Impact).or(state.impact.last());
@@ -72,7 +73,7 @@ impl CustomerStatus {
 }
 
 pub(super) fn find_title(state: &State) -> &str {
-    state.attribute(None, Attribute::CustomerTitle).unwrap_or(DEFAULT_TITLE)
+    state.report_text(ReportField::CustomerTitle).unwrap_or(DEFAULT_TITLE)
 }
 
 /// The severity is an internal code, and the times are in the accepted text.
@@ -81,7 +82,7 @@ pub(super) fn list_facts(incident: &Incident) -> Vec<(String, String)> {
 }
 
 pub(super) fn build_sections(state: &State) -> Vec<ReportSection> {
-    let accepted = state.attribute(None, Attribute::CustomerText).unwrap_or_default();
+    let accepted = state.report_text(ReportField::CustomerText).unwrap_or_default();
     let text = format!("{}\n{accepted}", heading(Part::Summary));
     let sections = text.split(HEADING).enumerate().filter_map(|(index, part)| {
         let (name, body) = part.split_once('\n').filter(|(_, body)| !body.trim().is_empty())?;

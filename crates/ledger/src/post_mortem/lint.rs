@@ -15,6 +15,7 @@ use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
 };
 use crate::model::authoring::SectionKey;
+use crate::model::command::ReportField;
 use crate::model::event::{Attribute, CitationKind, Cite, Milestone, Part};
 use crate::model::state::State;
 use crate::rules::action_status::pending_actions;
@@ -196,13 +197,12 @@ pub fn lint(state: &State) -> Vec<Lint> {
 }
 
 fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
-    let conclusion =
-        |part, attribute| (Place::Part(part), state.authored_attribute(None, attribute));
+    let conclusion = |part, field| (Place::Part(part), state.report_field(field));
     let texts = [
         (Place::Impact, state.impact.last().map(|latest| &**latest)),
         (Place::Stand, state.stand.last().map(|latest| &**latest)),
-        conclusion(Part::Hypotheses, Attribute::RootCause),
-        conclusion(Part::Actions, Attribute::Resolution),
+        conclusion(Part::Hypotheses, ReportField::RootCause),
+        conclusion(Part::Actions, ReportField::Resolution),
     ];
     let parts = state.parts.iter().map(|(part, written)| (Place::Part(*part), &**written));
     for (place, written) in

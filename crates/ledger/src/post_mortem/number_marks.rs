@@ -5,8 +5,8 @@
 use super::report::Report;
 use super::{Doubt, DoubtfulNumber, NumberMark, NumberPoints, Place};
 use crate::id::AnyId;
+use crate::model::command::ReportField;
 use crate::model::event::Attribute;
-use crate::model::publication::attribute_for;
 use crate::model::state::{Attributes, AuthoredText, State};
 use crate::rules::steps::Step;
 use crate::text::figure::find_figures;
@@ -93,8 +93,8 @@ impl MarkedText<'_> {
             Place::Stand => self.mark_authored(state.stand.last_mut()),
             Place::Part(part) => {
                 self.mark_authored(state.parts.get_mut(&part));
-                let attribute = attribute_for(part);
-                self.mark_authored(attribute.and_then(|name| find(&mut state.attributes, name)));
+                let field = ReportField::of_part(part);
+                self.mark_authored(field.and_then(|field| state.report_field_mut(field).as_mut()));
             }
             Place::Thing(id) => {
                 self.mark_item(state, id);

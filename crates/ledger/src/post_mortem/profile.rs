@@ -11,7 +11,8 @@ use super::{
 };
 use crate::model::actor::Names;
 use crate::model::authoring::SectionKey;
-use crate::model::event::{Attribute, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::Profile;
 use crate::model::state::{Incident, State};
 use crate::proof::ProofRequest;
 use crate::rules::incident_start;
@@ -139,7 +140,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
     } else {
         facts.push((SEVERITY.to_owned(), format_severity(incident.severity)));
         facts.push((STATUS.to_owned(), status_label(incident).to_owned()));
-        let owner = state.attribute(None, Attribute::PostMortemOwner);
+        let owner = state.report_text(ReportField::Owner);
         facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
         find_report_title(state).unwrap_or(&incident.title).to_owned()
     };

@@ -2,12 +2,11 @@
 //! Up to release 0.4.0, only a sequence number was stored, so those versions are rebuilt from the state
 //! after that event.
 //!
-//! Publishing sets [`Attribute::Appendices`] first. A version without that attribute comes from an
-//! earlier release, and gets back the content that today's report leaves out.
+//! Publishing chooses the appendices first. A version without that choice comes from an earlier
+//! release, and gets back the content that today's report leaves out.
 //!
-//! It also sets [`Attribute::ReportEdition`]. A version without that one is of the first edition, and
-//! keeps its statements: an alert starts no period of impact, and no outdated status stands in for
-//! the summary.
+//! It also sets the edition. A version without one is of the first edition, and keeps its statements:
+//! an alert starts no period of impact, and no outdated status stands in for the summary.
 
 mod current;
 mod earlier;
@@ -17,29 +16,27 @@ mod stored;
 mod support;
 
 pub use crate::model::publication::StoredVersion;
+pub use earlier::DEFAULT_APPENDICES;
 pub use earlier_proofs::restore_proofs;
 pub use support::{LaterRetractions, list_support};
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::Profile;
 use crate::model::state::{Published, State};
 
 /// The appendices of the version that was published from `state`.
 pub fn list_appendices(state: &State) -> Vec<Appendix> {
-    let stored = state.attribute(None, Attribute::Appendices);
-    // If a redaction has made the names unreadable, this still loses no default appendix.
-    stored
-        .and_then(|names| serde_json::from_str(names).ok())
-        .unwrap_or_else(|| earlier::DEFAULT_APPENDICES.to_vec())
+    state.report.appendices.clone().unwrap_or_else(|| DEFAULT_APPENDICES.to_vec())
 }
 
 /// Prepares the state from which a version for customers was published. Before texts were accepted
 /// separately, publishing accepted the incident's title and the draft of that release.
 pub fn restore_customer_text(state: &mut State) {
     let Some(incident) = &state.incident else { return };
-    if is_from_earlier_release(state) && state.attribute(None, Attribute::CustomerTitle).is_none() {
+    if is_from_earlier_release(state) && state.report_text(ReportField::CustomerTitle).is_none() {
         let text = earlier::draft_for_customers(state, incident);
         CustomerDraft { title: incident.title.clone(), text }.apply_to(state);
     }
@@ -77,5 +74,5 @@ pub fn build_version(
 }
 
 fn is_from_earlier_release(state: &State) -> bool {
-    state.attribute(None, Attribute::Appendices).is_none()
+    state.report.appendices.is_none()
 }

@@ -3,7 +3,8 @@
 //! An author can give the cause anywhere, in their own words and without a citation. So these
 //! warnings follow from the record alone, and no edit of the report removes them.
 
-use crate::model::event::{Attribute, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::Profile;
 use crate::model::state::{Published, State};
 use crate::rules::{DismissalKind, find_dismissal, root_causes};
 
@@ -49,7 +50,7 @@ impl WithdrawnCause {
     fn find_replacement_seq(self, state: &State) -> Option<u64> {
         let marks = root_causes(state).into_iter().filter_map(|cause| cause.cause.as_ref());
         let marked = marks.map(|(mark, _)| mark.seq.max(self.withdrawn_seq));
-        let written = state.authored_attribute(None, Attribute::RootCause);
+        let written = state.report_field(ReportField::RootCause);
         let written = written.map(|cause| cause.stamp.seq).filter(|seq| *seq > self.withdrawn_seq);
         marked.chain(written).min()
     }
@@ -65,7 +66,7 @@ pub fn describe_correction(state: &State, profile: Profile) -> Option<String> {
             "The root cause was {outcome}. Any text that still gives it is out of date."
         ));
     }
-    let accepted = state.authored_attribute(None, Attribute::CustomerText);
+    let accepted = state.report_field(ReportField::CustomerText);
     let is_needed = profile != Profile::Customer
         || accepted.is_some_and(|text| cause.may_be_in_text(state, text.stamp.seq));
     is_needed.then(|| format!("An earlier root cause was {outcome}."))

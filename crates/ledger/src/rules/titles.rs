@@ -6,6 +6,7 @@
 //! cause or trigger step stands in until a person concludes.
 
 use crate::id::{AnyId, FindingId};
+use crate::model::command::ReportField;
 use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, State};
 use crate::rules::root_causes;
@@ -113,7 +114,7 @@ pub(crate) fn find_report_title(state: &State) -> Option<&str> {
     let mut concluded = root_causes(state);
     concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
     let given = state
-        .authored_attribute(None, Attribute::ReportTitle)
+        .report_field(ReportField::Title)
         .filter(|title| !concluded.is_empty() || follows_all_conclusions(state, title.stamp.seq));
     given
         .map(|title| title.text.as_str())

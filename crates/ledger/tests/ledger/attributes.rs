@@ -7,7 +7,7 @@ use ledger::model::command::{
     ActionCommand, Command, EvidenceCommand, HypothesisCommand, IncidentCommand, ItemCommand,
     ReportField, RetractionCommand,
 };
-use ledger::model::event::{Attribute, Direction, Effect, Measurement, Pin, StatedOutcome};
+use ledger::model::event::{Direction, Effect, Measurement, Pin, StatedOutcome};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
 use ledger::view::chip::{ItemStatus, chip};
 
@@ -53,7 +53,7 @@ fn a_field_is_set_once_and_cleared_by_an_empty_value() {
     assert_eq!(fixture.state.key_figures(), [("12%", "Failed"), ("40 min", "Outage")]);
     assert_eq!(fixture.state.seq, before + 1);
     set(&mut fixture, ReportField::KeyFigures.to_command(" "));
-    assert_eq!(fixture.state.attribute(None, Attribute::KeyFigures), None);
+    assert_eq!(fixture.state.report_text(ReportField::KeyFigures), None);
 }
 
 #[test]

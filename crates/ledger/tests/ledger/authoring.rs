@@ -20,7 +20,8 @@ fn suggest(fixture: &mut Fixture, heading: &str) -> Command {
         ..SuggestedChange::default()
     };
     fixture.execute(&agent(), change.to_command());
-    let suggestion = fixture.state.list_suggestions().pop().expect("a suggestion").value.key;
+    let suggestion =
+        fixture.state.list_suggestions().pop().expect("a suggestion").value.key.clone();
     ReportEdit::Accept { suggestion, text: None, base: None, basis: String::new() }.to_command()
 }
 

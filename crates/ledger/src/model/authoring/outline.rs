@@ -2,20 +2,19 @@
 
 use super::key::STANDARD;
 use super::{SectionKey, Suggestion};
-use crate::model::event::{Attribute, Part};
+use crate::model::event::Part;
 use crate::model::publication::Appendix;
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The value of [`Attribute::ReportOutline`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Outline {
+pub struct Outline {
     /// A removed section keeps its place, so that it can return there.
-    pub entries: Vec<OutlineEntry>,
+    pub(crate) entries: Vec<OutlineEntry>,
     /// Those of the post-mortem's page. An export can ask for others.
-    pub appendices: Vec<Appendix>,
+    pub(crate) appendices: Vec<Appendix>,
 }
 
 impl Default for Outline {
@@ -46,7 +45,7 @@ impl OutlineEntry {
 }
 
 impl Outline {
-    pub fn find(&self, key: &SectionKey) -> Option<&OutlineEntry> {
+    pub(crate) fn find(&self, key: &SectionKey) -> Option<&OutlineEntry> {
         self.entries.iter().find(|entry| entry.key == *key)
     }
 
@@ -57,7 +56,7 @@ impl Outline {
     }
 
     /// Puts `entry` in front of the section `before`, or else at the end. Returns its position.
-    pub fn insert(&mut self, entry: OutlineEntry, before: Option<&SectionKey>) -> usize {
+    pub(crate) fn insert(&mut self, entry: OutlineEntry, before: Option<&SectionKey>) -> usize {
         self.entries.retain(|other| other.key != entry.key);
         let position = self.find_position(before);
         self.entries.insert(position, entry);
@@ -81,9 +80,7 @@ impl Outline {
 impl State {
     /// The stored outline, followed by the sections that it does not know yet.
     pub(crate) fn read_outline(&self) -> Outline {
-        let stored = self.attribute(None, Attribute::ReportOutline);
-        let mut outline: Outline =
-            stored.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
+        let mut outline = self.report.outline.as_deref().cloned().unwrap_or_default();
         // This also counts headings that start no section. Their sections are empty, and not shown.
         let narrative = self.parts.get(&Part::WhatHappened);
         let headings = narrative.map_or(0, |written| written.text.matches("## ").count());

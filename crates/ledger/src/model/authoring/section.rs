@@ -1,14 +1,11 @@
 //! What people have typed and chosen within one section of the post-mortem.
 
-use super::{SectionKey, Stamped, has_key};
+use super::{SectionKey, Stamped};
 use crate::id::AnyId;
-use crate::model::event::Attribute;
-use crate::model::state::{AuthoredText, State};
+use crate::model::state::State;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::sync::Arc;
 
-/// The value of [`Attribute::ReportSection`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SectionEdits {
@@ -57,7 +54,7 @@ pub struct PastBelief {
 }
 
 impl SectionEdits {
-    pub(crate) fn new(key: SectionKey) -> Self {
+    pub fn new(key: SectionKey) -> Self {
         Self { key, ..Self::default() }
     }
 
@@ -77,15 +74,14 @@ impl SectionEdits {
 }
 
 impl State {
-    pub(crate) fn list_section_edits(&self) -> impl Iterator<Item = Stamped<'_, SectionEdits>> {
-        self.list_keyed(Attribute::ReportSection)
+    pub(crate) fn list_section_edits(&self) -> impl Iterator<Item = &Stamped<SectionEdits>> {
+        self.report.sections.iter().map(AsRef::as_ref)
     }
 
     /// The result is empty if nobody has changed the section.
     pub(crate) fn read_section_edits(&self, key: &SectionKey) -> SectionEdits {
-        let stored = self.attributes.iter().find(|(name, value)| is_section(*name, value, key));
-        let edits = stored.and_then(|(_, value)| serde_json::from_str(&value.text).ok());
-        edits.unwrap_or_else(|| SectionEdits::new(key.clone()))
+        let stored = self.list_section_edits().find(|stored| stored.value.key == *key);
+        stored.map_or_else(|| SectionEdits::new(key.clone()), |stored| stored.value.clone())
     }
 
     /// The sections that have typed text and are not removed, in the order of the report.
@@ -94,7 +90,8 @@ impl State {
         let find_position = |edits: &SectionEdits| {
             outline.entries.iter().position(|entry| entry.key == edits.key && !entry.is_removed)
         };
-        let mut written: Vec<_> = self.list_section_edits().map(|stored| stored.value).collect();
+        let mut written: Vec<_> =
+            self.list_section_edits().map(|stored| stored.value.clone()).collect();
         written.retain(|edits| edits.text.is_some() && find_position(edits).is_some());
         written.sort_by_key(find_position);
         written
@@ -107,14 +104,9 @@ impl State {
 
     /// Changes the typed text of a section, in a copy of the state from which a document is built.
     pub(crate) fn replace_section_text(&mut self, key: &SectionKey, text: String) {
-        let edits = SectionEdits { text: Some(text), ..self.read_section_edits(key) };
-        let stored = self.attributes.iter_mut().find(|(name, value)| is_section(*name, value, key));
-        if let Some((_, stored)) = stored {
-            Arc::make_mut(stored).text = json!(edits).to_string();
+        let mut sections = Arc::make_mut(&mut self.report).sections.iter_mut();
+        if let Some(stored) = sections.find(|stored| stored.value.key == *key) {
+            Arc::make_mut(stored).value.text = Some(text);
         }
     }
-}
-
-fn is_section(name: Attribute, value: &AuthoredText, key: &SectionKey) -> bool {
-    name == Attribute::ReportSection && has_key(&value.text, key.as_str())
 }

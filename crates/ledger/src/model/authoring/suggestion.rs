@@ -2,11 +2,10 @@
 
 use super::{SectionKey, Stamped};
 use crate::id::ActorId;
-use crate::model::event::Attribute;
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 
-/// The value of [`Attribute::ReportSuggestion`]. No report prints it until a person accepts it.
+/// No report prints a suggestion until a person accepts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Suggestion {
     /// Identifies the suggestion within its incident.
@@ -37,29 +36,18 @@ impl Suggestion {
     }
 }
 
-/// The value of [`Attribute::ReviewRequest`].
-#[derive(Serialize, Deserialize)]
-pub(crate) struct ReviewRequest {
-    /// The reviewer.
-    pub key: ActorId,
-    pub asked_by: ActorId,
-}
-
 impl State {
     /// The suggestions that nobody has accepted or dismissed, the oldest first.
-    pub fn list_suggestions(&self) -> Vec<Stamped<'_, Suggestion>> {
-        self.list_keyed(Attribute::ReportSuggestion).collect()
+    pub fn list_suggestions(&self) -> Vec<&Stamped<Suggestion>> {
+        self.report.suggestions.iter().map(AsRef::as_ref).collect()
     }
 
     /// The people who were asked to review the report, and have neither finished nor signed it since.
-    pub(crate) fn list_reviewers(&self) -> Vec<Stamped<'_, ActorId>> {
-        let has_signed = |asked: &Stamped<'_, ActorId>| {
+    pub(crate) fn list_reviewers(&self) -> Vec<&Stamped<ActorId>> {
+        let has_signed = |asked: &Stamped<ActorId>| {
             let mut signatures = self.published.iter().flat_map(|version| &version.signed);
             signatures.any(|signed| signed.by == asked.value && signed.seq > asked.stamp.seq)
         };
-        self.list_keyed::<ReviewRequest>(Attribute::ReviewRequest)
-            .map(|Stamped { stamp, value }| Stamped { stamp, value: value.key })
-            .filter(|asked| !has_signed(asked))
-            .collect()
+        self.report.reviewers.iter().filter(|asked| !has_signed(asked)).collect()
     }
 }

@@ -35,6 +35,11 @@ impl Appendix {
         vec![Self::Findings, Self::Evidence, Self::OpenPoints]
     }
 
+    /// Returns each of `chosen` once, in document order.
+    pub fn sort(chosen: &[Self]) -> Vec<Self> {
+        Self::ALL.into_iter().filter(|appendix| chosen.contains(appendix)).collect()
+    }
+
     /// The name in URLs and on the command line.
     pub fn as_str(self) -> &'static str {
         self.names().0
@@ -71,11 +76,4 @@ impl FromStr for Appendix {
             format!("\"{name}\" is not an appendix ({})", Self::ALL.map(Self::as_str).join(", "))
         })
     }
-}
-
-/// The value of [`Attribute::Appendices`](crate::model::event::Attribute::Appendices): a JSON array of
-/// names, in document order.
-pub fn encode_appendices(appendices: &[Appendix]) -> String {
-    let chosen = Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix));
-    serde_json::Value::from_iter(chosen.map(Appendix::as_str)).to_string()
 }

@@ -1,29 +1,23 @@
 //! Says which published versions nobody has changed since. The fold keeps this up to date.
 
-use crate::model::event::{Attribute, Profile};
+use super::Appendix;
+use crate::model::event::Profile;
 use crate::model::state::{Published, State};
 use serde::{Deserialize, Serialize};
 
-/// A value of [`Attribute::CurrentVersion`]. Each audience has at most one.
-#[derive(Serialize, Deserialize)]
+/// A published version that nobody has changed since. Each audience has at most one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct CurrentVersion {
     pub profile: Profile,
-    /// The value of [`Attribute::Appendices`] with which it was published.
-    pub appendices: String,
+    /// Those with which it was published, in document order.
+    pub appendices: Option<Vec<Appendix>>,
     /// Whether measurements or alerts were recorded since, which a new export may show.
     pub is_updated: bool,
 }
 
 impl CurrentVersion {
-    pub fn read(value: &str) -> Option<Self> {
-        serde_json::from_str(value).ok()
-    }
-
-    pub fn find(state: &State, profile: Profile) -> Option<Self> {
-        let values = state.attributes.iter().filter(|(name, _)| *name == Attribute::CurrentVersion);
-        values
-            .filter_map(|(_, value)| Self::read(&value.text))
-            .find(|current| current.profile == profile)
+    pub fn find(state: &State, profile: Profile) -> Option<&Self> {
+        state.report.current_versions.iter().find(|current| current.profile == profile)
     }
 }
 

@@ -3,7 +3,8 @@
 
 use crate::id::AnyId;
 use crate::model::authoring::{SectionEdits, SectionKey};
-use crate::model::event::{Attribute, Part};
+use crate::model::command::ReportField;
+use crate::model::event::Part;
 use crate::model::state::State;
 use crate::post_mortem::report::{Content, Tag, TagTone};
 use crate::post_mortem::withdrawn_cause::WithdrawnCause;
@@ -36,7 +37,7 @@ fn find_last_save(state: &State, edits: &SectionEdits) -> Option<u64> {
         let stored = sections.find(|stored| stored.value.key.as_str() == SectionKey::ROOT_CAUSE);
         return stored.map(|stored| stored.stamp.seq);
     }
-    let written = state.authored_attribute(None, Attribute::RootCause);
+    let written = state.report_field(ReportField::RootCause);
     let written = written.or_else(|| state.parts.get(&Part::Hypotheses).map(AsRef::as_ref));
     written.map(|written| written.stamp.seq)
 }

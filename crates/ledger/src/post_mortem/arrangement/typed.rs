@@ -71,8 +71,8 @@ impl Compiler<'_> {
             return Footnotes::default();
         }
         let sections = self.state.list_section_edits();
-        let texts: Vec<String> = sections.filter_map(|stored| stored.value.text).collect();
-        Footnotes::collect(texts.iter().map(String::as_str).chain([text]))
+        let texts = sections.filter_map(|stored| stored.value.text.as_deref());
+        Footnotes::collect(texts.chain([text]))
     }
 
     /// The commands of actions stay out of the typed text, because management may read that.

@@ -16,7 +16,8 @@
 
 use super::{HEADING, find_title};
 use crate::model::authoring::SectionKey;
-use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
+use crate::model::command::ReportField;
+use crate::model::event::{IncidentState, Occurred, Part, Precision};
 use crate::model::state::{AuthoredText, Incident, Stamp, State};
 use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
 use crate::rules::impact::{MAX_LISTED_PERIODS, list_onsets};
@@ -47,12 +48,11 @@ impl CustomerDraft {
     pub(crate) fn apply_to(self, state: &mut State) {
         let Some(incident) = &state.incident else { return };
         let stamp = Stamp { seq: state.seq, ..incident.opened.clone() };
-        for (attribute, text) in
-            [(Attribute::CustomerTitle, self.title), (Attribute::CustomerText, self.text)]
+        for (field, text) in
+            [(ReportField::CustomerTitle, self.title), (ReportField::CustomerText, self.text)]
         {
             let accepted = AuthoredText { stamp: stamp.clone(), text, cites: Vec::new() };
-            state.attributes.retain(|(other, _)| *other != attribute);
-            state.attributes.push((attribute, Arc::new(accepted)));
+            *state.report_field_mut(field) = Some(Arc::new(accepted));
         }
     }
 }

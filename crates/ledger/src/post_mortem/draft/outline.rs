@@ -175,7 +175,7 @@ fn add_suggestions(sections: &mut Vec<DraftSection>, state: &State, context: &Vi
     for Stamped { stamp, value: suggestion } in state.list_suggestions() {
         let key = suggestion.section.clone();
         if outline.find(&key).is_none() {
-            let successor = outline.find_successor(&suggestion);
+            let successor = outline.find_successor(suggestion);
             let position = outline.insert(OutlineEntry::new(key.clone()), successor.as_ref());
             let name = suggestion.heading.clone();
             sections.insert(position, DraftSection::new(key.clone(), name, SectionKind::Suggested));
@@ -186,7 +186,7 @@ fn add_suggestions(sections: &mut Vec<DraftSection>, state: &State, context: &Vi
         let has_typed_text = section.is_written && !section.source.is_empty();
         section.suggestions.push(DraftSuggestion {
             replaces_typed_text: has_typed_text && !suggestion.text.is_empty(),
-            suggestion,
+            suggestion: suggestion.clone(),
             suggested: context.attribution(stamp),
             html: String::new(),
         });

@@ -5,7 +5,8 @@ use super::{DraftControls, DraftSection, ReportDraft, outline_draft};
 use crate::id::{ActorId, Slug};
 use crate::model::actor::Names;
 use crate::model::authoring::FigureSlot;
-use crate::model::event::{Attribute, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::Profile;
 use crate::model::state::State;
 use crate::post_mortem::arrangement::Compiler;
 use crate::post_mortem::html::Editing;
@@ -100,7 +101,7 @@ impl<'a> PendingDraft<'a> {
         ReportDraft {
             preview: preview.finish(&viewer, proofs, article.header.into_string()),
             title: find_report_title(state).or(incident_title).unwrap_or_default().to_owned(),
-            owner: state.attribute(None, Attribute::PostMortemOwner).unwrap_or_default().to_owned(),
+            owner: state.report_text(ReportField::Owner).unwrap_or_default().to_owned(),
             closing_html,
             questions,
             other_rows: list_other_rows(state),

@@ -1,7 +1,7 @@
 //! Names the version in a report that is built from the present record.
 
 use crate::model::event::Profile;
-use crate::model::publication::{Appendix, CurrentVersion, encode_appendices};
+use crate::model::publication::{Appendix, CurrentVersion};
 use crate::model::state::State;
 use crate::post_mortem::DRAFT;
 use crate::post_mortem::report::Report;
@@ -19,7 +19,7 @@ impl Report {
             Some(current) if current.is_updated => "with later measurements or alerts",
             Some(current)
                 if self.profile == Profile::Internal
-                    && current.appendices != encode_appendices(appendices) =>
+                    && current.appendices != Some(Appendix::sort(appendices)) =>
             {
                 "with other appendices"
             }

@@ -3,9 +3,8 @@
 
 use super::earlier_evidence::prove_findings;
 use crate::model::actor::Names;
-use crate::model::event::{
-    Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile,
-};
+use crate::model::command::ReportField;
+use crate::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Incident, State, TimelineEntry};
 use crate::post_mortem::account::quote_step;
@@ -21,7 +20,8 @@ use crate::timeline::format_occurred;
 use evidence::display::format_duration;
 use evidence::time::Micros;
 
-pub(super) const DEFAULT_APPENDICES: [Appendix; 7] = [
+/// The appendices of a version for which none were chosen.
+pub const DEFAULT_APPENDICES: [Appendix; 7] = [
     Appendix::Timeline,
     Appendix::Hypotheses,
     Appendix::Findings,
@@ -79,7 +79,7 @@ pub(super) fn describe_onset(state: &State) -> Option<(String, String)> {
 
 pub(super) fn draft_for_customers(state: &State, incident: &Incident) -> String {
     let written = |part: Part| state.parts.get(&part).map_or("", |written| written.text.as_str());
-    let stated = |attribute: Attribute| state.attribute(None, attribute).unwrap_or_default();
+    let stated = |field: ReportField| state.report_text(field).unwrap_or_default();
     let follow_ups = state.follow_ups.values().filter_map(|follow_up| {
         let status = match follow_up.closed {
             None => "Planned",
@@ -92,8 +92,8 @@ pub(super) fn draft_for_customers(state: &State, incident: &Incident) -> String 
     let sections = [
         ("Summary", summarize(state, incident)),
         ("Impact", section_text(state, Part::Impact).unwrap_or_default().into()),
-        ("Root cause", stated(Attribute::RootCause).into()),
-        ("Resolution", stated(Attribute::Resolution).into()),
+        ("Root cause", stated(ReportField::RootCause).into()),
+        ("Resolution", stated(ReportField::Resolution).into()),
         ("What happened", written(Part::WhatHappened).into()),
         ("Timeline", list_public_entries(state).join("\n")),
         ("Follow-ups", format!("{}{follow_ups}", written(Part::FollowUps))),

@@ -7,7 +7,8 @@
 use super::list_appendices;
 use crate::id::AnyId;
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, Profile};
+use crate::model::command::ReportField;
+use crate::model::event::Profile;
 use crate::model::state::{Published, State};
 use crate::post_mortem::references::list_linked_ids;
 use crate::post_mortem::{Appendix, NumberPoints, build_report};
@@ -89,10 +90,10 @@ fn list_printed(state: &State, names: &Names, profile: Profile) -> Vec<AnyId> {
 fn list_cited_by_authors(state: &State) -> Vec<AnyId> {
     let sections = state.list_written_sections();
     let parts = state.parts.values().chain(state.impact.last()).chain(state.stand.last());
-    let attributes = [Attribute::RootCause, Attribute::Resolution, Attribute::CustomerText];
+    let fields = [ReportField::RootCause, ReportField::Resolution, ReportField::CustomerText];
     let texts = (sections.iter().filter_map(|section| section.text.as_deref()))
         .chain(parts.map(|part| part.text.as_str()))
-        .chain(attributes.into_iter().filter_map(|attribute| state.attribute(None, attribute)));
+        .chain(fields.into_iter().filter_map(|field| state.report_text(field)));
     let mut cited = Vec::new();
     for text in texts {
         cited.extend(citations(text).into_iter().map(|(id, _)| id));

@@ -27,7 +27,7 @@ pub(in crate::post_mortem) struct Retracted {
 
 impl Retracted {
     pub fn of(state: &State) -> Self {
-        let kept = state.list_section_edits().flat_map(|stored| stored.value.past_beliefs);
+        let kept = state.list_section_edits().flat_map(|stored| stored.value.past_beliefs.clone());
         Self { impact: RetractionImpact::of(state), kept: kept.collect() }
     }
 

@@ -3,19 +3,16 @@
 //! For example, a version is published and signed, and Inquest then measures the fix once more. The
 //! version is still current, but updated. It ends when somebody rewords a finding.
 
-use super::{Content, Entry, sign_text};
+use super::{Content, Entry};
 use crate::id::AnyId;
 use crate::model::actor::SYSTEM_ACTOR;
 use crate::model::event::{
-    Attribute, Event, EvidenceEvent, IncidentEvent, Profile, ReportEvent, TimelineEntryKind,
-    TimelineEvent,
+    Event, EvidenceEvent, IncidentEvent, Profile, TimelineEntryKind, TimelineEvent,
 };
-use crate::model::publication::CurrentVersion;
-use crate::model::state::{Stamp, State};
+use crate::model::state::State;
 use crate::model::synopsis::Origin;
 use crate::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_STREAM, is_notification};
 use crate::text::citations;
-use serde_json::json;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,38 +27,18 @@ enum Consequence {
 
 /// Call it before `entry` is applied, because a correction is compared with what it replaces.
 pub(super) fn track(state: &mut State, entry: &Entry) {
-    if !state.published.is_empty() {
-        for position in (0..state.attributes.len()).rev() {
-            review(state, position, entry);
+    let count = state.report.current_versions.len();
+    for position in (0..count).rev() {
+        let Some(current) = state.report.current_versions.get(position) else { continue };
+        let consequence = judge(state, entry, current.profile);
+        if consequence == Consequence::Nothing {
+            continue;
         }
-    }
-    if let Content::Event(Event::Report(ReportEvent::Published { version, profile, .. })) =
-        entry.event
-        && state.find_stored_version(version).is_some()
-    {
-        let appendices =
-            state.attribute(None, Attribute::Appendices).unwrap_or_default().to_owned();
-        let current = CurrentVersion { profile, appendices, is_updated: false };
-        let stamp = Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() };
-        let value = sign_text(&stamp, &json!(current).to_string(), &[]);
-        state.attributes.push((Attribute::CurrentVersion, value));
-    }
-}
-
-/// Updates or removes the attribute at `position`, if it is a current version.
-fn review(state: &mut State, position: usize, entry: &Entry) {
-    let Some((Attribute::CurrentVersion, value)) = state.attributes.get(position) else { return };
-    let Some(current) = CurrentVersion::read(&value.text) else { return };
-    match judge(state, entry, current.profile) {
-        Consequence::Nothing => {}
-        Consequence::Update => {
-            if let Some((_, value)) = state.attributes.get_mut(position) {
-                let updated = CurrentVersion { is_updated: true, ..current };
-                Arc::make_mut(value).text = json!(updated).to_string();
-            }
-        }
-        Consequence::Change => {
-            state.attributes.remove(position);
+        let versions = &mut Arc::make_mut(&mut state.report).current_versions;
+        if consequence == Consequence::Change {
+            versions.remove(position);
+        } else if let Some(current) = versions.get_mut(position) {
+            current.is_updated = true;
         }
     }
 }

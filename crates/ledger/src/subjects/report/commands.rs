@@ -1,17 +1,18 @@
 //! The commands about the post-mortem and its follow-ups.
 
-use super::editor;
+use super::{PRIORITY, editor, fields};
 use crate::access::authorization::{EDITING_INCIDENT, Rule, describe_edit};
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{AnyId, FollowUpId};
 use crate::model::authoring::{ReportEdit, SuggestedChange};
-use crate::model::command::Command;
-use crate::model::event::{Attribute, Event, Part, Profile, ReportEvent};
-use crate::model::publication::{Appendix, EDITION, encode_appendices};
+use crate::model::event::{Event, Part, Profile, ReportEvent};
+use crate::model::publication::{Appendix, EDITION};
 use crate::model::refusal::Refusal;
 use crate::model::state::{FollowUp, State};
 use evidence::time::Micros;
+
+pub use super::ReportField;
 
 /// A shorter name would match inside too many words.
 const MIN_ALIASED_NAME_CHARS: usize = 2;
@@ -54,48 +55,6 @@ pub enum ReportCommand {
     /// Chooses the appendices of the version that is published next.
     ChooseAppendices(Vec<Appendix>),
     FollowUp(FollowUpCommand),
-}
-
-/// A text of the post-mortem that is not one of its sections.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReportField {
-    /// All its root causes share this title.
-    Title,
-    Owner,
-    /// The headline numbers, one `value | label` per line.
-    KeyFigures,
-    RootCause,
-    Resolution,
-    CustomerTitle,
-    /// Markdown, in which each second-level heading starts a section.
-    CustomerText,
-}
-
-impl ReportField {
-    /// The field that is printed in the place of a part's own text.
-    pub fn of_part(part: Part) -> Option<Self> {
-        match part {
-            Part::Hypotheses => Some(Self::RootCause),
-            Part::Actions => Some(Self::Resolution),
-            _ => None,
-        }
-    }
-
-    pub fn attribute(self) -> Attribute {
-        match self {
-            Self::Title => Attribute::ReportTitle,
-            Self::Owner => Attribute::PostMortemOwner,
-            Self::KeyFigures => Attribute::KeyFigures,
-            Self::RootCause => Attribute::RootCause,
-            Self::Resolution => Attribute::Resolution,
-            Self::CustomerTitle => Attribute::CustomerTitle,
-            Self::CustomerText => Attribute::CustomerText,
-        }
-    }
-
-    pub fn to_command(self, text: impl Into<String>) -> Command {
-        Command::Report(ReportCommand::SetField { field: self, text: text.into() })
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -198,11 +157,13 @@ pub(crate) fn decide(context: &Context<'_>, command: &ReportCommand) -> Result<D
         ReportCommand::Sign { version } => sign(context, *version),
         ReportCommand::Edit(edit) => editor::edit(context, edit),
         ReportCommand::Suggest(change) => editor::suggest(context, change),
-        ReportCommand::SetField { field, text } => {
-            field::set(context, None, field.attribute(), text)
-        }
+        ReportCommand::SetField { field, text } => fields::write(context, *field, text),
         ReportCommand::ChooseAppendices(appendices) => {
-            field::set(context, None, Attribute::Appendices, &encode_appendices(appendices))
+            let appendices = Some(Appendix::sort(appendices));
+            if context.state.report.appendices == appendices {
+                return Ok(Decision::default());
+            }
+            Ok(ReportEvent::AppendicesChosen { appendices }.into())
         }
     }
 }
@@ -261,15 +222,13 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
         ));
     }
     let mut decision = Decision::default();
-    // Having these attributes distinguishes the version from those of earlier releases.
-    for (attribute, value) in [
-        (Attribute::Appendices, encode_appendices(&Appendix::defaults())),
-        (Attribute::ReportEdition, EDITION.to_owned()),
-    ] {
-        if context.state.attribute(None, attribute).is_none() {
-            let cites = Vec::new();
-            decision.events.push(Event::AttributeSet { item: None, attribute, value, cites });
-        }
+    // A version without appendices or an edition would be rebuilt by other rules.
+    if context.state.report.appendices.is_none() {
+        let appendices = Some(Appendix::sort(&Appendix::defaults()));
+        decision.events.push(ReportEvent::AppendicesChosen { appendices }.into());
+    }
+    if context.state.report.edition.is_none() {
+        decision.events.push(ReportEvent::EditionSet { edition: EDITION }.into());
     }
     let upto = context.state.seq + decision.events.len() as u64;
     decision.events.push(Event::Report(ReportEvent::Published { version, profile, upto, why }));
@@ -278,7 +237,7 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
 
 /// A heading without text beneath it is not printed.
 fn has_customer_text(state: &State) -> bool {
-    let accepted = state.attribute(None, Attribute::CustomerText).unwrap_or_default();
+    let accepted = state.report_text(ReportField::CustomerText).unwrap_or_default();
     accepted.lines().any(|line| !line.trim().is_empty() && !line.starts_with("## "))
 }
 
@@ -325,7 +284,13 @@ fn decide_follow_up(context: &Context<'_>, command: &FollowUpCommand) -> Result<
             if same { Ok(Decision::default()) } else { Ok(event.into()) }
         }
         FollowUpCommand::Prioritize { follow_up, priority } => {
-            field::set(context, Some((*follow_up).into()), Attribute::Priority, priority)
+            context.require_item(*follow_up)?;
+            let priority = context.field_text(PRIORITY, priority, MAX_TITLE_CHARS)?;
+            let current = context.state.follow_ups.get(follow_up);
+            if current.is_some_and(|current| current.priority == priority) {
+                return Ok(Decision::default());
+            }
+            Ok(ReportEvent::FollowUpPrioritized { follow_up: *follow_up, priority }.into())
         }
         FollowUpCommand::Close { follow_up, done, why } => {
             require_open(context, *follow_up)?;

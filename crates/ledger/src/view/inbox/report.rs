@@ -12,7 +12,7 @@ fn find_review(inbox: &Inbox<'_>) -> Option<Message> {
     let request =
         inbox.state.list_reviewers().into_iter().find(|asked| asked.value == *inbox.me)?;
     let heading = format!("{} asks you to review the post-mortem", inbox.name(&request.stamp.by));
-    Some(inbox.address(Kind::ReportReview, None, request.stamp, heading))
+    Some(inbox.address(Kind::ReportReview, None, &request.stamp, heading))
 }
 
 /// The coordinator and the report's authors decide on everybody else's suggestions. Other members
@@ -35,5 +35,5 @@ fn find_suggestions(inbox: &Inbox<'_>) -> Option<Message> {
         count => format!("The post-mortem has {count} suggestions"),
     };
     // The oldest one dates the message, so that a draft of many sections notifies only once.
-    Some(inbox.address(Kind::ReportSuggestions, None, open.first()?.stamp, heading))
+    Some(inbox.address(Kind::ReportSuggestions, None, &open.first()?.stamp, heading))
 }

@@ -1,12 +1,11 @@
 //! Bounds the size of the post-mortem, and of the suggestions that its editor shows with it.
 
 use crate::decide::Context;
-use crate::model::authoring::{Outline, SectionKey};
-use crate::model::event::{Attribute, Event};
+use crate::model::authoring::{Outline, SectionEdits, SectionKey, Suggestion};
+use crate::model::event::{Event, ReportEvent};
 use crate::model::refusal::Refusal;
 use crate::model::state::State;
 use crate::text::figure::find_figures;
-use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// About 30,000 words. Every page of an incident loads its state, which holds this text.
@@ -63,15 +62,8 @@ pub(super) fn check_editor_size(context: &Context<'_>, events: &[Event]) -> Resu
 #[derive(Clone)]
 struct FigureCounts {
     outline: Outline,
-    sections: BTreeMap<String, usize>,
+    sections: BTreeMap<SectionKey, usize>,
     suggestions: BTreeMap<String, usize>,
-}
-
-/// What a stored section and a stored suggestion have in common. A removed one has no text.
-#[derive(Deserialize)]
-struct KeyedText {
-    key: String,
-    text: Option<String>,
 }
 
 impl FigureCounts {
@@ -81,37 +73,35 @@ impl FigureCounts {
             sections: BTreeMap::new(),
             suggestions: BTreeMap::new(),
         };
-        for (attribute, stored) in &state.attributes {
-            counts.count_text(*attribute, &stored.text);
-        }
+        state.list_section_edits().for_each(|edits| counts.count_section(&edits.value));
+        state.list_suggestions().into_iter().for_each(|open| counts.count_suggestion(&open.value));
         counts
     }
 
     fn apply(&mut self, event: &Event) {
-        let Event::AttributeSet { attribute, value, .. } = event else { return };
-        if *attribute != Attribute::ReportOutline {
-            self.count_text(*attribute, value);
-        } else if let Ok(outline) = serde_json::from_str(value) {
-            self.outline = outline;
+        let Event::Report(event) = event else { return };
+        match event {
+            ReportEvent::OutlineChanged { outline } => self.outline.clone_from(outline),
+            ReportEvent::SectionEdited { edits } => self.count_section(edits),
+            ReportEvent::SectionRestored { section } => _ = self.sections.remove(section),
+            ReportEvent::Suggested { suggestion } => self.count_suggestion(suggestion),
+            ReportEvent::SuggestionSettled { key } => _ = self.suggestions.remove(key),
+            _ => {}
         }
     }
 
-    fn count_text(&mut self, attribute: Attribute, json: &str) {
-        let counts = match attribute {
-            Attribute::ReportSection => &mut self.sections,
-            Attribute::ReportSuggestion => &mut self.suggestions,
-            _ => return,
-        };
-        let Ok(KeyedText { key, text }) = serde_json::from_str(json) else { return };
-        match text {
-            Some(text) => counts.insert(key, find_figures(&text).len()),
-            None => counts.remove(&key),
-        };
+    fn count_section(&mut self, edits: &SectionEdits) {
+        let text = edits.text.as_deref().unwrap_or_default();
+        self.sections.insert(edits.key.clone(), find_figures(text).len());
+    }
+
+    fn count_suggestion(&mut self, suggestion: &Suggestion) {
+        self.suggestions.insert(suggestion.key.clone(), find_figures(&suggestion.text).len());
     }
 
     fn sum(&self) -> usize {
         let included = self.outline.entries.iter().filter(|entry| !entry.is_removed);
-        let typed = included.filter_map(|entry| self.sections.get(entry.key.as_str()));
+        let typed = included.filter_map(|entry| self.sections.get(&entry.key));
         typed.chain(self.suggestions.values()).sum()
     }
 }

@@ -3,8 +3,8 @@
 use super::limits::check_report_size;
 use crate::decide::Context;
 use crate::decide::check::MAX_TITLE_CHARS;
-use crate::model::authoring::{Outline, OutlineEntry, SectionKey, store};
-use crate::model::event::{Attribute, Event};
+use crate::model::authoring::{Outline, OutlineEntry, SectionKey};
+use crate::model::event::{Event, ReportEvent};
 use crate::model::refusal::Refusal;
 use crate::text::citations;
 
@@ -56,7 +56,7 @@ pub(super) fn add(
         return Err(context.invalid(why, "Remove one, or use headings within a section."));
     }
     outline.insert(OutlineEntry { heading, ..OutlineEntry::new(key.clone()) }, before);
-    Ok(save(context, &outline))
+    Ok(save(context, outline))
 }
 
 pub(super) fn rename(
@@ -85,7 +85,7 @@ pub(super) fn place(
     }
     let mut outline = context.state.read_outline();
     outline.insert(entry, before);
-    Ok(save(context, &outline))
+    Ok(save(context, outline))
 }
 
 pub(super) fn include(
@@ -99,7 +99,7 @@ pub(super) fn include(
             outline.appendices.retain(|other| *other != appendix);
             outline.appendices.extend(is_included.then_some(appendix));
         }
-        return Ok(save(context, &outline));
+        return Ok(save(context, outline));
     }
     if is_included && let Some(text) = context.state.read_section_edits(key).text {
         check_report_size(context, key, &text)?;
@@ -117,10 +117,10 @@ pub(super) fn change_entry(
     if let Some(entry) = outline.entries.iter_mut().find(|entry| entry.key == *key) {
         change(entry);
     }
-    Ok(save(context, &outline))
+    Ok(save(context, outline))
 }
 
-fn save(context: &Context<'_>, outline: &Outline) -> Vec<Event> {
-    let is_changed = *outline != context.state.read_outline();
-    is_changed.then(|| store(Attribute::ReportOutline, outline)).into_iter().collect()
+fn save(context: &Context<'_>, outline: Outline) -> Vec<Event> {
+    let is_changed = outline != context.state.read_outline();
+    is_changed.then(|| ReportEvent::OutlineChanged { outline }.into()).into_iter().collect()
 }

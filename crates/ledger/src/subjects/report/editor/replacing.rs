@@ -1,11 +1,11 @@
 //! Decides the edits that put a text or heading in the place of one from which it did not start. What
 //! they replace is kept beneath the section, as a suggestion that puts it back.
 
-use super::suggestions::{find_proposal, keep_conflicting_text, list_open, offer};
+use super::suggestions::{find_proposal, keep_conflicting_text, list_open, offer, settle};
 use super::{outline, sections};
 use crate::decide::{Context, Decision};
-use crate::model::authoring::{SectionKey, Suggestion, remove, store};
-use crate::model::event::{Attribute, Event};
+use crate::model::authoring::{SectionKey, Suggestion};
+use crate::model::event::{Event, ReportEvent};
 use crate::model::refusal::Refusal;
 
 /// See [`ReportEdit::WriteReworded`](crate::model::authoring::ReportEdit::WriteReworded).
@@ -33,12 +33,12 @@ pub(super) fn accept(
         let why = "a remark has no text to accept";
         return Err(context.invalid(why, "Edit the section, and then dismiss the remark."));
     }
-    let Suggestion { section, heading, text, .. } = &suggestion;
+    let Suggestion { section, heading, text, .. } = suggestion;
     sections::require_seen(context, section, base)?;
     let heading = Some(heading.as_str()).filter(|heading| !heading.is_empty());
     let text = reworded.or_else(|| Some(text.as_str()).filter(|text| !text.is_empty()));
     let mut events = replace(context, section, text, heading, basis)?;
-    events.push(remove(Attribute::ReportSuggestion, key));
+    events.push(settle(key));
     Ok(events)
 }
 
@@ -60,7 +60,7 @@ pub(super) fn write_reworded(
         let heading = is_taken.then_some(typed);
         Decision { events: replace(context, section, Some(&text), heading, basis)?, hint: None }
     };
-    decision.events.extend(settled.map(|open| remove(Attribute::ReportSuggestion, &open.key)));
+    decision.events.extend(settled.map(|open| settle(&open.key)));
     Ok(decision)
 }
 
@@ -99,7 +99,7 @@ fn replace(
     let mut events = if is_new(context, section) {
         let before = find_proposal(context, section).map_or_else(
             || Some(SectionKey::TIMELINE.into()),
-            |proposal| context.state.read_outline().find_successor(&proposal),
+            |proposal| context.state.read_outline().find_successor(proposal),
         );
         outline::add(context, section, heading.unwrap_or_default(), before.as_ref())?
     } else {
@@ -134,5 +134,5 @@ pub(super) fn keep_replaced(
         is_replaced: true,
         ..offer(context, section.clone(), text)
     };
-    (!replaced.is_remark()).then(|| store(Attribute::ReportSuggestion, &replaced))
+    (!replaced.is_remark()).then(|| ReportEvent::Suggested { suggestion: replaced }.into())
 }

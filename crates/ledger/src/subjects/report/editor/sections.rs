@@ -6,9 +6,9 @@ use super::suggestions::keep_conflicting_text;
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_TITLE_CHARS};
 use crate::decide::{Context, Decision};
 use crate::model::authoring::{
-    FigureChoice, FigureSlot, PastBelief, RowChoice, SectionEdits, SectionKey, remove, store,
+    FigureChoice, FigureSlot, PastBelief, RowChoice, SectionEdits, SectionKey,
 };
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Event, ReportEvent};
 use crate::model::refusal::Refusal;
 use crate::text::figure::{Figure, check_figures, find_figures};
 
@@ -54,7 +54,7 @@ pub(super) fn set_text(
         edits.text = Some(text);
         edits.written_at = context.state.seq + 1;
     }
-    Ok(save(context, &edits))
+    Ok(save(context, edits))
 }
 
 /// Checks the length, the citations and the figures of a section's Markdown.
@@ -85,7 +85,7 @@ pub(super) fn restore(
 ) -> Result<Vec<Event>, Refusal> {
     require_section(context, key)?;
     require_seen(context, key, base)?;
-    Ok(save(context, &SectionEdits::new(key.clone())))
+    Ok(save(context, SectionEdits::new(key.clone())))
 }
 
 /// Refuses to replace a text that was typed after the event `base`.
@@ -120,7 +120,7 @@ pub(super) fn show_row(
         Some(choice) => choice.is_shown = is_shown,
         None => edits.rows.push(RowChoice { row, is_shown }),
     }
-    Ok(save(context, &edits))
+    Ok(save(context, edits))
 }
 
 pub(super) fn change_figure(
@@ -139,7 +139,7 @@ pub(super) fn change_figure(
         FigureSlot::Generated(replaces) if edits.text.is_none() || key.has_live_table() => {
             edits.figures.retain(|choice| !choice.applies_to(key, replaces));
             edits.figures.push(FigureChoice { replaces, figure });
-            Ok(save(context, &edits))
+            Ok(save(context, edits))
         }
         FigureSlot::Typed { position, written_at } if written_at == edits.written_at => {
             let mut text = edits.text.unwrap_or_default();
@@ -164,7 +164,7 @@ pub(super) fn keep_as_past_belief(
     let mut edits = context.state.read_section_edits(key);
     edits.past_beliefs.retain(|earlier| earlier.sentence != belief.sentence);
     edits.past_beliefs.push(belief);
-    Ok(save(context, &edits))
+    Ok(save(context, edits))
 }
 
 /// An appendix counts too, because its figures can be changed.
@@ -172,12 +172,12 @@ fn require_section(context: &Context<'_>, key: &SectionKey) -> Result<(), Refusa
     if key.find_appendix().is_some() { Ok(()) } else { find_entry(context, key).map(drop) }
 }
 
-fn save(context: &Context<'_>, edits: &SectionEdits) -> Vec<Event> {
-    if *edits == context.state.read_section_edits(&edits.key) {
+fn save(context: &Context<'_>, edits: SectionEdits) -> Vec<Event> {
+    if edits == context.state.read_section_edits(&edits.key) {
         Vec::new()
     } else if edits.is_empty() {
-        vec![remove(Attribute::ReportSection, edits.key.as_str())]
+        vec![ReportEvent::SectionRestored { section: edits.key }.into()]
     } else {
-        vec![store(Attribute::ReportSection, edits)]
+        vec![ReportEvent::SectionEdited { edits }.into()]
     }
 }

@@ -6,10 +6,8 @@ use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision};
 use crate::id::ActorId;
 use crate::model::actor::ActorKind;
-use crate::model::authoring::{
-    ReviewRequest, SectionKey, SuggestedChange, Suggestion, remove, store,
-};
-use crate::model::event::{Attribute, Event, Role};
+use crate::model::authoring::{SectionKey, SuggestedChange, Suggestion};
+use crate::model::event::{Event, ReportEvent, Role};
 use crate::model::refusal::Refusal;
 
 pub(super) fn suggest(
@@ -20,11 +18,11 @@ pub(super) fn suggest(
     let mut events = Vec::new();
     if let Some(earlier) = find_superseded(context, &suggestion) {
         // The new text gets a new key, so that nobody accepts words which they have not read.
-        events.push(remove(Attribute::ReportSuggestion, &earlier.key));
-        suggestion.section = earlier.section;
+        events.push(settle(&earlier.key));
+        suggestion.section.clone_from(&earlier.section);
     }
     check_report_size(context, &suggestion.section, &suggestion.text)?;
-    events.push(store(Attribute::ReportSuggestion, &suggestion));
+    events.push(ReportEvent::Suggested { suggestion }.into());
     Ok(events)
 }
 
@@ -48,8 +46,8 @@ fn read_suggestion(context: &Context<'_>, change: SuggestedChange) -> Result<Sug
     let mut suggestion = Suggestion { remark, ..offer(context, section, text) };
     match find_proposal(context, &suggestion.section) {
         Some(proposal) => {
-            suggestion.heading = heading.unwrap_or(proposal.heading);
-            suggestion.before = proposal.before;
+            suggestion.heading = heading.unwrap_or_else(|| proposal.heading.clone());
+            suggestion.before.clone_from(&proposal.before);
         }
         None => {
             outline::find_entry(context, &suggestion.section)?;
@@ -71,24 +69,31 @@ pub(super) fn offer(context: &Context<'_>, section: SectionKey, text: String) ->
     }
 }
 
-pub(super) fn list_open(context: &Context<'_>) -> impl Iterator<Item = Suggestion> {
-    context.state.list_suggestions().into_iter().map(|open| open.value)
+pub(super) fn settle(key: &str) -> Event {
+    ReportEvent::SuggestionSettled { key: key.to_owned() }.into()
+}
+
+pub(super) fn list_open<'a>(context: &Context<'a>) -> impl Iterator<Item = &'a Suggestion> {
+    context.state.list_suggestions().into_iter().map(|open| &open.value)
 }
 
 /// The open suggestion that would add `section` to the outline.
-pub(super) fn find_proposal(context: &Context<'_>, section: &SectionKey) -> Option<Suggestion> {
+pub(super) fn find_proposal<'a>(
+    context: &Context<'a>,
+    section: &SectionKey,
+) -> Option<&'a Suggestion> {
     list_open(context).find(|open| open.section == *section && open.before.is_some())
 }
 
 /// The text that the same agent offered for the same section before. A person's form starts from the
 /// section, so their second suggestion does not contain their first.
-fn find_superseded(context: &Context<'_>, new: &Suggestion) -> Option<Suggestion> {
+fn find_superseded<'a>(context: &Context<'a>, new: &Suggestion) -> Option<&'a Suggestion> {
     if context.permit.actor().nature != ActorKind::Agent {
         return None;
     }
     let open = context.state.list_suggestions().into_iter();
     let own = open.filter(|open| open.stamp.by == context.permit.actor().id);
-    own.map(|open| open.value).find(|old| {
+    own.map(|open| &open.value).find(|old| {
         let are_new_sections = old.before.is_some() && new.before.is_some();
         let is_same = old.section == new.section || are_new_sections && old.heading == new.heading;
         is_same && !old.text.is_empty() && !new.text.is_empty()
@@ -109,12 +114,12 @@ pub(super) fn keep_conflicting_text(
         context.state.name_section(section)
     );
     let suggestion = offer(context, section.clone(), text);
-    Ok(Decision { events: vec![store(Attribute::ReportSuggestion, &suggestion)], hint: Some(hint) })
+    Ok(Decision { events: vec![ReportEvent::Suggested { suggestion }.into()], hint: Some(hint) })
 }
 
 pub(super) fn dismiss(context: &Context<'_>, key: &str) -> Vec<Event> {
     let is_open = list_open(context).any(|open| open.key == key);
-    is_open.then(|| remove(Attribute::ReportSuggestion, key)).into_iter().collect()
+    is_open.then(|| settle(key)).into_iter().collect()
 }
 
 pub(super) fn ask_for_review(
@@ -127,11 +132,11 @@ pub(super) fn ask_for_review(
         let why = "a reviewer must be another member who may write to the incident";
         return Err(context.invalid(why, "Choose such a member, or invite one on People."));
     }
-    Ok(vec![store(Attribute::ReviewRequest, &ReviewRequest { key: reviewer, asked_by })])
+    Ok(vec![ReportEvent::ReviewRequested { reviewer, asked_by }.into()])
 }
 
 pub(super) fn finish_review(context: &Context<'_>) -> Vec<Event> {
-    let reviewer = &context.permit.actor().id;
-    let is_asked = context.state.list_reviewers().iter().any(|asked| asked.value == *reviewer);
-    is_asked.then(|| remove(Attribute::ReviewRequest, &reviewer.0)).into_iter().collect()
+    let reviewer = context.permit.actor().id.clone();
+    let is_asked = context.state.list_reviewers().iter().any(|asked| asked.value == reviewer);
+    is_asked.then(|| ReportEvent::ReviewFinished { reviewer }.into()).into_iter().collect()
 }
