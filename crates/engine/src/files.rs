@@ -23,8 +23,9 @@ use file_readers::files::readers::{analyze_capture, list_entries};
 use file_readers::{FileAnalysis, Options};
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::event::{Attribute, Material};
+use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
+use ledger::subjects::evidence::FileCorrections;
 use std::io;
 use std::sync::Arc;
 
@@ -40,11 +41,10 @@ pub(crate) struct Corrections {
 
 impl Corrections {
     pub fn find(state: &State, id: EvidenceId) -> Self {
-        let read =
-            |attribute| state.attribute(Some(id.into()), attribute).unwrap_or_default().to_owned();
+        let FileCorrections { kind, zone, .. } = state.file_corrections(id);
         Self {
-            kind: read(Attribute::FileKind),
-            zone: read(Attribute::TimeZone),
+            kind,
+            zone,
             captured_at: state.evidence.get(&id).and_then(|record| captured_at(state, record)),
         }
     }

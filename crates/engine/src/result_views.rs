@@ -100,8 +100,7 @@ pub enum Rows {
 impl View {
     pub fn find(state: &State, id: EvidenceId) -> Option<Self> {
         let record = state.evidence.get(&id)?;
-        let of_file = state.find_file_view(id);
-        let name = record.view_name().or(of_file.as_deref())?;
+        let name = record.view_name().or_else(|| state.find_file_view(id))?;
         let entries = REGISTRY.read().unwrap_or_else(PoisonError::into_inner);
         let Entry { name, is_stored, is_read_whole, load } =
             *entries.iter().find(|entry| entry.name == name)?;

@@ -247,7 +247,8 @@ async fn rest_runs_it_and_documents_it() {
     let collected = read_json(run("targets_down"), StatusCode::OK).await;
     assert_eq!(collected["hint"], "Call analyze_targets_down.");
     let ledger = fixture.engine.ledger_at(&fixture.slug).await.unwrap();
-    let link = fixture.engine.state(&ledger).await.unwrap().find_analysis_run(EvidenceId(1));
+    let link =
+        fixture.engine.state(&ledger).await.unwrap().find_analysis_run(EvidenceId(1)).cloned();
     assert_eq!(link, Some(AnalysisRun::new("targets_down", EvidenceId(1), "up")));
 
     let analyze = fixture.get(&format!("{base}/targets-down?label=zone")).bearer_auth(&token);

@@ -57,8 +57,9 @@ try {
     for (const { id, what } of sent) {
       const { source, query, progress } = what.run;
       const link = Object.fromEntries(state.run_links ?? [])[id];
-      const attributes = (state.item_attributes?.[id] ?? []).map(([name, { text }]) => [name, text]);
-      const renamed = JSON.parse(JSON.stringify({ evidence: id, query, link, attributes }).replace(EVIDENCE_ID, (own) => demoIds.get(own)));
+      const { analysis_run, check, description } = state.evidence_facts?.details?.[id] ?? {};
+      const recorded = { evidence: id, query, link, analysis_run, check, description, title: state.titles?.[id]?.text };
+      const renamed = JSON.parse(JSON.stringify(recorded).replace(EVIDENCE_ID, (own) => demoIds.get(own)));
       queries.push({ form: [form.name, ...form.lines].join("\n"), stream: form.stream, source, ...renamed });
       const { raw, status, executed_at: recorded_at, took_us, summary } = progress.answered;
       assert.ok(!summary.reason, `a query of ${form.id} failed: ${JSON.stringify(summary.reason)}`);

@@ -5,7 +5,7 @@ use crate::live::Live;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use ledger::id::{AnyId, Slug};
-use ledger::model::event::{Attribute, TimelineEntryKind};
+use ledger::model::event::TimelineEntryKind;
 use ledger::rules::episodes::Episode;
 use ledger::rules::steps::trigger::list_triggers;
 use leptos::html;
@@ -88,7 +88,10 @@ fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
                 (cites || entry.kind == TimelineEntryKind::Change) && !state.is_retracted(entry_id)
             });
             let actions = state.actions.values().filter(|action| action.done.is_some());
-            let unit = state.attribute(Some(id), Attribute::Unit).map(str::to_owned);
+            let unit = match id {
+                AnyId::EvidenceId(id) => state.find_chosen_unit(id).map(str::to_owned),
+                _ => None,
+            };
             let marked = entries.count() + actions.count();
             let episodes = state.list_lanes().list_episodes();
             Some(Inputs { marked, triggers: list_triggers(state), episodes, unit })

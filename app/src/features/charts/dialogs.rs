@@ -6,7 +6,7 @@ use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::submission::Submission;
 use ledger::id::EvidenceId;
-use ledger::model::event::Attribute;
+use ledger::subjects::evidence::UNITS;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -18,9 +18,8 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 }
 
 fn set_unit(request: &DialogRequest<'_>, id: EvidenceId) -> Dialog {
-    let value =
-        request.state.attribute(Some(id.into()), Attribute::Unit).unwrap_or_default().to_owned();
-    let options = [options(&[("", "Automatic")]), options(&Attribute::UNITS)].concat();
+    let value = request.state.find_chosen_unit(id).unwrap_or_default().to_owned();
+    let options = [options(&[("", "Automatic")]), options(&UNITS)].concat();
     let action = Submission::to::<SetUnit>();
     let form = view! {
         <DialogForm action name=format!("unit-{id}") submit="Set unit">

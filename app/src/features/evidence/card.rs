@@ -67,8 +67,9 @@ pub(crate) fn ResultCard(
     let prediction = Memo::new(move |_| record.read().prediction.clone());
     let renderer = find_view(&record.read_untracked(), None);
     let live = use_context::<Live>().unwrap_or_default();
-    let file_view =
-        Memo::new(move |_| live.with_displayed(|incident| incident?.state.find_file_view(id)));
+    let file_view = Memo::new(move |_| {
+        live.with_displayed(|incident| incident?.state.find_file_view(id).map(str::to_owned))
+    });
     let ranks = find_run(&record.read_untracked()).is_none()
         || matches!(renderer, Some(Renderer::Reviewed(_)));
     provide_context(ShownResult(RwSignal::new(None)));

@@ -19,7 +19,6 @@ use api::error::ApiError;
 use api::files::{FileLinks, FileReport, FileSettings};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::model::event::Attribute;
 use leptos::prelude::*;
 
 #[component]
@@ -107,12 +106,8 @@ fn load_report(
 ) -> ReadSignal<Option<Result<FileReport, ApiError>>> {
     let live = use_context::<Live>().unwrap_or_default();
     let settings = Memo::new(move |_| {
-        let read = |attribute| {
-            live.with_displayed(|incident| {
-                Some(incident?.state.attribute(Some(evidence.into()), attribute)?.to_owned())
-            })
-        };
-        [Attribute::FileKind, Attribute::CaptureTime, Attribute::TimeZone].map(read)
+        live.with_displayed(|incident| Some(incident?.state.file_corrections(evidence)))
+            .unwrap_or_default()
     });
     load_latest(move |at| {
         // A memo that is only tracked never runs.

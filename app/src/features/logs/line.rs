@@ -299,10 +299,7 @@ fn render_trace_link(fields: &[(String, String)]) -> Option<AnyView> {
     let live = use_context::<Live>()?;
     let has_traces = Memo::new(move |_| {
         let has_file = |state: &State| {
-            state
-                .evidence
-                .keys()
-                .any(|id| state.find_file_view(*id).is_some_and(|view| view == traces::NAME))
+            state.evidence.keys().any(|id| state.find_file_view(*id) == Some(traces::NAME))
         };
         page.sources
             .read()

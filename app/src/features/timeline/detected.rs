@@ -9,7 +9,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use ledger::model::event::{Attribute, EntryType};
+use ledger::model::event::EntryType;
 use ledger::model::state::{Progress, State};
 use leptos::prelude::*;
 
@@ -62,7 +62,7 @@ impl Inputs {
     fn of(state: &State) -> Self {
         let finished = state.evidence.values().filter(|record| {
             record.run().is_some_and(|run| run.progress != Progress::Pending)
-                && state.attribute(Some(record.id.into()), Attribute::AnalysisRun).is_some()
+                && state.find_analysis_run(record.id).is_some()
         });
         Self {
             finished_analysis_queries: finished.count(),

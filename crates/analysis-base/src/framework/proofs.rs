@@ -56,7 +56,7 @@ pub fn add_detail(proof: &mut Proof, text: &str) {
 /// `None` if it did not draft it, or had none.
 pub fn find_settings(state: &State, claim: &Claim, name: &str) -> Option<Params> {
     let page = state.find_drafting_analysis(claim.finding?)?;
-    if page.analysis == name { Some(Params(page.settings)) } else { None }
+    (page.analysis == name).then(|| Params(page.settings.clone()))
 }
 
 /// The evidence of a claim, in its order.

@@ -110,7 +110,7 @@ impl Engine {
         let mut summary = summarize(alert, points, onset, lookback.as_ref(), chart.unit());
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         let labels = alert.labels.as_deref().unwrap_or_default();
-        let described = state.find_description(id).map(|description| description.title);
+        let described = state.find_description(id).map(|description| description.title.clone());
         let described = described.filter(|title| !title.is_empty());
         summary.title = title_line_with(&query.ask, labels, |metric| {
             let lag = title_lag(query.ask.text(), labels).map(str::to_owned);

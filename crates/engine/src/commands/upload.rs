@@ -22,7 +22,6 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{Command, CommandResult, EvidenceCommand};
 use ledger::model::event::{BlobRef, Event, EvidenceEvent, Material, TimelineEntryKind};
-use ledger::model::result_views::assign_file_view;
 use ledger::rules::supplier::{Delivery, record_supplies};
 use std::collections::BTreeSet;
 use store::blobs::BlobError;
@@ -385,8 +384,11 @@ impl Engine {
             if let (Some(view), Some(Event::Evidence(EvidenceEvent::Added { evidence, .. }))) =
                 (view, events.first())
             {
-                let assigned = assign_file_view(*evidence, view);
-                events.push(assigned);
+                let assigned = EvidenceEvent::FileViewAssigned {
+                    evidence: *evidence,
+                    view: Some(view.to_owned()),
+                };
+                events.push(assigned.into());
             }
             record_supplies(events, actor.nature, delivery);
         };

@@ -110,7 +110,7 @@ impl Engine {
 /// `None` for a query with a likely secret, which could no longer be recognized in a title.
 fn name_metrics(state: &State, record: &Evidence) -> Option<String> {
     let spec = &record.run()?.query.ask;
-    let description = state.find_description(record.id).unwrap_or_default();
+    let description = state.find_description(record.id).cloned().unwrap_or_default();
     (mask(spec.text()) == spec.text()).then(|| title_described_query(spec, &description))
 }
 

@@ -3,8 +3,6 @@
 use crate::Engine;
 use evidence::query::promql::{share_unit_of, unit_of};
 use evidence::query::{MetricDescription, MetricUse, QuerySpec};
-use ledger::id::EvidenceId;
-use ledger::model::event::{Attribute, Event};
 use scan::changes::describe_metric;
 
 impl Engine {
@@ -30,15 +28,5 @@ impl Engine {
             description.unit.clear();
         }
         (!description.title.is_empty() || description.find_unit().is_some()).then_some(description)
-    }
-}
-
-/// The event that follows the `query.asked` of `query` in the same write.
-pub(super) fn record_description(query: EvidenceId, description: &MetricDescription) -> Event {
-    Event::AttributeSet {
-        item: Some(query.into()),
-        attribute: Attribute::MetricDescription,
-        value: serde_json::json!(description).to_string(),
-        cites: Vec::new(),
     }
 }

@@ -7,7 +7,6 @@ mod orphans;
 mod shared;
 
 use super::backoff::Backoff;
-use super::descriptions::record_description;
 use super::redacted::reject_redacted;
 use crate::commands::execute::Executed;
 use crate::incidents::incident_cache::PendingRuns;
@@ -28,9 +27,8 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, Strea
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, EvidenceCommand, Expectation, SystemCommand};
 use ledger::model::event::{BlobRef, Event, EvidenceEvent, QueryEnd};
-use ledger::model::linked_runs::{RunLink, record_original};
+use ledger::model::linked_runs::RunLink;
 use ledger::model::refusal::{Refusal, RefusalKind};
-use ledger::model::simulated::record_simulated;
 use ledger::model::state::State;
 use scan::changes::ScanRequest;
 use shared::ScanKey;
@@ -290,11 +288,17 @@ impl Engine {
                     events
                         .insert(0, Event::Evidence(EvidenceEvent::QueryLinked { evidence, link }));
                 }
-                events.extend(original.map(|original| record_original(evidence, original)));
+                if original.is_some() {
+                    events.push(EvidenceEvent::QueryAdapted { evidence, original }.into());
+                }
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
-                events
-                    .extend(description.as_ref().map(|found| record_description(evidence, found)));
-                events.extend(is_simulated.then(|| record_simulated(evidence)));
+                if description.is_some() {
+                    let description = description.clone();
+                    events.push(EvidenceEvent::MetricDescribed { evidence, description }.into());
+                }
+                if is_simulated {
+                    events.push(EvidenceEvent::MarkedSimulated { evidence, is_simulated }.into());
+                }
             };
             let Executed { made: result, repeated } =
                 engine.execute_all(&actor, &incident, &command_id, &[command], &add_links).await?;

@@ -178,8 +178,8 @@ impl<'a> Rewriter<'a> {
                     None
                 }
             }
-            Event::AttributeSet { attribute: Attribute::ProofView, item, value, .. } => {
-                self.erase_view((*item)?, &serde_json::from_str(value).ok()?, record)
+            Event::Evidence(EvidenceEvent::ProofChosen { owner, view }) => {
+                self.erase_view(*owner, view.as_ref()?, record)
             }
             Event::AttributeSet {
                 attribute: Attribute::ReportSection | Attribute::ReportSuggestion,

@@ -10,12 +10,10 @@ use charts::LedSpan;
 use evidence::query::QuerySpec;
 use evidence::reading::Cell;
 use ledger::id::{ActionId, ActorId, LedgerId, StreamKey, TimelineEntryId};
-use ledger::model::event::{
-    Attribute, BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind,
-};
-use ledger::model::state::{
-    Action, Answered, AuthoredText, Done, Progress, Run, Stamp, TimelineEntry,
-};
+use ledger::model::event::{BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind};
+use ledger::model::linked_runs::PlaybookCheck;
+use ledger::model::state::{Action, Answered, Done, Progress, Run, Stamp, TimelineEntry};
+use ledger::subjects::evidence::EvidenceDetails;
 use serde_json::{Value, json};
 use sources::parse_response;
 use store::blobs::{BlobStore, FileBlobStore};
@@ -499,13 +497,9 @@ async fn a_playbook_check_does_not_say_which_topics_a_group_reads() {
     let page = fixture.page(of, "group:billing").await;
     assert_ne!(column(&page.sheets[0], 1), both_topics, "a person's newer query is used");
 
-    let check = AuthoredText {
-        stamp: fixture.state.evidence[&id].recorded.clone(),
-        text: json!({ "playbook": "backlog", "check": "lag", "matchers": "" }).to_string(),
-        cites: Vec::new(),
-    };
-    let attributes = vec![(Attribute::PlaybookCheck, Arc::new(check))];
-    fixture.state.item_attributes.insert(id.into(), attributes);
+    let check = Some(PlaybookCheck::new("backlog", "lag", ""));
+    let details = EvidenceDetails { check, is_check: true, ..EvidenceDetails::default() };
+    Arc::make_mut(&mut fixture.state.evidence_facts).details.insert(id, Arc::new(details));
     let page = fixture.page(of, "group:billing").await;
     assert_eq!(column(&page.sheets[0], 1), both_topics);
 }

@@ -7,11 +7,10 @@ pub use analysis::{AnalysisRequest, AnalysisRun};
 pub use check::PlaybookCheck;
 
 use crate::id::EvidenceId;
-use crate::model::event::{Attribute, BlobRef, Event};
+use crate::model::event::BlobRef;
 use crate::model::state::{Evidence, Progress, Run, State};
 use evidence::query::Query;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::sync::Arc;
 
 /// Ties a run to the result that it was made for.
@@ -38,23 +37,6 @@ pub struct Diagnosis {
     pub probes: Vec<EvidenceId>,
 }
 
-/// The value of [`Attribute::Original`].
-#[derive(Serialize, Deserialize)]
-struct Original {
-    evidence: EvidenceId,
-}
-
-/// Records that Inquest made the query of `rerun` from that of `original`. The event follows the
-/// `query.asked` of `rerun` in the same write.
-pub fn record_original(rerun: EvidenceId, original: EvidenceId) -> Event {
-    Event::AttributeSet {
-        item: Some(rerun.into()),
-        attribute: Attribute::Original,
-        value: json!(Original { evidence: original }).to_string(),
-        cites: Vec::new(),
-    }
-}
-
 impl State {
     pub fn find_run(&self, id: EvidenceId) -> Option<&Run> {
         self.evidence.get(&id)?.run()
@@ -78,7 +60,7 @@ impl State {
 
     /// The result whose query Inquest adapted and ran again to make `rerun`.
     pub fn find_rerun_original(&self, rerun: EvidenceId) -> Option<EvidenceId> {
-        self.read_attribute(rerun, Attribute::Original).map(|original: Original| original.evidence)
+        self.find_details(rerun)?.original
     }
 
     pub fn is_probe(&self, id: EvidenceId) -> bool {

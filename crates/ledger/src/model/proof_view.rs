@@ -4,7 +4,6 @@ use crate::id::EvidenceId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// The value of [`Attribute::ProofView`](super::event::Attribute::ProofView).
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ProofView {

@@ -4,11 +4,10 @@
 //! [`STORED_ROWS`]. Being evidence, they are verified, exported and redacted like any other.
 
 use crate::id::EvidenceId;
-use crate::model::event::{Attribute, Event, Material};
+use crate::model::event::Material;
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use evidence::query::{QuerySpec, mcp};
-use serde_json::{Value, json};
 
 /// Commits, diffs and files.
 pub const CODE: &str = "code";
@@ -28,12 +27,6 @@ pub fn name_query_view(spec: &QuerySpec) -> &str {
 
 pub fn name_material_view(material: &Material) -> Option<&'static str> {
     matches!(material, Material::Code { .. }).then_some(CODE)
-}
-
-/// The event that follows the `evidence.added` of a file whose rows are those of a view.
-pub fn assign_file_view(file: EvidenceId, view: &str) -> Event {
-    let (attribute, value) = (Attribute::FileView, json!({ "name": view }).to_string());
-    Event::AttributeSet { item: Some(file.into()), attribute, value, cites: Vec::new() }
 }
 
 impl Evidence {
@@ -62,10 +55,9 @@ impl State {
         self.list_origins(id).into_iter().any(Evidence::is_tool_reply)
     }
 
-    /// `None` for a file that is cited by its lines, like every file of version 0.2.0.
-    pub fn find_file_view(&self, file: EvidenceId) -> Option<String> {
-        let view: Value = self.read_attribute(file, Attribute::FileView)?;
-        view.get("name")?.as_str().map(str::to_owned)
+    /// `None` for a file that is cited by its lines.
+    pub fn find_file_view(&self, file: EvidenceId) -> Option<&str> {
+        self.find_details(file)?.file_view.as_deref()
     }
 
     /// The record of the rows that a citation of `id` refers to, which may be `id` itself. A file

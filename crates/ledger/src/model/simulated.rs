@@ -2,18 +2,7 @@
 //! that it stays when the incident moves to a server without that source.
 
 use crate::id::EvidenceId;
-use crate::model::event::{Attribute, Event};
 use crate::model::state::{Evidence, Run, State};
-
-/// The event that follows the `query.asked` of `query` in the same write.
-pub fn record_simulated(query: EvidenceId) -> Event {
-    Event::AttributeSet {
-        item: Some(query.into()),
-        attribute: Attribute::Simulated,
-        value: true.to_string(),
-        cites: Vec::new(),
-    }
-}
 
 /// Adds the label to a text that says where a result came from.
 pub fn label_origin(origin: &str, is_simulated: bool) -> String {
@@ -24,7 +13,7 @@ impl State {
     /// Whether a simulated source gave the result, or any input of a calculation.
     pub fn is_simulated(&self, id: EvidenceId) -> bool {
         let is_marked = |origin: &Evidence| {
-            self.attribute(Some(origin.id.into()), Attribute::Simulated).is_some()
+            self.find_details(origin.id).is_some_and(|details| details.is_simulated)
         };
         self.list_origins(id).into_iter().any(is_marked)
     }

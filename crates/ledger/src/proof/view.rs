@@ -3,7 +3,6 @@
 use super::{CitedEvidence, Claim};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::command::{Command, EvidenceCommand};
-use crate::model::event::Attribute;
 pub use crate::model::proof_view::ProofView;
 use crate::model::state::State;
 use crate::text::cited_lines;
@@ -81,13 +80,12 @@ impl Claim {
     }
 
     pub(crate) fn with_stored_view(self, state: &State) -> Self {
-        let stored: Option<Box<ProofView>> =
-            self.find_owner().and_then(|owner| state.read_attribute(owner, Attribute::ProofView));
-        if stored.as_ref().is_some_and(|view| view.is_legacy && view.evidence.is_none()) {
+        let stored = self.find_owner().and_then(|id| state.evidence_facts.proof_views.get(&id));
+        if stored.is_some_and(|view| view.is_legacy && view.evidence.is_none()) {
             return Self { has_legacy_proof: true, keeps_hunks: true, ..self };
         }
         let view =
             stored.filter(|view| self.evidence.iter().any(|cited| Some(cited.id) == view.evidence));
-        Self { view, ..self }
+        Self { view: view.map(|view| Box::new(ProofView::clone(view))), ..self }
     }
 }

@@ -46,7 +46,7 @@ fn title_run(state: &State, id: EvidenceId, spec: &QuerySpec) -> String {
         return title_query(spec);
     }
     match state.find_description(id) {
-        Some(description) => mask(&title_described_query(spec, &description)).into_owned(),
+        Some(description) => mask(&title_described_query(spec, description)).into_owned(),
         None => query_title(spec),
     }
 }

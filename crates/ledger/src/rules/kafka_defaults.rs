@@ -104,7 +104,7 @@ impl EnteredFilter {
             return Some(Self { page: KafkaPage::Playbooks, matchers: check.matchers });
         }
         let run = state.find_analysis_run(query)?;
-        Some(Self { page: KafkaPage::of_analysis(&run.analysis)?, matchers: run.matchers? })
+        Some(Self { page: KafkaPage::of_analysis(&run.analysis)?, matchers: run.matchers.clone()? })
     }
 
     /// The matchers that hold for the other pages too. A playbook's filter may select any service.

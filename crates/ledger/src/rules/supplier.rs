@@ -2,13 +2,12 @@
 
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::model::actor::{ActorKind, Names};
-use crate::model::event::{Attribute, Event, EvidenceEvent, Material, Role};
+use crate::model::event::{Event, EvidenceEvent, Material, Role};
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::model::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
 use crate::rules::evidence_behind;
 use evidence::formats::limits::SizeLimits;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// The first version of the readers whose results always stay within the current limits.
 const FIRST_LIMITED_READER: u16 = 2;
@@ -48,9 +47,9 @@ pub struct Sourcing {
     supplies: Vec<Supply>,
 }
 
-/// The value of [`Attribute::Supply`].
-#[derive(Clone, Copy, Serialize, Deserialize)]
-struct Recorded {
+/// Who supplied a piece of evidence, and how.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedSupply {
     supplier: Supplier,
     delivery: Delivery,
 }
@@ -127,8 +126,8 @@ pub fn record_supplies(events: &mut Vec<Event>, kind: ActorKind, delivery: Deliv
     for event in events.iter() {
         match event {
             Event::Evidence(EvidenceEvent::Added { evidence, .. }) => unrecorded.push(*evidence),
-            Event::AttributeSet { item, attribute: Attribute::Supply, .. } => {
-                unrecorded.retain(|evidence| *item != Some((*evidence).into()));
+            Event::Evidence(EvidenceEvent::SupplyRecorded { evidence, .. }) => {
+                unrecorded.retain(|other| other != evidence);
             }
             _ => {}
         }
@@ -142,12 +141,8 @@ fn record_supply(evidence: EvidenceId, kind: ActorKind, delivery: Delivery) -> E
         ActorKind::Agent => Supplier::Agent,
         ActorKind::System => Supplier::Unknown,
     };
-    Event::AttributeSet {
-        item: Some(evidence.into()),
-        attribute: Attribute::Supply,
-        value: json!(Recorded { supplier, delivery }).to_string(),
-        cites: Vec::new(),
-    }
+    EvidenceEvent::SupplyRecorded { evidence, supply: Some(RecordedSupply { supplier, delivery }) }
+        .into()
 }
 
 impl State {
@@ -159,7 +154,7 @@ impl State {
                 answered.summary.reader < FIRST_LIMITED_READER && answered.summary.reason.is_none()
             }),
             // The release that lowered the limits also began to record who supplied a file.
-            None => self.attribute(Some(id.into()), Attribute::Supply).is_none(),
+            None => !self.find_details(id).is_some_and(|details| details.has_supply),
         };
         if is_earlier { SizeLimits::EARLIER } else { SizeLimits::CURRENT }
     }
@@ -204,15 +199,16 @@ impl State {
     fn find_supply(&self, record: &Evidence, names: &Names) -> Option<Supply> {
         let EvidenceKind::Material { material, .. } = &record.what else { return None };
         let by = record.recorded.by.clone();
-        let Recorded { supplier, delivery } = self
-            .read_attribute(record.id, Attribute::Supply)
+        let RecordedSupply { supplier, delivery } = self
+            .find_details(record.id)
+            .and_then(|details| details.supply)
             .unwrap_or_else(|| infer_supply(self, material, &by, names));
         Some(Supply { evidence: record.id, by, supplier, delivery })
     }
 }
 
 /// For evidence of version 0.3.0 and earlier.
-fn infer_supply(state: &State, material: &Material, by: &ActorId, names: &Names) -> Recorded {
+fn infer_supply(state: &State, material: &Material, by: &ActorId, names: &Names) -> RecordedSupply {
     // Guests and agents both join by link. After an import, their names are placeholders that do
     // not tell a guest from an agent.
     let joined_by_link = state.members.get(by).is_some_and(|member| member.by_link);
@@ -229,5 +225,5 @@ fn infer_supply(state: &State, material: &Material, by: &ActorId, names: &Names)
         Material::Picture { .. } => Delivery::Uploaded,
         _ => Delivery::Typed,
     };
-    Recorded { supplier, delivery }
+    RecordedSupply { supplier, delivery }
 }

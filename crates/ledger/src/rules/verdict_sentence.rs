@@ -117,8 +117,8 @@ fn name_metric(state: &State, assessment: &Assessment) -> Option<String> {
     };
     let measured = state.actions.values().find(is_assessed).and_then(|own| own.measured.as_ref());
     let described = measured.and_then(|(_, before, _)| state.find_description(before.evidence));
-    if let Some(title) = described.map(|found| found.title).filter(|title| !title.is_empty()) {
-        return Some(format!("“{}”", mask(&title)));
+    if let Some(title) = described.map(|found| &found.title).filter(|title| !title.is_empty()) {
+        return Some(format!("“{}”", mask(title)));
     }
     let rule = state.find_alert_rule(assessment.rules.as_ref()?.rule)?;
     let name = one_line(&mask(&rule.name), MAX_NAME_CHARS);

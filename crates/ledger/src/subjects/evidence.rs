@@ -3,25 +3,48 @@
 use self::watch::MAX_WATCH_READINGS;
 use crate::id::{AnyId, EvidenceId, QuestionId, RetractionId, StreamKey};
 use crate::model::calculations::list_inputs;
-use crate::model::event::{Attribute, BlobRef, Material, Pin, PredictedQuery, QueryEnd, Replayed};
-use crate::model::linked_runs::{Diagnosis, RunLink};
-use crate::model::state::{Stamp, State, Watch, WatchReading};
+use crate::model::event::{BlobRef, Material, Pin, PredictedQuery, QueryEnd, Replayed};
+use crate::model::linked_runs::{AnalysisRequest, AnalysisRun, Diagnosis, PlaybookCheck, RunLink};
+use crate::model::proof_view::ProofView;
+use crate::model::state::{Stamp, State, Watch, WatchReading, is_default};
 use crate::model::synopsis::Synopsis;
 use crate::model::trap::{RaisedTrap, SavedTrap};
-use crate::model::wording::{Row, Wording, format_code, item_row, row};
+use crate::model::wording::{Row, Wording, field_row, format_code, item_row, row};
 use crate::replay::apply::links::link;
 use crate::replay::apply::{Touched, ensure_new, get_mut, not_found};
+use crate::rules::supplier::RecordedSupply;
 use evidence::query::{MetricDescription, Query};
 use evidence::reading::{Headline, Outcome, Reason, Summary};
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+pub(crate) mod choices;
 pub mod commands;
 pub(crate) mod pins;
 pub(crate) mod queries;
 pub(crate) mod trap;
 pub(crate) mod watch;
+
+/// The units that a person can choose for a result, with their labels.
+pub const UNITS: [(&str, &str); 8] = [
+    ("none", "No unit"),
+    ("ratio", "Percent (0 to 1)"),
+    ("%", "Percent (0 to 100)"),
+    ("s", "Seconds"),
+    ("ms", "Milliseconds"),
+    ("bytes", "Bytes"),
+    ("bytes/s", "Bytes per second"),
+    ("/s", "Per second"),
+];
+
+const FILE_KIND: &str = "file kind";
+const CAPTURE_TIME: &str = "capture time";
+const TIME_ZONE: &str = "time zone";
+const UNIT: &str = "unit";
+const ANALYSIS_REQUEST: &str = "request for an analysis";
+const PROOF_VIEW: &str = "view of a proof";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum EvidenceEvent {
@@ -128,6 +151,72 @@ pub enum EvidenceEvent {
     TrapMuted {
         trap: String,
         muted: bool,
+    },
+    /// An empty kind restores the detected reader.
+    FileKindSet {
+        evidence: EvidenceId,
+        kind: String,
+    },
+    CaptureTimeSet {
+        evidence: EvidenceId,
+        taken_at: Option<Micros>,
+    },
+    /// An empty zone removes it.
+    TimeZoneSet {
+        evidence: EvidenceId,
+        zone: String,
+    },
+    /// An empty unit restores the inferred one.
+    UnitSet {
+        evidence: EvidenceId,
+        unit: String,
+    },
+    /// A question asks for this analysis, or its page drafted a finding.
+    AnalysisNamed {
+        item: AnyId,
+        request: Option<AnalysisRequest>,
+    },
+    /// The owner is a finding, or else the first evidence of the claims that have none.
+    ProofChosen {
+        owner: AnyId,
+        view: Option<Box<ProofView>>,
+    },
+    /// Written together with the query.
+    QueuedByAnalysis {
+        evidence: EvidenceId,
+        run: Option<AnalysisRun>,
+    },
+    /// Written together with the query.
+    QueuedByCheck {
+        evidence: EvidenceId,
+        /// `None` if a redaction has damaged it.
+        check: Option<PlaybookCheck>,
+    },
+    /// Inquest made the query from that of `original`. Written together with the query.
+    QueryAdapted {
+        evidence: EvidenceId,
+        original: Option<EvidenceId>,
+    },
+    /// Written together with the query.
+    MetricDescribed {
+        evidence: EvidenceId,
+        description: Option<MetricDescription>,
+    },
+    /// Written together with the query.
+    MarkedSimulated {
+        evidence: EvidenceId,
+        is_simulated: bool,
+    },
+    /// Written together with the file.
+    FileViewAssigned {
+        evidence: EvidenceId,
+        view: Option<String>,
+    },
+    /// Written together with the material.
+    SupplyRecorded {
+        evidence: EvidenceId,
+        /// `None` if a redaction has damaged it.
+        supply: Option<RecordedSupply>,
     },
 }
 
@@ -269,33 +358,91 @@ impl Evidence {
     }
 }
 
-/// What is known about the evidence as a whole.
+/// What Inquest and people have noted about evidence, and about the items that show it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct EvidenceFacts {}
+pub struct EvidenceFacts {
+    #[serde(skip_serializing_if = "is_default")]
+    pub details: BTreeMap<EvidenceId, Arc<EvidenceDetails>>,
+    /// For questions and findings.
+    #[serde(skip_serializing_if = "is_default")]
+    pub analysis_requests: BTreeMap<AnyId, Arc<AnalysisRequest>>,
+    /// For findings and evidence.
+    #[serde(skip_serializing_if = "is_default")]
+    pub proof_views: BTreeMap<AnyId, Arc<ProofView>>,
+}
+
+/// What was noted about one piece of evidence.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EvidenceDetails {
+    /// One of [`UNITS`], or empty. It replaces the inferred unit in charts.
+    #[serde(skip_serializing_if = "is_default")]
+    pub unit: String,
+    #[serde(skip_serializing_if = "is_default")]
+    pub description: Option<MetricDescription>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub analysis_run: Option<AnalysisRun>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub check: Option<PlaybookCheck>,
+    /// Whether a playbook sent the query, even if a redaction has damaged its `check`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub is_check: bool,
+    /// The result whose query Inquest adapted and ran again to make this one.
+    #[serde(skip_serializing_if = "is_default")]
+    pub original: Option<EvidenceId>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub is_simulated: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    pub corrections: FileCorrections,
+    /// The view whose rows a citation of the file refers to, instead of its lines.
+    #[serde(skip_serializing_if = "is_default")]
+    pub file_view: Option<String>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub supply: Option<RecordedSupply>,
+    /// Whether the `supply` was recorded, even if a redaction has damaged it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub has_supply: bool,
+}
+
+/// What a person has set in place of what was detected about a file. Each part may be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileCorrections {
+    /// The name of a reader.
+    pub kind: String,
+    pub taken_at: Option<Micros>,
+    /// Applies to the timestamps that have no offset.
+    pub zone: String,
+}
 
 impl State {
+    pub(crate) fn find_details(&self, id: EvidenceId) -> Option<&EvidenceDetails> {
+        self.evidence_facts.details.get(&id).map(Arc::as_ref)
+    }
+
+    /// The unit that someone set for this very result.
+    pub fn find_chosen_unit(&self, id: EvidenceId) -> Option<&str> {
+        Some(self.find_details(id)?.unit.as_str()).filter(|unit| !unit.is_empty())
+    }
+
     /// The unit that someone set for a result or for the latest run of the same query, or else the
     /// [described](Self::find_description) one. Empty if they chose to have none. `None` leaves the
     /// unit to the names in the query.
     pub fn find_unit(&self, id: EvidenceId) -> Option<&str> {
         let text_of = |id: EvidenceId| Some(self.find_run(id)?.query.ask.text());
         let text = text_of(id)?;
-        let unit_of = |item: AnyId| {
-            let AnyId::EvidenceId(id) = item else { return None };
-            self.attribute(Some(item), Attribute::Unit).filter(|_| text_of(id) == Some(text))
-        };
-        let others = self.item_attributes.keys().rev().copied();
-        match std::iter::once(id.into()).chain(others).find_map(unit_of) {
+        let unit_of = |id| self.find_chosen_unit(id).filter(|_| text_of(id) == Some(text));
+        let others = self.evidence_facts.details.keys().rev().copied();
+        match std::iter::once(id).chain(others).find_map(unit_of) {
             Some("none") => Some(""),
             Some(unit) => Some(unit),
             None => self.find_description(id)?.find_unit(),
         }
     }
 
-    /// What the catalog or the source said about the metric of a query.
-    pub fn find_description(&self, id: EvidenceId) -> Option<MetricDescription> {
-        self.read_attribute(id, Attribute::MetricDescription)
+    /// What the catalog or the source said about the metric of a query when it was asked.
+    pub fn find_description(&self, id: EvidenceId) -> Option<&MetricDescription> {
+        self.find_details(id)?.description.as_ref()
     }
 
     /// Gives a headline of a result the unit of its chart. Only the headline of series quotes the
@@ -310,9 +457,12 @@ impl State {
         headline
     }
 
+    pub fn file_corrections(&self, id: EvidenceId) -> FileCorrections {
+        self.find_details(id).map(|details| details.corrections.clone()).unwrap_or_default()
+    }
+
     pub fn capture_time(&self, id: EvidenceId) -> Option<Micros> {
-        let value = self.authored_attribute(Some(id.into()), Attribute::CaptureTime)?;
-        parse_timestamp(&value.text, value.stamp.at).ok()
+        self.find_details(id)?.corrections.taken_at
     }
 }
 
@@ -352,6 +502,43 @@ impl EvidenceEvent {
             | Self::ChartPinned { .. }
             | Self::TrapShared { .. }
             | Self::TrapMuted { .. } => Synopsis::default(),
+            Self::FileKindSet { evidence, kind } => {
+                Synopsis::of(*evidence).editing(FILE_KIND, kind)
+            }
+            Self::CaptureTimeSet { evidence, taken_at } => {
+                Synopsis::of(*evidence).editing(CAPTURE_TIME, format_capture_time(*taken_at))
+            }
+            Self::TimeZoneSet { evidence, zone } => {
+                Synopsis::of(*evidence).editing(TIME_ZONE, zone)
+            }
+            Self::UnitSet { evidence, unit } => Synopsis::of(*evidence).editing(UNIT, unit),
+            Self::AnalysisNamed { item, request } => {
+                Synopsis::of(*item).editing_unquoted(ANALYSIS_REQUEST, request.is_some())
+            }
+            Self::ProofChosen { owner, view } => {
+                Synopsis::of(*owner).editing_unquoted(PROOF_VIEW, view.is_some())
+            }
+            Self::QueuedByAnalysis { evidence, run } => {
+                Synopsis::of(*evidence).setting("run of an analysis", run.is_some()).automatic()
+            }
+            Self::QueuedByCheck { evidence, .. } => {
+                Synopsis::of(*evidence).setting("check", true).automatic()
+            }
+            Self::QueryAdapted { evidence, original } => {
+                Synopsis::of(*evidence).setting("original result", original.is_some()).automatic()
+            }
+            Self::MetricDescribed { evidence, description } => Synopsis::of(*evidence)
+                .setting("description of a metric", description.is_some())
+                .automatic(),
+            Self::MarkedSimulated { evidence, is_simulated } => {
+                Synopsis::of(*evidence).setting("mark of simulated data", *is_simulated).automatic()
+            }
+            Self::FileViewAssigned { evidence, view } => Synopsis::of(*evidence)
+                .setting("view of a file", view.is_some())
+                .automatic_for_notification(),
+            Self::SupplyRecorded { evidence, .. } => {
+                Synopsis::of(*evidence).setting("supplier", true).automatic_for_notification()
+            }
         }
     }
 
@@ -387,11 +574,35 @@ impl EvidenceEvent {
                 if *pinned { "pinned to the overview" } else { "unpinned from the overview" },
                 "",
             ),
+            Self::FileKindSet { evidence, kind } => {
+                field_row(Some((*evidence).into()), FILE_KIND, kind)
+            }
+            Self::CaptureTimeSet { evidence, taken_at } => {
+                field_row(Some((*evidence).into()), CAPTURE_TIME, &format_capture_time(*taken_at))
+            }
+            Self::TimeZoneSet { evidence, zone } => {
+                field_row(Some((*evidence).into()), TIME_ZONE, zone)
+            }
+            Self::UnitSet { evidence, unit } => field_row(Some((*evidence).into()), UNIT, unit),
             // The list words these itself, from the result as pages show it.
             Self::QueryAsked { .. } | Self::QueryAnswered { .. } => None,
-            Self::WatchRead { .. } | Self::QueryLinked { .. } => None,
+            Self::WatchRead { .. }
+            | Self::QueryLinked { .. }
+            | Self::AnalysisNamed { .. }
+            | Self::ProofChosen { .. }
+            | Self::QueuedByAnalysis { .. }
+            | Self::QueuedByCheck { .. }
+            | Self::QueryAdapted { .. }
+            | Self::MetricDescribed { .. }
+            | Self::MarkedSimulated { .. }
+            | Self::FileViewAssigned { .. }
+            | Self::SupplyRecorded { .. } => None,
         }
     }
+}
+
+fn format_capture_time(taken_at: Option<Micros>) -> String {
+    taken_at.map(Micros::rfc3339).unwrap_or_default()
 }
 
 pub(crate) fn apply(
@@ -573,7 +784,83 @@ pub(crate) fn apply(
             traps.muted.extend(muted.then(|| trap.clone()));
             Ok(Touched::EVIDENCE | Touched::RETRACTIONS)
         }
+        EvidenceEvent::FileKindSet { evidence, kind } => {
+            details_mut(state, *evidence)?.corrections.kind.clone_from(kind);
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::CaptureTimeSet { evidence, taken_at } => {
+            details_mut(state, *evidence)?.corrections.taken_at = *taken_at;
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::TimeZoneSet { evidence, zone } => {
+            details_mut(state, *evidence)?.corrections.zone.clone_from(zone);
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::UnitSet { evidence, unit } => {
+            details_mut(state, *evidence)?.unit.clone_from(unit);
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::AnalysisNamed { item, request } => {
+            replace_value(&mut facts_mut(state, *item)?.analysis_requests, *item, request.as_ref());
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::ProofChosen { owner, view } => {
+            replace_value(&mut facts_mut(state, *owner)?.proof_views, *owner, view.as_deref());
+            Ok(Touched::ALL)
+        }
+        EvidenceEvent::QueuedByAnalysis { evidence, run } => {
+            details_mut(state, *evidence)?.analysis_run.clone_from(run);
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::QueuedByCheck { evidence, check } => {
+            let details = details_mut(state, *evidence)?;
+            details.check.clone_from(check);
+            details.is_check = true;
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::QueryAdapted { evidence, original } => {
+            details_mut(state, *evidence)?.original = *original;
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::MetricDescribed { evidence, description } => {
+            details_mut(state, *evidence)?.description.clone_from(description);
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::MarkedSimulated { evidence, is_simulated } => {
+            details_mut(state, *evidence)?.is_simulated = *is_simulated;
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::FileViewAssigned { evidence, view } => {
+            details_mut(state, *evidence)?.file_view.clone_from(view);
+            Ok(Touched::EVIDENCE)
+        }
+        EvidenceEvent::SupplyRecorded { evidence, supply } => {
+            let details = details_mut(state, *evidence)?;
+            details.supply = *supply;
+            details.has_supply = true;
+            Ok(Touched::EVIDENCE)
+        }
     }
+}
+
+/// Fails unless `item` exists.
+fn facts_mut(state: &mut State, item: AnyId) -> Result<&mut EvidenceFacts, String> {
+    if state.has(item) {
+        Ok(Arc::make_mut(&mut state.evidence_facts))
+    } else {
+        Err(not_found(&item))
+    }
+}
+
+fn details_mut(state: &mut State, id: EvidenceId) -> Result<&mut EvidenceDetails, String> {
+    Ok(Arc::make_mut(facts_mut(state, id.into())?.details.entry(id).or_default()))
+}
+
+fn replace_value<T: Clone>(values: &mut BTreeMap<AnyId, Arc<T>>, item: AnyId, value: Option<&T>) {
+    match value {
+        Some(value) => values.insert(item, Arc::new(value.clone())),
+        None => values.remove(&item),
+    };
 }
 
 fn insert(

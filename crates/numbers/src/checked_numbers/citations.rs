@@ -45,7 +45,7 @@ impl Support {
                 }
                 AnyId::FindingId(finding) => {
                     support.findings.extend(list_claims_of(state, id).into_iter().next());
-                    support.pages.extend(state.find_drafting_analysis(finding));
+                    support.pages.extend(state.find_drafting_analysis(finding).cloned());
                 }
                 _ => {}
             }

@@ -4,11 +4,11 @@
 //! `tests/lab/convoy/record.mjs` submits each form to a real server, and lists the queries that it sent.
 
 use super::{Entry, ReplayError, Replayer, locate};
-use evidence::query::Query;
+use evidence::query::{MetricDescription, Query};
 use ledger::id::{AnyId, EvidenceId, StreamKey};
 use ledger::model::command::{Command, EvidenceCommand};
-use ledger::model::event::{Attribute, Event, EvidenceEvent};
-use ledger::model::linked_runs::RunLink;
+use ledger::model::event::{Event, EvidenceEvent, ItemEvent};
+use ledger::model::linked_runs::{AnalysisRun, PlaybookCheck, RunLink};
 use serde::Deserialize;
 use std::sync::LazyLock;
 
@@ -27,8 +27,10 @@ struct SentQuery {
     evidence: EvidenceId,
     query: Query,
     link: Option<RunLink>,
-    /// What the server noted about the query, such as its title and the analysis that it belongs to.
-    attributes: Vec<(Attribute, String)>,
+    analysis_run: Option<AnalysisRun>,
+    check: Option<PlaybookCheck>,
+    description: Option<MetricDescription>,
+    title: Option<String>,
 }
 
 impl Replayer<'_> {
@@ -72,12 +74,15 @@ impl Replayer<'_> {
             .into_iter()
             .collect();
         events.extend(self.decide_entry(entry, &command, at)?);
-        events.extend(sent.attributes.iter().map(|(attribute, value)| Event::AttributeSet {
-            item: Some(evidence.into()),
-            attribute: *attribute,
-            value: value.clone(),
-            cites: Vec::new(),
-        }));
+        events.extend(sent.analysis_run.as_ref().map(|run| run.to_event(evidence)));
+        events.extend(sent.check.as_ref().map(|check| check.to_event(evidence)));
+        if sent.description.is_some() {
+            let description = sent.description.clone();
+            events.push(EvidenceEvent::MetricDescribed { evidence, description }.into());
+        }
+        if let Some(title) = sent.title.clone() {
+            events.push(ItemEvent::Titled { item: evidence.into(), title }.into());
+        }
         self.write(entry.place, &entry.actor, at, &events)?;
         self.answer(entry.place, evidence, source, query, at)
     }

@@ -11,7 +11,7 @@ use crate::parsing::{
 use crate::result_views::{self, View};
 use analysis_base::log_explorer;
 use api::error::ApiError;
-use evidence::query::{QuerySpec, promql};
+use evidence::query::{MetricDescription, QuerySpec, promql};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, State};
 use numbers::checked_numbers::{Index, Typed};
@@ -163,7 +163,7 @@ impl Checker<'_> {
         let stored = StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
         let payload = result_views::load(&stored, View::find(state, id)).await?;
         // The index is cached, so it takes only the unit that cannot change.
-        let unit = state.find_description(id).and_then(|description| description.find_unit());
+        let unit = state.find_description(id).and_then(MetricDescription::find_unit);
         let index = parse_blob(stored.blobs, ledger, blob, move |bytes| {
             let (query, mut reading) = parse_measurement(&record, bytes)?;
             let mut headline = record.summary()?.headline.clone();

@@ -1,12 +1,11 @@
 //! Ties questions and queries to the analysis that they ask for or belong to.
 
-use crate::id::{AnyId, EvidenceId, FindingId};
-use crate::model::event::{Attribute, Event};
+use crate::id::{EvidenceId, FindingId};
+use crate::model::event::{Event, EvidenceEvent};
 use crate::model::state::{Question, State};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// What a question asks its stream to run, over the question's window. On a finding, it is the page
 /// that drafted the text.
@@ -34,10 +33,6 @@ impl AnalysisRequest {
     pub fn new(analysis: &str, settings: BTreeMap<String, String>) -> Self {
         Self { analysis: analysis.to_owned(), settings }
     }
-
-    pub(crate) fn to_attribute(&self) -> (Attribute, String) {
-        (Attribute::AnalysisRequest, json!(self).to_string())
-    }
 }
 
 impl AnalysisRun {
@@ -47,33 +42,23 @@ impl AnalysisRun {
 
     /// The event that follows the `query.asked` of `query` in the same write.
     pub fn to_event(&self, query: EvidenceId) -> Event {
-        let (attribute, value) = (Attribute::AnalysisRun, json!(self).to_string());
-        Event::AttributeSet { item: Some(query.into()), attribute, value, cites: Vec::new() }
+        EvidenceEvent::QueuedByAnalysis { evidence: query, run: Some(self.clone()) }.into()
     }
 }
 
 impl State {
     pub fn find_analysis_request(&self, question: &Question) -> Option<AnalysisRequest> {
-        self.read_attribute(question.id, Attribute::AnalysisRequest)
-            .or_else(|| AnalysisRequest::read_old(&question.text))
+        let named = self.evidence_facts.analysis_requests.get(&question.id.into());
+        named.map(Arc::as_ref).cloned().or_else(|| AnalysisRequest::read_old(&question.text))
     }
 
     /// `None` unless the page of an analysis drafted the finding, with settings of its own.
-    pub fn find_drafting_analysis(&self, finding: FindingId) -> Option<AnalysisRequest> {
-        self.read_attribute(finding, Attribute::AnalysisRequest)
+    pub fn find_drafting_analysis(&self, finding: FindingId) -> Option<&AnalysisRequest> {
+        self.evidence_facts.analysis_requests.get(&finding.into()).map(Arc::as_ref)
     }
 
-    /// `None` for a query that was run by hand, or by version 0.2.0 or earlier.
-    pub fn find_analysis_run(&self, query: EvidenceId) -> Option<AnalysisRun> {
-        self.read_attribute(query, Attribute::AnalysisRun)
-    }
-
-    /// The value of an attribute that is a JSON object.
-    pub(crate) fn read_attribute<T: DeserializeOwned>(
-        &self,
-        item: impl Into<AnyId>,
-        attribute: Attribute,
-    ) -> Option<T> {
-        serde_json::from_str(self.attribute(Some(item.into()), attribute)?).ok()
+    /// `None` unless the query was recorded as part of an analysis.
+    pub fn find_analysis_run(&self, query: EvidenceId) -> Option<&AnalysisRun> {
+        self.find_details(query)?.analysis_run.as_ref()
     }
 }

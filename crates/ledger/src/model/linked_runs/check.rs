@@ -1,10 +1,9 @@
 //! Ties a query to the check of a playbook that it was sent for.
 
 use crate::id::EvidenceId;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Event, EvidenceEvent};
 use crate::model::state::{Evidence, State};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,12 +23,7 @@ impl PlaybookCheck {
 
     /// The event that follows the `query.asked` of `query` in the same write.
     pub fn to_event(&self, query: EvidenceId) -> Event {
-        Event::AttributeSet {
-            item: Some(query.into()),
-            attribute: Attribute::PlaybookCheck,
-            value: json!(self).to_string(),
-            cites: Vec::new(),
-        }
+        EvidenceEvent::QueuedByCheck { evidence: query, check: Some(self.clone()) }.into()
     }
 }
 
@@ -37,15 +31,14 @@ impl State {
     /// The check that a query was sent for, and the query's PromQL.
     pub fn find_playbook_check(&self, query: EvidenceId) -> Option<(PlaybookCheck, &str)> {
         let text = self.find_run(query)?.query.ask.text();
-        match self.read_attribute(query, Attribute::PlaybookCheck) {
+        match self.find_details(query).and_then(|details| details.check.clone()) {
             Some(check) => Some((check, text)),
             None => PlaybookCheck::read_old(text),
         }
     }
 
-    /// Reads no JSON, which keeps the menu's code in the browser small.
     pub fn is_playbook_check(&self, query: EvidenceId) -> bool {
-        self.attribute(Some(query.into()), Attribute::PlaybookCheck).is_some()
+        self.find_details(query).is_some_and(|details| details.is_check)
             || self.find_run(query).is_some_and(|run| PlaybookCheck::is_old(run.query.ask.text()))
     }
 

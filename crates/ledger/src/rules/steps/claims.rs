@@ -4,7 +4,7 @@ use super::rows::list_steps;
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::event::{CitationKind, Cite};
 use crate::model::linked_runs::AnalysisRequest;
-use crate::model::state::{AuthoredText, Finding, Stamp, State};
+use crate::model::state::{Finding, Stamp, State};
 use crate::proof::{CitedEvidence, Claim};
 use crate::rules::{evidence_behind, explanations};
 use crate::text::{citations, cited_lines};
@@ -94,7 +94,7 @@ pub fn draft_claim(
         cites: cited.map(|(id, line)| Cite { id, line, how: CitationKind::RestsOn }).collect(),
         severity: None,
         pass: state.current_pass(),
-        recorded: stamp.clone(),
+        recorded: stamp,
         answers: Vec::new(),
         reasoning: None,
         ruled_out: None,
@@ -102,9 +102,9 @@ pub fn draft_claim(
         amended: Vec::new(),
         mended: None,
     };
-    if let Some((attribute, text)) = page.map(|page| page.to_attribute()) {
-        let value = Arc::new(AuthoredText { stamp, text, cites: Vec::new() });
-        state.item_attributes.insert(finding.id.into(), vec![(attribute, value)]);
+    if let Some(page) = page {
+        let facts = Arc::make_mut(&mut state.evidence_facts);
+        facts.analysis_requests.insert(finding.id.into(), Arc::new(page));
     }
     let claim = claim_of_finding(state, &finding);
     state.findings.insert(finding.id, Arc::new(finding));

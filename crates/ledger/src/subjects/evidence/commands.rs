@@ -1,11 +1,11 @@
 //! The commands about query runs and other evidence, with the watch and the traps.
 
-use super::{pins, queries, trap, watch};
+use super::{choices, pins, queries, trap, watch};
 use crate::access::authorization::{Rule, describe_edit};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use crate::model::command::Expectation;
-use crate::model::event::{Attribute, BlobRef, Material, Pin};
+use crate::model::event::{BlobRef, Material, Pin};
 use crate::model::linked_runs::AnalysisRequest;
 use crate::model::proof_view::ProofView;
 use crate::model::refusal::Refusal;
@@ -71,7 +71,7 @@ pub enum EvidenceCommand {
     /// Replaces the inferred unit in the charts of a result.
     SetUnit {
         evidence: EvidenceId,
-        /// One of [`UNITS`](crate::model::event::Attribute::UNITS), or empty for the inferred one.
+        /// One of [`UNITS`](super::UNITS), or empty for the inferred one.
         unit: String,
     },
     /// Replaces what was detected about a file. An empty field restores that.
@@ -167,16 +167,14 @@ pub(crate) fn decide(
 ) -> Result<Decision, Refusal> {
     match command {
         EvidenceCommand::NameAnalysis { item, request } => {
-            field::set_json(context, *item, Attribute::AnalysisRequest, request)
+            choices::name_analysis(context, *item, request)
         }
         EvidenceCommand::ChooseProof { owner, view } => {
-            field::set_json(context, *owner, Attribute::ProofView, view)
+            choices::choose_proof(context, *owner, view)
         }
-        EvidenceCommand::SetUnit { evidence, unit } => {
-            field::set(context, Some((*evidence).into()), Attribute::Unit, unit)
-        }
+        EvidenceCommand::SetUnit { evidence, unit } => choices::set_unit(context, *evidence, unit),
         EvidenceCommand::CorrectFile { evidence, kind, taken_at, zone } => {
-            field::correct_file(context, *evidence, kind, *taken_at, zone)
+            choices::correct_file(context, *evidence, kind, *taken_at, zone)
         }
         EvidenceCommand::PinChart { pin, pinned } => pins::pin_chart(context, pin, *pinned),
         EvidenceCommand::AskQuery {
