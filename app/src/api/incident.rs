@@ -10,7 +10,7 @@ use crate::api::request::{execute, incident_times, parse_event_time};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, EvidenceCommand, IncidentCommand, ItemCommand, NoteCommand};
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Pin};
+use ledger::model::event::Pin;
 
 /// Replaces the incident's details. An empty `onset` keeps the current one.
 #[server(prefix = "/rpc", endpoint = "edit-incident")]
@@ -108,7 +108,7 @@ pub async fn update_summary(
     if needs_saving(&status, state.stand.last().map(|last| last.text.as_str()), stale.status) {
         commands.push(Command::Note(NoteCommand::WriteStatus { text: status }));
     }
-    let written = state.attribute(None, Attribute::NextStep);
+    let written = state.next_step().map(|written| written.text.as_str());
     if needs_saving(&next_step, written, stale.next_step) {
         commands.push(Command::Incident(IncidentCommand::SetNextStep { text: next_step }));
     } else if commands.is_empty() {
@@ -144,6 +144,6 @@ pub(super) fn rename(state: &ledger::model::state::State, title: &str) -> Comman
         title: title.to_owned(),
         onset: None,
         description: description.unwrap_or_default(),
-        call_link: state.attribute(None, Attribute::CallLink).unwrap_or_default().to_owned(),
+        call_link: state.settings.call_link.clone(),
     })
 }

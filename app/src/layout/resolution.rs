@@ -15,7 +15,6 @@ use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
 use ledger::rules::length::Length;
@@ -34,9 +33,8 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     let unconfirmed = state.list_lanes().find_unconfirmed().map(|found| {
         notice(Tone::Warning, format!("The alerts have cleared, but {}.", found.doubt.describe()))
     });
-    let next_step = state.attribute(None, Attribute::NextStep);
     let cleared =
-        next_step.map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
+        state.next_step().map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
     // Whoever stands in for the coordinator may resolve the incident, but may not write its impact.
     let impact = request.page.can_decide().then(|| render_impact(state));
     let (cause, fixes, periods) =

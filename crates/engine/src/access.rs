@@ -172,7 +172,8 @@ impl Engine {
         let mut names = self.load_incident_names(state).await?;
         if session.only.is_some() {
             let participants = participants(state);
-            let owners: Vec<ActorId> = state.list_own_agents().map(|agent| agent.owner()).collect();
+            let owners: Vec<ActorId> =
+                state.list_own_agents().map(|agent| agent.owner.clone()).collect();
             names.0.retain(|actor, _| participants.contains(actor) || owners.contains(actor));
         }
         Ok(names)
@@ -241,7 +242,7 @@ fn name_strangers(names: &mut Names, state: &State) {
         names.0.entry(person).or_insert_with(name);
     }
     for joined in state.list_own_agents() {
-        let owner = names.0.get(&joined.owner()).map_or("A participant", |owner| &owner.name);
+        let owner = names.0.get(&joined.owner).map_or("A participant", |owner| &owner.name);
         let name = Name { name: name_agent(owner), by_link: false, agent: true };
         names.0.entry(joined.agent.clone()).or_insert(name);
     }

@@ -28,7 +28,6 @@ use api::services::Services;
 use changes::RecentChange;
 use history::FaultHistory;
 use leads::Leads;
-use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::stale::check_live_summary;
@@ -196,7 +195,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
         incident: Incident::from_state(context.engine(), &context.slug, state)?,
         description: non_empty(&incident.description),
         impact: state.impact.last().map(|impact| impact.text.clone()),
-        next_step: state.attribute(None, Attribute::NextStep).map(str::to_owned),
+        next_step: state.next_step().map(|written| written.text.clone()),
         warnings: list_warnings(context),
         labels: incident.labels.clone(),
         commander: context.display_name(&incident.coordinator),

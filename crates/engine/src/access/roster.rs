@@ -53,7 +53,7 @@ impl Engine {
             // Adding a removed agent again is the only way to readmit its owner's agents.
             roster.candidates.extend(list_removed(&state).map(|removed| Colleague {
                 id: removed.agent.clone(),
-                name: display_name(&names, removed.agent),
+                name: display_name(&names, &removed.agent),
             }));
         }
         Ok(roster)

@@ -96,7 +96,7 @@ impl Summary {
             labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
             last_ids: find_last_ids(state),
             is_first_look_running: state.is_first_look_running(),
-            barred_owners: list_removed(state).map(|removed| removed.owner()).collect(),
+            barred_owners: list_removed(state).map(|removed| removed.owner.clone()).collect(),
             agents_with_streams: list_stream_owners(state),
             joined_agents: state.list_own_agents().map(|joined| joined.agent.clone()).collect(),
             alerts: AlertFacts::of(state),

@@ -1,7 +1,8 @@
 //! The stored form of the events about questions and their answers.
 
 use super::{Form, Kind};
-use crate::attribute::Stored;
+use crate::attribute::{Name, Stored};
+use ledger::id::AnyId;
 use ledger::model::event::{Event, QuestionEvent};
 
 pub(super) const KINDS: &[Kind] = &[
@@ -21,9 +22,23 @@ pub(super) fn encode(event: &QuestionEvent) -> Form {
         QuestionEvent::Reassigned { .. } => Form::Kind("question.reassigned"),
         QuestionEvent::Answered { .. } => Form::Kind("question.answered"),
         QuestionEvent::Closed { .. } => Form::Kind("question.closed"),
+        QuestionEvent::Withdrawn { question } => {
+            Stored::from_text(Name::Withdrawn, "yes").on(*question).into()
+        }
+        QuestionEvent::Disputed { question, why, cites } => {
+            Stored::from_text(Name::Dispute, why).on(*question).citing(cites).into()
+        }
     }
 }
 
-pub(super) fn decode(_stored: &Stored) -> Option<Event> {
-    None
+pub(super) fn decode(stored: &Stored) -> Option<Event> {
+    let Some(AnyId::QuestionId(question)) = stored.item else { return None };
+    let event = match stored.name {
+        Name::Withdrawn if stored.flag() => QuestionEvent::Withdrawn { question },
+        Name::Dispute => {
+            QuestionEvent::Disputed { question, why: stored.text(), cites: stored.cites.clone() }
+        }
+        _ => return None,
+    };
+    Some(event.into())
 }

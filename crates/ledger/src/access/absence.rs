@@ -15,14 +15,14 @@ use crate::model::command::{
     ActionCommand, Command, EvidenceCommand, FindingCommand, HypothesisCommand, IncidentCommand,
     NoteCommand, QuestionCommand, TimelineCommand,
 };
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Event, TeamEvent};
 use crate::model::state::{LifecycleChange, Stamp, State};
 use evidence::time::Micros;
 
 /// This is the usual time between two status updates, so the coordinator has then missed one.
 pub const AWAY_MINUTES: i64 = 30;
 
-/// A burst of edits needs only one [`Attribute::CoordinatorActive`].
+/// A burst of edits needs only one [`TeamEvent::CoordinatorActive`].
 const ACTIVITY_INTERVAL_SECS: i64 = 60;
 
 /// Whether a member may make themselves the coordinator. That is how a responder reopens an incident
@@ -73,16 +73,14 @@ pub fn plan_attendance(
     if actor.nature != ActorKind::Person || is_automatic {
         return None;
     }
-    let record =
-        |attribute, value| Event::AttributeSet { item: None, attribute, value, cites: Vec::new() };
     if actor.id != *coordinator {
         let stands_in = sets_status(command) && is_coordinator_away(state, now);
-        return stands_in.then(|| record(Attribute::StandIn, coordinator.0.clone()));
+        return stands_in.then(|| TeamEvent::StoodIn { coordinator: coordinator.clone() }.into());
     }
     let is_needed = !leaves_stamp(command)
         && (is_idle_opener(state, coordinator)
             || find_last_activity(state)?.plus_secs(ACTIVITY_INTERVAL_SECS) <= now);
-    is_needed.then(|| record(Attribute::CoordinatorActive, true.to_string()))
+    is_needed.then(|| TeamEvent::CoordinatorActive {}.into())
 }
 
 /// Whether [`list_manual_writes`] can tell from the state who sent `command`, and when. Leaving a
@@ -135,7 +133,7 @@ pub(crate) fn list_stand_ins<'a>(
     state: &'a State,
     coordinator: &'a ActorId,
 ) -> impl Iterator<Item = &'a Stamp> {
-    (state.attributes.iter())
-        .filter(move |(name, value)| *name == Attribute::StandIn && value.text == coordinator.0)
-        .map(|(_, value)| &value.stamp)
+    (state.team.stand_ins.iter())
+        .filter(move |stand_in| stand_in.coordinator == *coordinator)
+        .map(|stand_in| &stand_in.stamp)
 }

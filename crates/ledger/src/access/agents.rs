@@ -13,8 +13,9 @@
 
 use crate::access::solo::works_alone;
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Event, Role, TeamEvent};
+use crate::model::event::{Event, Role, TeamEvent};
 use crate::model::state::{State, Stream};
+use crate::subjects::team::OwnAgent;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -34,14 +35,12 @@ pub enum SeatRole {
 impl State {
     /// The person whose own agent `actor` is. `None` until it has joined.
     pub fn find_agent_owner(&self, actor: &ActorId) -> Option<ActorId> {
-        self.list_own_agents().find(|joined| joined.agent == actor).map(|joined| joined.owner())
+        self.find_own_agent(actor).map(|joined| joined.owner.clone())
     }
 
     /// Everyone's own agents that have joined, including those that were removed since.
-    pub fn list_own_agents(&self) -> impl Iterator<Item = OwnAgent<'_>> {
-        (self.attributes.iter())
-            .filter(|(attribute, _)| *attribute == Attribute::AgentOwner)
-            .map(|(_, value)| OwnAgent { agent: &value.stamp.by, owner: &value.text })
+    pub fn list_own_agents(&self) -> impl Iterator<Item = &OwnAgent> {
+        self.team.own_agents.iter()
     }
 
     /// Whether both are the same actor, a person and their own agent, or agents of one person.
@@ -49,26 +48,12 @@ impl State {
         first == second || self.find_person(first) == self.find_person(second)
     }
 
-    fn find_person<'a>(&'a self, actor: &'a ActorId) -> &'a str {
-        let joined = self.list_own_agents().find(|joined| joined.agent == actor);
-        joined.map_or(actor.0.as_str(), |joined| joined.owner)
-    }
-}
-
-/// An agent that has joined for its owner.
-#[derive(Clone, Copy, Debug)]
-pub struct OwnAgent<'a> {
-    pub agent: &'a ActorId,
-    owner: &'a str,
-}
-
-impl OwnAgent<'_> {
-    pub fn owner(&self) -> ActorId {
-        self.owner.into()
+    fn find_person<'a>(&'a self, actor: &'a ActorId) -> &'a ActorId {
+        self.find_own_agent(actor).map_or(actor, |joined| &joined.owner)
     }
 
-    pub(crate) fn belongs_to(&self, person: &ActorId) -> bool {
-        self.owner == person.0
+    fn find_own_agent(&self, actor: &ActorId) -> Option<&OwnAgent> {
+        self.list_own_agents().find(|joined| joined.agent == *actor)
     }
 }
 
@@ -104,8 +89,8 @@ pub(crate) fn find_agent_role(state: &State, owner: &ActorId) -> Option<Role> {
 /// The roles that the coordinator gave to the agents of `owner`. `None` stands for a removal.
 fn list_assigned_roles(state: &State, owner: &ActorId) -> Vec<Option<Role>> {
     (state.list_own_agents())
-        .filter(|joined| joined.belongs_to(owner))
-        .filter_map(|joined| state.assigned_roles.get(joined.agent).copied())
+        .filter(|joined| joined.owner == *owner)
+        .filter_map(|joined| state.assigned_roles.get(&joined.agent).copied())
         .collect()
 }
 
@@ -115,8 +100,8 @@ pub fn has_restricted_agent(state: &State, owner: &ActorId) -> bool {
 }
 
 /// The agents that the coordinator has removed.
-pub fn list_removed(state: &State) -> impl Iterator<Item = OwnAgent<'_>> {
-    state.list_own_agents().filter(|joined| state.assigned_roles.get(joined.agent) == Some(&None))
+pub fn list_removed(state: &State) -> impl Iterator<Item = &OwnAgent> {
+    state.list_own_agents().filter(|joined| state.assigned_roles.get(&joined.agent) == Some(&None))
 }
 
 /// The agents that own a stream.

@@ -5,16 +5,15 @@
 //! and owns Logs, and his brief says why he did not get Metrics.
 
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Event, Role, TeamEvent};
+use crate::model::event::{Event, Role, TeamEvent};
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The value of [`Attribute::Invitations`]. It is stored, so its JSON must stay readable.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-struct Invitations {
+pub struct Invitations {
     /// By the link's ID, which is not its secret.
     links: BTreeMap<String, Vec<StreamKey>>,
     /// The streams that a person's latest link named, and that they did not get.
@@ -25,7 +24,7 @@ struct Invitations {
 }
 
 /// The members who have followed one link.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Joined {
     inviter: ActorId,
     members: BTreeSet<ActorId>,
@@ -42,27 +41,13 @@ pub(crate) enum Obstacle {
     Source,
 }
 
-impl Invitations {
-    /// A value that a redaction made unreadable names no streams.
-    fn of(state: &State) -> Self {
-        let stored = state.attribute(None, Attribute::Invitations);
-        stored.and_then(|value| serde_json::from_str(value).ok()).unwrap_or_default()
-    }
-
-    fn to_event(&self) -> Event {
-        let value = json!(self).to_string();
-        let attribute = Attribute::Invitations;
-        Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
-    }
-}
-
 /// Records the streams of a new link, and forgets those of the `expired` links.
 pub fn record_link(state: &State, link: &str, streams: &[StreamKey], expired: &[String]) -> Event {
-    let mut invitations = Invitations::of(state);
+    let mut invitations = state.team.invitations.clone();
     invitations.links.retain(|id, _| !expired.contains(id));
     invitations.joined.retain(|id, _| !expired.contains(id));
     invitations.links.insert(link.to_owned(), streams.to_vec());
-    invitations.to_event()
+    TeamEvent::InvitationsChanged { invitations }.into()
 }
 
 /// Records that a member has followed a link, unless they created it or that is known.
@@ -75,26 +60,32 @@ pub fn record_joining(
     if person == inviter || !state.members.contains_key(person) {
         return None;
     }
-    let mut invitations = Invitations::of(state);
+    let mut invitations = state.team.invitations.clone();
     let nobody = Joined { inviter: inviter.clone(), members: BTreeSet::new() };
     let joined = invitations.joined.entry(link.to_owned()).or_insert(nobody);
-    joined.members.insert(person.clone()).then(|| invitations.to_event())
+    joined
+        .members
+        .insert(person.clone())
+        .then(|| TeamEvent::InvitationsChanged { invitations }.into())
 }
 
 /// The IDs of the links that [`record_joining`] has recorded for `person`.
 pub fn list_followed_links(state: &State, person: &ActorId) -> Vec<String> {
-    let links = Invitations::of(state).joined.into_iter();
-    links.filter(|(_, joined)| joined.members.contains(person)).map(|(link, _)| link).collect()
+    let links = state.team.invitations.joined.iter();
+    links
+        .filter(|(_, joined)| joined.members.contains(person))
+        .map(|(link, _)| link.clone())
+        .collect()
 }
 
 /// Whether somebody has joined by a link of `account`.
 pub(super) fn has_invited(state: &State, account: &ActorId) -> bool {
-    Invitations::of(state).joined.values().any(|joined| joined.inviter == *account)
+    state.team.invitations.joined.values().any(|joined| joined.inviter == *account)
 }
 
 /// The streams that a link names.
 pub fn list_streams(state: &State, link: &str) -> Vec<StreamKey> {
-    Invitations::of(state).links.remove(link).unwrap_or_default()
+    state.team.invitations.links.get(link).cloned().unwrap_or_default()
 }
 
 /// Gives `person`, who has joined by `link`, its streams. They may not query the `restricted` ones.
@@ -104,7 +95,7 @@ pub fn plan_arrival(
     person: &ActorId,
     restricted: &[StreamKey],
 ) -> Vec<Event> {
-    let before = Invitations::of(state);
+    let before = &state.team.invitations;
     let (Some(named), Some(incident)) = (before.links.get(link), &state.incident) else {
         return Vec::new();
     };
@@ -140,13 +131,13 @@ pub fn plan_arrival(
     } else {
         after.missed.insert(person.clone(), missed);
     }
-    if after != before {
-        events.push(after.to_event());
+    if after != *before {
+        events.push(TeamEvent::InvitationsChanged { invitations: after }.into());
     }
     events
 }
 
 /// The streams that a person's link named, and why they did not get them when they joined.
 pub(crate) fn list_missed(state: &State, person: &ActorId) -> BTreeMap<StreamKey, Obstacle> {
-    Invitations::of(state).missed.remove(person).unwrap_or_default()
+    state.team.invitations.missed.get(person).cloned().unwrap_or_default()
 }

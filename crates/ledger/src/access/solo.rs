@@ -21,12 +21,10 @@ use crate::access::team::can_start_solo;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::model::command::{Command, TeamCommand};
-use crate::model::event::{Attribute, Event, Role, TeamEvent, TimelineEntryKind};
+use crate::model::event::{Event, Role, TeamEvent, TimelineEntryKind};
 use crate::model::state::{LifecycleChange, Stamp, State, Stream, TimelineEntry};
 use crate::model::webhook;
 use evidence::time::Micros;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// What a query changes besides the stream's owner.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,13 +32,6 @@ enum Change {
     Nothing,
     StartSolo,
     CoordinateSolo,
-}
-
-/// The value of [`Attribute::SoloStart`].
-#[derive(Serialize, Deserialize)]
-struct SoloStart {
-    /// The coordinator before the query, if that was someone else.
-    replaced: Option<ActorId>,
 }
 
 /// The events that let `actor` query `stream`. Empty if they own it, or if they may not take it.
@@ -91,12 +82,7 @@ fn plan_changes(state: &State, person: &ActorId, key: &StreamKey) -> Vec<Event> 
     }
     if change != Change::Nothing {
         events.push(Event::Team(TeamEvent::SoloStarted {}));
-        events.push(Event::AttributeSet {
-            item: None,
-            attribute: Attribute::SoloStart,
-            value: json!(SoloStart { replaced }).to_string(),
-            cites: Vec::new(),
-        });
+        events.push(TeamEvent::SoloStartedByQuery { replaced }.into());
     }
     if state.stream(key).is_some_and(|stream| is_free(stream)) {
         events.push(Event::Team(TeamEvent::StreamOwned {
@@ -192,7 +178,7 @@ pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
     is_opener
         && !state.assigned_roles.contains_key(account)
         && state.streams.iter().all(|stream| stream.owner.as_ref() != Some(account))
-        && !state.list_own_agents().any(|joined| joined.belongs_to(account))
+        && !state.list_own_agents().any(|joined| joined.owner == *account)
         && !has_contributed(state, account)
         && !has_invited(state, account)
 }
@@ -261,7 +247,7 @@ fn cites_notification(state: &State, entry: &TimelineEntry) -> bool {
 /// hypothesis is recorded, or another investigator takes part.
 pub fn find_solo_start(state: &State) -> Option<&Stamp> {
     let incident = state.incident.as_ref().filter(|incident| incident.solo)?;
-    let start = &state.authored_attribute(None, Attribute::SoloStart)?.stamp;
+    let start = &state.team.solo_start.as_ref()?.stamp;
     let findings = state.findings.values().map(|finding| &finding.recorded);
     let hypotheses = state.hypotheses.values().map(|hypothesis| &hypothesis.noted);
     let mut later = findings.chain(hypotheses).chain(&incident.solo_ended);
@@ -274,23 +260,20 @@ pub fn find_solo_start(state: &State) -> Option<&Stamp> {
 
 /// Whether the present coordinator took over from `account` with a query.
 pub(crate) fn was_replaced(state: &State, account: &ActorId) -> bool {
-    let Some(stored) = state.authored_attribute(None, Attribute::SoloStart) else { return false };
-    state
-        .incident
-        .as_ref()
-        .is_some_and(|incident| state.is_same_person(&incident.coordinator, &stored.stamp.by))
-        && serde_json::from_str::<SoloStart>(&stored.text)
-            .is_ok_and(|start| start.replaced.as_ref() == Some(account))
+    let (Some(start), Some(incident)) = (&state.team.solo_start, &state.incident) else {
+        return false;
+    };
+    start.replaced.as_ref() == Some(account)
+        && state.is_same_person(&incident.coordinator, &start.stamp.by)
 }
 
 /// The commands that end solo mode, free its streams and return coordination. The queries stay on
 /// record. `None` unless [`find_solo_start`] finds one.
 pub fn plan_undo(state: &State) -> Option<Vec<Command>> {
     find_solo_start(state)?;
-    let start: SoloStart =
-        serde_json::from_str(state.attribute(None, Attribute::SoloStart)?).ok()?;
+    let replaced = state.team.solo_start.as_ref()?.replaced.clone();
     let mut commands = vec![Command::Team(TeamCommand::EndSolo { streams_to: None })];
-    if let Some(to) = start.replaced.filter(|previous| state.members.contains_key(previous)) {
+    if let Some(to) = replaced.filter(|previous| state.members.contains_key(previous)) {
         commands.push(Command::Team(TeamCommand::HandOver { to, streams_to: None }));
     }
     Some(commands)

@@ -7,7 +7,7 @@ use super::draft::outline_draft;
 use crate::id::{ActorId, AnyId, RetractionId};
 use crate::model::actor::Names;
 use crate::model::entry::{Content, Entry};
-use crate::model::event::{Attribute, Event, Profile, RetractionEvent};
+use crate::model::event::{Event, Profile, RetractionEvent};
 use crate::model::state::State;
 use crate::replay::apply::apply;
 use crate::rules::retraction_impact::RetractionImpact;
@@ -94,7 +94,7 @@ fn list_summary_texts(after: &State, impact: &RetractionImpact, claim: AnyId) ->
     let texts = [
         ("Status", after.stand.last().map(|latest| &**latest)),
         ("Impact", after.impact.last().map(|latest| &**latest)),
-        ("Next step", after.authored_attribute(None, Attribute::NextStep)),
+        ("Next step", after.next_step()),
     ];
     let mut items = Vec::new();
     for (label, written) in texts {

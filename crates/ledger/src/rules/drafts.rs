@@ -74,7 +74,7 @@ pub fn draft_summary(state: &State) -> Drafts {
     let retractions = RetractionImpact::of(state);
     let written_impact = state.impact.last().map(AsRef::as_ref);
     let written_status = state.stand.last().map(AsRef::as_ref);
-    let written_next_step = state.authored_attribute(None, Attribute::NextStep);
+    let written_next_step = state.next_step();
     let impact = Some(draft_final_impact(state))
         .filter(|text| !text.is_empty())
         .map(Draft::filler)

@@ -1,6 +1,6 @@
 //! Decides whether an incident shows the Kafka pages.
 
-use crate::model::event::{Attribute, Material};
+use crate::model::event::Material;
 use crate::model::state::{Evidence, EvidenceKind, State};
 
 const KAFKA_NAMES: [&str; 3] = ["kafka", "redpanda", "strimzi"];
@@ -11,9 +11,7 @@ const OTHER_SYSTEMS: [&str; 9] =
 
 /// Follows the coordinator's choice, and [`uses_kafka`] until there is one.
 pub fn shows_kafka_views(state: &State) -> bool {
-    state
-        .attribute(None, Attribute::KafkaViews)
-        .map_or_else(|| uses_kafka(state), |choice| choice == "show")
+    state.settings.shows_kafka_views.unwrap_or_else(|| uses_kafka(state))
 }
 
 /// Whether the incident's description, streams or evidence mention Kafka. A word such as "broker"

@@ -86,7 +86,7 @@ pub fn check_summary(state: &State) -> StaleSummary {
     StaleSummary {
         impact: check(state.impact.last().map(AsRef::as_ref), Purpose::Report),
         status: check(state.stand.last().map(AsRef::as_ref), Purpose::Report),
-        next_step: check(state.authored_attribute(None, Attribute::NextStep), Purpose::Plan),
+        next_step: check(state.next_step(), Purpose::Plan),
     }
 }
 

@@ -1,8 +1,8 @@
 //! Says what a test's result is worth, given disputes and the age of its evidence.
 
 use super::{TestOutcome, backing_findings, could_detect, evaluate_test};
-use crate::id::{AnyId, EvidenceId, QuestionId};
-use crate::model::state::{Hypothesis, Refuter, RefuterTest, State};
+use crate::id::EvidenceId;
+use crate::model::state::{Hypothesis, Question, Refuter, RefuterTest, State};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -143,15 +143,13 @@ pub(crate) fn predates(state: &State, evidence: &[EvidenceId], hypothesis: &Hypo
     decisive.flat_map(|id| state.list_origins(*id)).all(|found| found.recorded.seq < proposed)
 }
 
-/// A result does not name its question, so this searches the few questions that have attributes.
+/// A result does not name its question, so this searches the disputed ones.
 pub(super) fn is_disputed(state: &State, test: &RefuterTest) -> bool {
-    let questions = AnyId::from(QuestionId(0))..=AnyId::from(QuestionId(u32::MAX));
-    let covers = |id: QuestionId| {
-        state.dispute(id).filter(|dispute| test.stamp.seq < dispute.stamp.seq)?;
-        let hypothesis = state.hypotheses.get(&state.questions.get(&id)?.refutes?)?;
-        let refuter = hypothesis.refuters.iter().find(|refuter| refuter.question == id)?;
+    let covers = |question: &Question| {
+        question.dispute.as_ref().filter(|dispute| test.stamp.seq < dispute.stamp.seq)?;
+        let hypothesis = state.hypotheses.get(&question.refutes?)?;
+        let refuter = hypothesis.refuters.iter().find(|refuter| refuter.question == question.id)?;
         Some(refuter.looks.contains(test))
     };
-    let mut annotated = state.item_attributes.range(questions);
-    annotated.any(|(id, _)| matches!(id, AnyId::QuestionId(id) if covers(*id) == Some(true)))
+    state.questions.values().any(|question| covers(question) == Some(true))
 }

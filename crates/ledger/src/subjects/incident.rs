@@ -1,11 +1,12 @@
 //! The incident itself: its details, status and visibility.
 
 use crate::id::{ActorId, BlobId};
-use crate::model::event::{Attribute, IncidentState, RewrittenEvent, SourceMode};
-use crate::model::state::{LifecycleChange, Stamp, State, is_web_url};
+use crate::model::drill::DrillRecord;
+use crate::model::event::{Attribute, Cite, IncidentState, RewrittenEvent, SourceMode};
+use crate::model::state::{AuthoredText, LifecycleChange, Stamp, State, is_default, is_web_url};
 use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, row};
-use crate::replay::apply::{Touched, incident_mut};
+use crate::model::wording::{Row, Wording, field_row, row};
+use crate::replay::apply::{Touched, incident_mut, sign_text};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -16,6 +17,10 @@ pub(crate) mod details;
 pub(crate) mod resolution;
 pub(crate) mod source_mode;
 pub(crate) mod visibility;
+
+const NEXT_STEP: &str = "next step";
+const CALL_LINK: &str = "call link";
+const KAFKA_VIEWS: &str = "Kafka views setting";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum IncidentEvent {
@@ -84,6 +89,22 @@ pub enum IncidentEvent {
     StatusBackdated {
         at: Micros,
     },
+    /// An empty text clears the next step.
+    NextStepSet {
+        text: String,
+        cites: Vec<Cite>,
+    },
+    /// An empty link clears it.
+    CallLinkSet {
+        link: String,
+    },
+    /// `None` leaves the choice to [`uses_kafka`](crate::rules::uses_kafka).
+    KafkaViewsChosen {
+        is_shown: Option<bool>,
+    },
+    DrillRecorded {
+        record: DrillRecord,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,12 +141,26 @@ pub struct Redaction {
 /// The incident's optional fields.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Settings {}
+pub struct Settings {
+    #[serde(skip_serializing_if = "is_default")]
+    next_step: Option<Arc<AuthoredText>>,
+    /// Empty if there is none. Show only what [`State::call_link`] returns.
+    #[serde(skip_serializing_if = "is_default")]
+    pub call_link: String,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) shows_kafka_views: Option<bool>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) drill: Option<DrillRecord>,
+}
 
 impl State {
+    pub fn next_step(&self) -> Option<&AuthoredText> {
+        self.settings.next_step.as_deref()
+    }
+
     /// Checks the scheme again because imported events are not validated.
     pub fn call_link(&self) -> Option<&str> {
-        self.attribute(None, Attribute::CallLink).filter(|link| is_web_url(link))
+        Some(self.settings.call_link.as_str()).filter(|link| is_web_url(link))
     }
 
     /// Whether someone has dismissed the lead with this key.
@@ -163,6 +198,16 @@ impl IncidentEvent {
             | Self::TextRedacted { .. }
             | Self::VisibilitySet { .. }
             | Self::StatusBackdated { .. } => Synopsis::default(),
+            Self::NextStepSet { text, cites } => {
+                Synopsis::default().searching(text).citing(cites).editing(NEXT_STEP, text)
+            }
+            Self::CallLinkSet { link } => Synopsis::default().editing(CALL_LINK, link),
+            Self::KafkaViewsChosen { is_shown } => {
+                Synopsis::default().editing(KAFKA_VIEWS, name_choice(*is_shown))
+            }
+            Self::DrillRecorded { .. } => {
+                Synopsis::default().setting("record of a drill", true).unprinted()
+            }
         }
     }
 
@@ -200,8 +245,18 @@ impl IncidentEvent {
             Self::StatusBackdated { at } => {
                 row(None, format!("status backdated to {} UTC", at.short()), "")
             }
+            Self::NextStepSet { text, .. } => field_row(None, NEXT_STEP, text),
+            Self::CallLinkSet { link } => field_row(None, CALL_LINK, link),
+            Self::KafkaViewsChosen { is_shown } => {
+                field_row(None, KAFKA_VIEWS, name_choice(*is_shown))
+            }
+            Self::DrillRecorded { .. } => None,
         }
     }
+}
+
+fn name_choice(is_shown: Option<bool>) -> &'static str {
+    is_shown.map_or("", |is_shown| if is_shown { "show" } else { "hide" })
 }
 
 pub(crate) fn apply(
@@ -282,6 +337,23 @@ pub(crate) fn apply(
                 bodies: blobs.clone(),
                 why: why.clone(),
             }));
+            Ok(Touched::ALL)
+        }
+        IncidentEvent::NextStepSet { text, cites } => {
+            let next_step = (!text.is_empty()).then(|| sign_text(stamp, text, cites));
+            Arc::make_mut(&mut state.settings).next_step = next_step;
+            Ok(Touched::ALL)
+        }
+        IncidentEvent::CallLinkSet { link } => {
+            Arc::make_mut(&mut state.settings).call_link.clone_from(link);
+            Ok(Touched::ALL)
+        }
+        IncidentEvent::KafkaViewsChosen { is_shown } => {
+            Arc::make_mut(&mut state.settings).shows_kafka_views = *is_shown;
+            Ok(Touched::ALL)
+        }
+        IncidentEvent::DrillRecorded { record } => {
+            Arc::make_mut(&mut state.settings).drill = Some(record.clone());
             Ok(Touched::ALL)
         }
     }

@@ -1,12 +1,12 @@
 //! Questions and their answers.
 
 use crate::id::{EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
-use crate::model::event::{Attribute, QuestionEnd};
+use crate::model::event::{Cite, QuestionEnd};
 use crate::model::state::{AuthoredText, Stamp, State};
 use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, item_row};
+use crate::model::wording::{Row, Wording, field_row, item_row};
 use crate::replay::apply::links::link;
-use crate::replay::apply::{Touched, ensure_new, get_mut};
+use crate::replay::apply::{Touched, ensure_new, get_mut, sign_text};
 use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -55,6 +55,17 @@ pub enum QuestionEvent {
         /// Required unless the question was answered.
         why: String,
     },
+    /// Follows [`Self::Closed`] if the question needs no answer any more.
+    Withdrawn {
+        question: QuestionId,
+    },
+    /// Rejects the results that a test has so far, and reopens it.
+    Disputed {
+        question: QuestionId,
+        /// An empty reason clears the dispute.
+        why: String,
+        cites: Vec<Cite>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,6 +93,15 @@ pub struct Question {
     pub expected: BTreeMap<HypothesisId, String>,
     /// The resolution and reason.
     pub closed: Option<(Stamp, QuestionEnd, String)>,
+    /// The latest withdrawal. See [`State::is_withdrawn`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub withdrawn: Option<Stamp>,
+    /// The latest dispute of a test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dispute: Option<Arc<AuthoredText>>,
+    /// The hypothesis from which a merge took this test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written_for: Option<HypothesisId>,
 }
 
 impl Question {
@@ -109,7 +129,13 @@ pub struct Answer {
 impl State {
     /// The latest dispute of a test. It covers the results recorded before it.
     pub fn dispute(&self, test: QuestionId) -> Option<&AuthoredText> {
-        self.authored_attribute(Some(test.into()), Attribute::Dispute)
+        self.questions.get(&test)?.dispute.as_deref()
+    }
+
+    /// Whether a question was closed because it needs no answer. A later dispute undoes that.
+    pub fn is_withdrawn(&self, question: &Question) -> bool {
+        let closed = question.closed.as_ref().map(|(stamp, ..)| stamp);
+        closed.zip(question.withdrawn.as_ref()).is_some_and(|(closed, mark)| closed.seq < mark.seq)
     }
 
     /// Whether a question awaits an answer: it is not closed, and has none that is undisputed.
@@ -133,6 +159,10 @@ impl QuestionEvent {
             }
             Self::Answered { question, text, .. } | Self::Closed { question, why: text, .. } => {
                 Synopsis::of(*question).searching(text)
+            }
+            Self::Withdrawn { question } => Synopsis::of(*question).editing("withdrawal", "yes"),
+            Self::Disputed { question, why, cites } => {
+                Synopsis::of(*question).searching(why).citing(cites).editing("dispute", why)
             }
         }
     }
@@ -158,6 +188,11 @@ impl QuestionEvent {
                 };
                 item_row(*question, label, why)
             }
+            Self::Withdrawn { question } => item_row(*question, "withdrawal set", "yes"),
+            Self::Disputed { question, why, .. } if why.is_empty() => {
+                field_row(Some((*question).into()), "dispute", why)
+            }
+            Self::Disputed { question, why, .. } => item_row(*question, "disputed", why),
             Self::Seen { .. } => None,
         }
     }
@@ -186,6 +221,9 @@ pub(crate) fn apply(
                 refutes: None,
                 expected: BTreeMap::new(),
                 closed: None,
+                withdrawn: None,
+                dispute: None,
+                written_for: None,
             };
             state.questions.insert(*question, Arc::new(asked));
             Ok(Touched::QUESTIONS)
@@ -228,6 +266,18 @@ pub(crate) fn apply(
             get_mut(&mut state.questions, question)?.closed =
                 Some((stamp.clone(), *how, why.clone()));
             Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Withdrawn { question } => {
+            get_mut(&mut state.questions, question)?.withdrawn = Some(stamp.clone());
+            Ok(Touched::ALL)
+        }
+        QuestionEvent::Disputed { question, why, cites } => {
+            let test = get_mut(&mut state.questions, question)?;
+            test.dispute = (!why.is_empty()).then(|| sign_text(stamp, why, cites));
+            if test.dispute.is_some() {
+                (test.closed, test.seen, test.taken) = (None, None, None);
+            }
+            Ok(Touched::ALL)
         }
     }
 }

@@ -1,11 +1,12 @@
 //! Who takes part: members, streams and solo mode.
 
-use crate::access::stream_requests::name_request;
+use crate::access::invitations::Invitations;
+use crate::access::stream_requests::StreamRequest;
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Role};
-use crate::model::state::{Question, Stamp, State};
+use crate::model::event::Role;
+use crate::model::state::{Question, Stamp, State, is_default};
 use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, row};
+use crate::model::wording::{Row, Wording, field_row, row};
 use crate::replay::apply::{Touched, incident_mut, not_found};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -16,6 +17,9 @@ pub mod joining;
 pub(crate) mod members;
 pub(crate) mod stream_request;
 pub(crate) mod streams;
+
+const DISMISSED_STREAMS: &str = "list of dismissed streams";
+const REQUEST: &str = "request for a stream";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum TeamEvent {
@@ -52,6 +56,33 @@ pub enum TeamEvent {
         role: Option<Role>,
     },
     SoloStarted {},
+    /// Follows [`Self::SoloStarted`] if a query has started [solo mode](crate::access::solo).
+    SoloStartedByQuery {
+        /// The coordinator before the query, if that was someone else.
+        replaced: Option<ActorId>,
+    },
+    /// The agents of these streams may stop. The list replaces the previous one.
+    StreamsDismissed {
+        streams: Vec<StreamKey>,
+    },
+    /// A member asked for a stream, or the coordinator declined that.
+    StreamRequestChanged {
+        /// `None` if a redaction has damaged it.
+        request: Option<StreamRequest>,
+    },
+    InvitationsChanged {
+        invitations: Invitations,
+    },
+    /// The author is the [own agent](crate::access::agents) of `owner`.
+    AgentJoined {
+        owner: ActorId,
+    },
+    /// The author set the status for the [absent](crate::access::absence) coordinator.
+    StoodIn {
+        coordinator: ActorId,
+    },
+    /// Precedes a write of the coordinator whose author and time the state does not keep.
+    CoordinatorActive {},
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,36 +107,105 @@ pub struct Stream {
 /// What is known about the team, besides its members and streams.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Team {}
+pub struct Team {
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) solo_start: Option<SoloStart>,
+    #[serde(skip_serializing_if = "is_default")]
+    dismissal: Option<Dismissal>,
+    /// Each has the event that made or declined it. The oldest is first.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) stream_requests: Vec<(StreamRequest, Stamp)>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) invitations: Invitations,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) own_agents: Vec<OwnAgent>,
+    /// The latest of each member.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) stand_ins: Vec<StandIn>,
+}
+
+impl Team {
+    fn forget_request(&mut self, stream: &StreamKey, member: &ActorId) {
+        self.stream_requests.retain(|(old, _)| old.stream != *stream || old.member != *member);
+    }
+}
+
+/// The latest query that started solo mode.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SoloStart {
+    pub stamp: Stamp,
+    /// The coordinator before the query, if that was someone else.
+    pub replaced: Option<ActorId>,
+}
+
+/// The streams whose agents were told to stop at event `seq`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Dismissal {
+    seq: u64,
+    streams: Vec<StreamKey>,
+}
+
+/// An agent that has joined for its owner.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnAgent {
+    pub agent: ActorId,
+    pub owner: ActorId,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct StandIn {
+    pub stamp: Stamp,
+    pub coordinator: ActorId,
+}
 
 impl State {
     /// Whether the stream's agent was told to stop, and has not been asked anything since.
     pub fn is_dismissed(&self, stream: &StreamKey) -> bool {
-        self.authored_attribute(None, Attribute::DismissedStreams).is_some_and(|dismissal| {
+        self.team.dismissal.as_ref().is_some_and(|dismissal| {
             let mut questions = self.questions.values().filter(|asked| asked.stream == *stream);
             let last_asked = |question: &Question| {
                 self.dispute(question.id).map_or(question.asked.seq, |dispute| dispute.stamp.seq)
             };
-            dismissal.text.split_whitespace().any(|key| key == stream.0)
-                && questions.all(|question| last_asked(question) < dismissal.stamp.seq)
+            dismissal.streams.contains(stream)
+                && questions.all(|question| last_asked(question) < dismissal.seq)
         })
     }
 }
 
 impl TeamEvent {
     pub(crate) fn synopsis(&self) -> Synopsis<'_> {
+        let record = |label| Synopsis::default().setting(label, true).unprinted();
         match self {
             Self::MemberJoined { .. } | Self::SoloStarted {} | Self::SoloEnded {} => {
                 Synopsis::default().unprinted()
             }
             Self::StreamOpened { name, .. } => Synopsis::default().searching(name).unprinted(),
-            Self::StreamOwned { stream, .. } => {
-                Synopsis::default().replacing_unquoted("owner").held_by(stream).unprinted()
+            Self::StreamOwned { stream, owner } => {
+                let synopsis =
+                    Synopsis::default().replacing_unquoted("owner").held_by(stream).unprinted();
+                match owner {
+                    Some(owner) => {
+                        synopsis.setting(REQUEST, false).keyed(name_request(stream, owner))
+                    }
+                    None => synopsis,
+                }
             }
             Self::RoleAssigned { member, .. } => {
                 Synopsis::default().replacing_unquoted("role").held_by(&member.0).unprinted()
             }
             Self::CommandHandedOver { .. } => Synopsis::default(),
+            Self::SoloStartedByQuery { .. } => record("start of solo mode"),
+            Self::StreamsDismissed { streams } => {
+                Synopsis::default().editing(DISMISSED_STREAMS, join_keys(streams))
+            }
+            Self::StreamRequestChanged { request: Some(request) } => {
+                record(label_request(request)).keyed(name_request(&request.stream, &request.member))
+            }
+            Self::StreamRequestChanged { request: None } => Synopsis::default().unprinted(),
+            Self::InvitationsChanged { .. } => record("list of invitations"),
+            Self::AgentJoined { .. } => record("owner of an agent").per_author(),
+            Self::StoodIn { .. } => record("stand-in").per_author(),
+            Self::CoordinatorActive {} => record("activity of the coordinator"),
         }
     }
 
@@ -144,8 +244,38 @@ impl TeamEvent {
                 &wording.person(member),
             ),
             Self::SoloStarted {} => row(None, "solo mode started", ""),
+            Self::StreamsDismissed { streams } if streams.is_empty() => {
+                field_row(None, DISMISSED_STREAMS, "")
+            }
+            Self::StreamsDismissed { streams } => {
+                row(None, "agents dismissed", &join_keys(streams))
+            }
+            Self::StreamRequestChanged { request } => {
+                let request = request.as_ref()?;
+                let name = wording.person(&request.member);
+                row(None, format!("{}: {name}", label_request(request)), &request.stream.0)
+            }
+            Self::StoodIn { coordinator } => {
+                row(None, format!("stood in for {}", wording.person(coordinator)), "")
+            }
+            Self::SoloStartedByQuery { .. }
+            | Self::InvitationsChanged { .. }
+            | Self::AgentJoined { .. }
+            | Self::CoordinatorActive {} => None,
         }
     }
+}
+
+fn join_keys(streams: &[StreamKey]) -> String {
+    streams.iter().map(|key| key.0.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+fn label_request(request: &StreamRequest) -> &'static str {
+    if request.is_declined { "declined request for a stream" } else { REQUEST }
+}
+
+fn name_request(stream: &StreamKey, member: &ActorId) -> String {
+    format!("request of {member} for {stream}")
 }
 
 pub(crate) fn apply(
@@ -215,12 +345,46 @@ pub(crate) fn apply(
                 .find(|existing| existing.key == *stream)
                 .ok_or_else(|| not_found(stream))?;
             Arc::make_mut(found).owner.clone_from(owner);
-            if let Some(granted) = owner.as_ref().map(|owner| name_request(stream, owner)) {
-                state
-                    .attributes
-                    .retain(|(name, old)| !name.is_about_stream_request() || old.text != granted);
+            if let Some(owner) = owner {
+                Arc::make_mut(&mut state.team).forget_request(stream, owner);
             }
             Ok(Touched::STREAMS)
         }
+        TeamEvent::SoloStartedByQuery { replaced } => {
+            let start = SoloStart { stamp: stamp.clone(), replaced: replaced.clone() };
+            Arc::make_mut(&mut state.team).solo_start = Some(start);
+            Ok(Touched::ALL)
+        }
+        TeamEvent::StreamsDismissed { streams } => {
+            let dismissal = Dismissal { seq: stamp.seq, streams: streams.clone() };
+            Arc::make_mut(&mut state.team).dismissal = Some(dismissal);
+            Ok(Touched::ALL)
+        }
+        TeamEvent::StreamRequestChanged { request } => {
+            if let Some(request) = request {
+                let team = Arc::make_mut(&mut state.team);
+                team.forget_request(&request.stream, &request.member);
+                team.stream_requests.push((request.clone(), stamp.clone()));
+            }
+            Ok(Touched::ALL)
+        }
+        TeamEvent::InvitationsChanged { invitations } => {
+            Arc::make_mut(&mut state.team).invitations.clone_from(invitations);
+            Ok(Touched::ALL)
+        }
+        TeamEvent::AgentJoined { owner } => {
+            let agents = &mut Arc::make_mut(&mut state.team).own_agents;
+            agents.retain(|joined| joined.agent != stamp.by);
+            agents.push(OwnAgent { agent: stamp.by.clone(), owner: owner.clone() });
+            Ok(Touched::ALL)
+        }
+        TeamEvent::StoodIn { coordinator } => {
+            let stand_ins = &mut Arc::make_mut(&mut state.team).stand_ins;
+            stand_ins.retain(|earlier| earlier.stamp.by != stamp.by);
+            stand_ins.push(StandIn { stamp: stamp.clone(), coordinator: coordinator.clone() });
+            Ok(Touched::ALL)
+        }
+        // The state's index of field writes keeps its time.
+        TeamEvent::CoordinatorActive {} => Ok(Touched::HEADER),
     }
 }

@@ -4,7 +4,6 @@
 //! ellipsis, and the links lead to the rest.
 
 use crate::id::Slug;
-use crate::model::event::Attribute;
 use crate::model::state::State;
 use crate::rules::action_status::pending_actions;
 use crate::rules::retraction_impact::RetractionImpact;
@@ -76,7 +75,7 @@ fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
     let updates = [
         (IMPACT, state.impact.last().map(AsRef::as_ref), Purpose::Report),
         ("Status", state.stand.last().map(AsRef::as_ref), Purpose::Report),
-        ("Next step", state.authored_attribute(None, Attribute::NextStep), Purpose::Plan),
+        ("Next step", state.next_step(), Purpose::Plan),
     ];
     let mut lines = Vec::new();
     for (label, update, purpose) in updates {

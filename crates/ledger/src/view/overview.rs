@@ -3,7 +3,7 @@
 use crate::access::team::can_start_solo;
 use crate::id::{ActorId, HypothesisId, StreamKey};
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, IncidentState};
+use crate::model::event::IncidentState;
 use crate::model::state::{Hypothesis, LifecycleChange, State};
 use crate::rules::drafts::{Drafts, draft_summary};
 use crate::rules::titles::short_title;
@@ -161,9 +161,7 @@ fn build_summary(context: &ViewContext<'_>) -> StatusSummary {
     let state = context.state;
     let impact = written_view(context, &state.impact);
     let status = written_view(context, &state.stand);
-    let next_step = state
-        .authored_attribute(None, Attribute::NextStep)
-        .map(|text| version_view(context, text, 1));
+    let next_step = state.next_step().map(|text| version_view(context, text, 1));
     let mut referenced = ReferencedIds::default();
     for written in [&impact, &status, &next_step].into_iter().flatten() {
         referenced.text(&written.text);

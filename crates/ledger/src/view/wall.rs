@@ -5,7 +5,7 @@
 
 use crate::id::AnyId;
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, IncidentState};
+use crate::model::event::IncidentState;
 use crate::model::state::State;
 use crate::rules::drafts::is_unedited_draft;
 use crate::rules::retraction_impact::RetractionImpact;
@@ -99,7 +99,7 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         }
         shown
     });
-    let next_step = state.authored_attribute(None, Attribute::NextStep);
+    let next_step = state.next_step();
     let decision =
         find_newest_decision(state, names).filter(|decision| !is_reported(state, decision));
     let is_resolved =

@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, START, names, person};
 use ledger::model::actor::Names;
 use ledger::model::command::{ActionCommand, Command, IncidentCommand, ReportCommand, TeamCommand};
 use ledger::model::event::IncidentState::{self, Investigating, Mitigated, Resolved};
-use ledger::model::event::{Attribute, Part};
+use ledger::model::event::Part;
 use ledger::rules::milestone_times;
 
 /// Runs each command as the coordinator, ten minutes after the previous one.
@@ -89,7 +89,7 @@ fn resolving_replaces_the_stale_status_and_next_step() {
     .state;
     assert_eq!(state.stand.last().expect("a status").text, "Rolled back.");
     assert_eq!(state.parts[&Part::Summary].text, "Rolled back.");
-    assert_eq!(state.attribute(None, Attribute::NextStep), None);
+    assert_eq!(state.next_step(), None);
 }
 
 #[test]

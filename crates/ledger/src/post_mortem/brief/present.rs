@@ -1,6 +1,5 @@
 //! The start of the handover brief: what the rules and the people last said, and how long ago.
 
-use crate::model::event::Attribute;
 use crate::model::state::{AuthoredText, Paragraph, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{cite, format_time};
@@ -26,7 +25,7 @@ pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
         let blocks = warning.into_iter().chain([prose(&written.text)]).collect();
         Some(section(anchor, &add_age(title, written.stamp.at, now), blocks))
     };
-    let next_step = state.authored_attribute(None, Attribute::NextStep);
+    let next_step = state.next_step();
     let sections = [
         describe_rules(state, now).map(|text| section("rules", "Alert rules", vec![prose(text)])),
         quote_latest_note(state, now),

@@ -4,7 +4,7 @@
 
 use super::{Purpose, StaleSummary, check_summary};
 use crate::id::AnyId;
-use crate::model::event::{Attribute, Cite};
+use crate::model::event::Cite;
 use crate::model::state::{AuthoredText, Hypothesis, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::drafts::{ask_whether_helped, find_quoted_verdict_name};
@@ -25,9 +25,7 @@ pub fn check_live_summary(state: &State) -> StaleSummary {
         (!sentences.is_empty()).then(|| sentences.join(" "))
     };
     stale.status = stale.status.or_else(|| describe(state.stand.last()?, Purpose::Report));
-    stale.next_step = stale
-        .next_step
-        .or_else(|| describe(state.authored_attribute(None, Attribute::NextStep)?, Purpose::Plan));
+    stale.next_step = stale.next_step.or_else(|| describe(state.next_step()?, Purpose::Plan));
     stale
 }
 

@@ -6,7 +6,7 @@ use crate::decide::{Context, Decision, field};
 use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::ActorKind;
 use crate::model::command::HypothesisChange;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Attribute, Event, QuestionEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::{HypothesisState, state_of};
 
@@ -55,9 +55,9 @@ pub(crate) fn dispute(
         let why = "the test has no undisputed result";
         return Err(context.conflict(why, "Wait for its next result."));
     }
-    let value = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
-    let cites = context.resolve_citations(&value)?;
-    Ok(Event::AttributeSet { item: Some(test.into()), attribute: Attribute::Dispute, value, cites })
+    let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
+    let cites = context.resolve_citations(&why)?;
+    Ok(QuestionEvent::Disputed { question: test, why, cites }.into())
 }
 
 /// An empty `how` removes the mark.

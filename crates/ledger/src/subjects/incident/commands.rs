@@ -5,7 +5,7 @@ use crate::access::authorization::{EDITING_INCIDENT, Rule};
 use crate::decide::{Context, Decision, field};
 use crate::id::ActionId;
 use crate::model::command::NewIncident;
-use crate::model::event::{Attribute, IncidentState, SourceMode};
+use crate::model::event::{IncidentState, SourceMode};
 use crate::model::refusal::Refusal;
 use evidence::time::{Micros, Window};
 
@@ -178,10 +178,10 @@ pub(crate) fn decide(
             details::edit_details(context, title, *onset, description, call_link)
         }
         IncidentCommand::Resolution(command) => resolution::decide(context, command),
-        IncidentCommand::SetNextStep { text } => {
-            field::set(context, None, Attribute::NextStep, text)
+        IncidentCommand::SetNextStep { text } => details::set_next_step(context, text),
+        IncidentCommand::ShowKafkaViews { is_shown } => {
+            Ok(details::show_kafka_views(context, *is_shown))
         }
-        IncidentCommand::ShowKafkaViews { is_shown } => field::show_kafka_views(context, *is_shown),
         IncidentCommand::DismissLead { key, is_dismissed } => {
             field::dismiss_lead(context, key, *is_dismissed)
         }

@@ -1,13 +1,14 @@
 //! Decides commands for the incident's details and status.
 
-use super::visibility;
+use super::{CALL_LINK, NEXT_STEP, visibility};
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::model::command::NewIncident;
 use crate::model::event::{
-    Attribute, Event, IncidentEvent, IncidentState, NoteEvent, Part, ReportEvent, Role, TeamEvent,
+    Event, IncidentEvent, IncidentState, NoteEvent, Part, ReportEvent, Role, TeamEvent,
 };
 use crate::model::refusal::Refusal;
+use crate::model::state::is_web_url;
 use crate::rules::action_status::describe_pending_actions;
 use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;
@@ -103,8 +104,36 @@ pub(crate) fn edit_details(
         onset.filter(|_| onset != incident.onset),
         (description.trim() != incident.description).then_some(description),
     )?;
-    decision.events.extend(field::set(context, None, Attribute::CallLink, call_link)?.events);
+    let link = context.field_text(CALL_LINK, call_link, MAX_SENTENCE_CHARS)?;
+    if !link.is_empty() && !is_web_url(&link) {
+        return Err(context.invalid_field(
+            CALL_LINK,
+            &link,
+            "Enter a URL that starts with https://.",
+        ));
+    }
+    if link != context.state.settings.call_link {
+        decision.events.push(IncidentEvent::CallLinkSet { link }.into());
+    }
     Ok(decision)
+}
+
+/// An empty text clears the next step.
+pub(crate) fn set_next_step(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
+    let text = context.field_text(NEXT_STEP, text, MAX_SENTENCE_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
+    let current = context.state.next_step();
+    if current.map_or(text.is_empty(), |current| current.text == text && current.cites == cites) {
+        return Ok(Decision::default());
+    }
+    Ok(IncidentEvent::NextStepSet { text, cites }.into())
+}
+
+pub(crate) fn show_kafka_views(context: &Context<'_>, is_shown: bool) -> Decision {
+    if context.state.settings.shows_kafka_views == Some(is_shown) {
+        return Decision::default();
+    }
+    IncidentEvent::KafkaViewsChosen { is_shown: Some(is_shown) }.into()
 }
 
 /// The summary replaces the status summary and starts the post-mortem. It may be empty once a person
@@ -124,7 +153,7 @@ pub(crate) fn resolve(
     let mut events = change_state(context, IncidentState::Resolved, "")?.events;
     events.extend(at.map(|at| Event::Incident(IncidentEvent::StatusBackdated { at })));
     events.extend(texts);
-    events.extend(field::set(context, None, Attribute::NextStep, "")?.events);
+    events.extend(set_next_step(context, "")?.events);
     events.extend(set_update_due(context, None)?.events);
     Ok(Decision { events, hint: describe_pending_actions(state) })
 }

@@ -6,9 +6,8 @@ use crate::decide::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use crate::decide::{Context, Decision};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::model::command::{Command, QuestionCommand};
-use crate::model::event::{Attribute, Event, QuestionEnd, QuestionEvent};
+use crate::model::event::{Event, QuestionEnd, QuestionEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::model::state::{Question, State};
 use evidence::time::Window;
 
 /// `concerns` holds the optional component and metric.
@@ -132,22 +131,8 @@ pub(crate) fn withdraw(
         return Err(context.conflict("it has an answer", "Close it instead."));
     }
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
-    let mark = Event::AttributeSet {
-        item: Some(question.into()),
-        attribute: Attribute::Withdrawn,
-        value: "yes".to_owned(),
-        cites: Vec::new(),
-    };
-    Ok(vec![Event::Question(QuestionEvent::Closed { question, how, why }), mark])
-}
-
-impl State {
-    /// Whether a question was closed because it needs no answer. A later dispute undoes that.
-    pub fn is_withdrawn(&self, question: &Question) -> bool {
-        let mark = self.authored_attribute(Some(question.id.into()), Attribute::Withdrawn);
-        let closed = question.closed.as_ref().map(|(stamp, ..)| stamp);
-        closed.zip(mark).is_some_and(|(closed, mark)| closed.seq < mark.stamp.seq)
-    }
+    let closed = QuestionEvent::Closed { question, how, why };
+    Ok(vec![closed.into(), QuestionEvent::Withdrawn { question }.into()])
 }
 
 impl Context<'_> {

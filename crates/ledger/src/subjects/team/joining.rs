@@ -9,7 +9,7 @@ use crate::decide::decide;
 use crate::id::{ActorId, StreamKey};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::model::command::{Command, NewStream, TeamCommand};
-use crate::model::event::{Attribute, Event, Role, TeamEvent};
+use crate::model::event::{Event, Role, TeamEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{State, Stream};
 
@@ -52,12 +52,7 @@ pub fn plan_joining(
             role,
             by_link: true,
         }));
-        events.push(Event::AttributeSet {
-            item: None,
-            attribute: Attribute::AgentOwner,
-            value: owner.0.clone(),
-            cites: Vec::new(),
-        });
+        events.push(TeamEvent::AgentJoined { owner: owner.clone() }.into());
     }
     if let Some(wanted) = wanted {
         if role == Role::Responder {

@@ -1,9 +1,9 @@
 //! Decides [requests for a stream](crate::access::stream_requests).
 
-use crate::access::stream_requests::{list_applicants, name_request};
+use crate::access::stream_requests::{StreamRequest, list_applicants};
 use crate::decide::{Context, Decision};
 use crate::id::{ActorId, StreamKey};
-use crate::model::event::{Attribute, Event, Role};
+use crate::model::event::{Role, TeamEvent};
 use crate::model::refusal::Refusal;
 
 /// Asking again changes nothing while the first request waits.
@@ -17,7 +17,8 @@ pub(crate) fn request(context: &Context<'_>, key: &StreamKey) -> Result<Decision
     if stream.owner.as_ref() == Some(me) || list_applicants(context.state, key).contains(me) {
         return Ok(Decision::default());
     }
-    Ok(record(Attribute::StreamRequest, key, me).into())
+    let request = StreamRequest { stream: key.clone(), member: me.clone(), is_declined: false };
+    Ok(TeamEvent::StreamRequestChanged { request: Some(request) }.into())
 }
 
 pub(crate) fn decline(
@@ -28,10 +29,6 @@ pub(crate) fn decline(
     if !list_applicants(context.state, key).contains(member) {
         return Err(context.conflict("no such request is waiting", "Check your inbox again."));
     }
-    Ok(record(Attribute::DeclinedStreamRequest, key, member).into())
-}
-
-fn record(attribute: Attribute, stream: &StreamKey, member: &ActorId) -> Event {
-    let value = name_request(stream, member);
-    Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
+    let request = StreamRequest { stream: key.clone(), member: member.clone(), is_declined: true };
+    Ok(TeamEvent::StreamRequestChanged { request: Some(request) }.into())
 }

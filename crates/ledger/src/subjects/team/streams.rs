@@ -7,7 +7,7 @@ use crate::decide::{Context, Decision};
 use crate::id::{ActorId, StreamKey, slug_of};
 use crate::model::actor::{ActorKind, AuthMethod};
 use crate::model::command::{Command, NewStream, TeamCommand};
-use crate::model::event::{Attribute, Event, Role, TeamEvent};
+use crate::model::event::{Event, Role, TeamEvent};
 use crate::model::refusal::Refusal;
 
 pub(crate) fn join(context: &Context<'_>, role: Role) -> Result<Decision, Refusal> {
@@ -132,7 +132,5 @@ pub(crate) fn dismiss(context: &Context<'_>, keys: &[StreamKey]) -> Result<Decis
     }
     let streams = context.state.streams.iter().map(|stream| &stream.key);
     let dismissed = streams.filter(|key| keys.contains(key) || context.state.is_dismissed(key));
-    let value = dismissed.map(|key| key.0.as_str()).collect::<Vec<_>>().join(" ");
-    let attribute = Attribute::DismissedStreams;
-    Ok(Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }.into())
+    Ok(TeamEvent::StreamsDismissed { streams: dismissed.cloned().collect() }.into())
 }

@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::records::AgentRole;
 use ledger::access::agents::needs_stream;
 use ledger::id::{ActorId, Slug, StreamKey};
-use ledger::model::event::{Attribute, Event, Role, TeamEvent};
+use ledger::model::event::{Event, Role, TeamEvent};
 use ledger::model::state::{State, Stream};
 use store::child_tokens::ChildToken;
 
@@ -106,16 +106,11 @@ pub(super) fn plan_taking(
         owner: Some(agent.clone()),
     })];
     if state.is_dismissed(key) {
-        let still_dismissed: Vec<&str> = (state.streams.iter())
+        let still_dismissed = (state.streams.iter())
             .filter(|stream| stream.key != *key && state.is_dismissed(&stream.key))
-            .map(|stream| stream.key.0.as_str())
+            .map(|stream| stream.key.clone())
             .collect();
-        events.push(Event::AttributeSet {
-            item: None,
-            attribute: Attribute::DismissedStreams,
-            value: still_dismissed.join(" "),
-            cites: Vec::new(),
-        });
+        events.push(TeamEvent::StreamsDismissed { streams: still_dismissed }.into());
     }
     events
 }
