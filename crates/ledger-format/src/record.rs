@@ -9,6 +9,7 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::model::entry::{Content, Entry};
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 mod encoding;
@@ -112,7 +113,7 @@ pub fn seal<E: LedgerEvent>(
 pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
     let event = match &record.body {
         None => Content::Redacted,
-        Some(body) => read_body(record, body).map_or_else(
+        Some(body) => read_body::<E, _>(record, body, E::decode).map_or_else(
             |why| Content::Unreadable { kind: record.kind.clone(), version: record.version, why },
             Content::Event,
         ),
@@ -127,7 +128,12 @@ pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
     }
 }
 
-fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> {
+/// Gives the kind and the body to `decode`, if `E` has that kind in that version.
+pub(crate) fn read_body<E: LedgerEvent, T>(
+    record: &Record,
+    body: &[u8],
+    decode: fn(&str, Value) -> serde_json::Result<T>,
+) -> Result<T, String> {
     match E::list_kinds().find(|known| known.0 == record.kind) {
         None => {
             Err("this version of Inquest does not know the kind; a newer one wrote it".to_owned())
@@ -136,7 +142,7 @@ fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> 
             Err(format!("this version of Inquest reads it up to version {version}"))
         }
         Some(_) => serde_json::from_slice(body)
-            .and_then(|body| E::decode(&record.kind, body))
+            .and_then(|body| decode(&record.kind, body))
             .map_err(|error| format!("its body is not what the kind says: {error}")),
     }
 }

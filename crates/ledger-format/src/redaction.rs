@@ -7,20 +7,18 @@ mod copies;
 mod structure;
 
 use crate::attribute::Name;
-use crate::record::{Record, decode};
+use crate::record::Record;
 use copies::{CopyFinder, ends_with_escape};
-use ledger::model::entry::Content;
-use ledger::model::event::Event;
 use ledger::model::redacted::REDACTED;
 use serde_json::Value;
 use std::ops::Range;
-use structure::{count_read_marks, find_attribute, may_be_structure};
+use structure::{Legibility, Reading, find_attribute, may_be_structure};
 
 /// The fields of the post-mortem's outline, sections and suggestions that hold nobody's words.
 const REPORT_STRUCTURE: [&str; 7] =
     ["appendices", "basis", "before", "key", "replaces", "retracted", "section"];
 
-/// The text is part of an ID, or of another value without which an event cannot be read.
+/// The text is part of an ID, or of another value without which an event cannot be read whole.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("event {seq} would become unreadable without this text")]
 pub struct RedactionError {
@@ -65,8 +63,8 @@ impl Replacement {
         }
         let mut tried = body.clone();
         self.apply(&mut tried);
-        let [before, after] = [body, &tried].map(|body| count_read_marks(&record.with_body(body)));
-        if self.is_name { after <= before } else { before.is_some() && after.is_none() }
+        let [before, after] = [body, &tried].map(|body| Reading::of(&record.with_body(body)));
+        after.legibility < before.legibility || self.is_name && after.marks <= before.marks
     }
 }
 
@@ -123,12 +121,12 @@ impl Secret {
         let Some(rewritten) = record.edit_body(|body| self.redact_body(record, body)) else {
             return Ok(None);
         };
-        match decode::<Event>(&rewritten).event {
-            Content::Event(_) => Ok(Some(rewritten)),
-            Content::Redacted | Content::Unreadable { .. } => {
-                Err(RedactionError { seq: record.seq })
-            }
+        // A value that is already damaged must not keep the rest of it from being redacted.
+        let required = Reading::of(record).legibility.max(Legibility::Damaged);
+        if Reading::of(&rewritten).legibility < required {
+            return Err(RedactionError { seq: record.seq });
         }
+        Ok(Some(rewritten))
     }
 
     fn redact_body(&self, record: &Record, body: &mut Value) {

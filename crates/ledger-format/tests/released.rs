@@ -1,14 +1,18 @@
 //! The events that releases stored are read whole, and those of the latest are written as it wrote them.
+//! Their values also serve as samples for the redaction.
 
 #![expect(clippy::expect_used, clippy::indexing_slicing, reason = "panicking is how a test fails")]
 
+use evidence::time::Micros;
 use ledger::model::event::Event;
+use ledger::model::redacted::REDACTED;
 use ledger::model::system_event::SystemEvent;
-use ledger_format::{Encoded, LedgerEvent, Record, decode_event};
+use ledger_format::redaction::redact;
+use ledger_format::{Encoded, GENESIS, LedgerEvent, Record, decode_event};
 use rusqlite::Connection;
 use serde::Deserialize;
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -46,6 +50,24 @@ impl StoredEvent {
         }
         let decoded = decode_event(&self.kind, self.body.clone())?;
         Ok((!decoded.is_damaged).then(|| decoded.event.encode()))
+    }
+
+    fn to_record(&self) -> Record {
+        Record {
+            ledger: "ledger".into(),
+            seq: 1,
+            at: Micros(0),
+            wall: Micros(0),
+            actor: "ada".into(),
+            command: "command".into(),
+            kind: self.kind.clone(),
+            version: self.version,
+            nonce: None,
+            body_digest: GENESIS,
+            body: Some(self.body.to_string().into_bytes()),
+            prev_hash: GENESIS,
+            hash: GENESIS,
+        }
     }
 
     fn find_difference(&self, encoded: &Encoded) -> Option<String> {
@@ -104,6 +126,26 @@ fn assert_no_faults(find_fault: impl Fn(&StoredEvent) -> Option<String>) {
         }
     }
     assert!(examples.is_empty(), "\n{}", examples.into_values().collect::<String>());
+}
+
+/// Like [`assert_no_faults`], for one whole event of each attribute and version. `find_fault` gets each
+/// word of its value, including the names of fields.
+fn assert_no_faults_with_words(find_fault: impl Fn(&StoredEvent, &str) -> Option<String>) {
+    let whole = EVENTS.iter().filter(|event| event.kind == "attribute.set" && !event.is_redacted);
+    let samples: BTreeMap<_, _> = whole
+        .filter(|event| event.body["value"] != "")
+        .map(|event| ((event.body["attribute"].as_str(), event.version), event))
+        .collect();
+    assert_no_faults(|event| {
+        samples.values().find(|sample| std::ptr::eq(**sample, event))?;
+        let value = event.body["value"].to_string();
+        let words = value.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
+        let words: BTreeSet<_> = words.filter(|word| word.len() > 2).collect();
+        let mut faults = words
+            .into_iter()
+            .filter_map(|word| Some(format!("without \"{word}\", {}", find_fault(event, word)?)));
+        faults.next()
+    });
 }
 
 fn list_files(folder: &Path) -> Vec<PathBuf> {
@@ -204,5 +246,47 @@ fn encoding_what_was_decoded_gives_what_the_latest_release_stored() {
     assert_no_faults(|event| {
         let encoded = is_of_latest(event).then(|| event.encode_again())?.ok()??;
         event.find_difference(&encoded)
+    });
+}
+
+#[test]
+fn no_redaction_damages_a_value() {
+    assert_no_faults_with_words(|event, word| {
+        let redacted = redact(&event.to_record(), word).ok()??;
+        let decoded = decode_event(&event.kind, serde_json::from_slice(&redacted.body?).ok()?);
+        (!decoded.is_ok_and(|decoded| !decoded.is_damaged)).then(|| "it is damaged".to_owned())
+    });
+}
+
+/// Earlier releases replaced a text anywhere in a value, and could leave a tag or an ID that no type holds.
+#[test]
+fn a_value_that_an_earlier_redaction_damaged_is_still_read() {
+    assert_no_faults_with_words(|event, word| {
+        let mut body = event.body.clone();
+        let damaged = body["value"].to_string().replace(word, REDACTED);
+        body["value"] = serde_json::from_str(&damaged).ok()?;
+        decode_event(&event.kind, body).err().map(|error| format!("it is unreadable: {error}"))
+    });
+}
+
+#[test]
+fn a_redaction_leaves_a_value_that_is_only_a_tag() {
+    let tags = [
+        "appendices",
+        "entry_type",
+        "file_kind",
+        "file_view",
+        "first_pass",
+        "fixes",
+        "kafka_views",
+        "outcome",
+        "set_aside",
+        "supply",
+        "unit",
+    ];
+    assert_no_faults_with_words(|event, word| {
+        let is_tag = tags.iter().any(|name| event.body["attribute"] == *name);
+        let is_changed = is_tag && matches!(redact(&event.to_record(), word), Ok(Some(_)));
+        is_changed.then(|| "it has changed".to_owned())
     });
 }

@@ -5,8 +5,7 @@
 
 use crate::attribute::Name;
 use crate::kinds::{LedgerEvent, decode_event};
-use crate::record::Record;
-use crate::unconverted::read_attribute;
+use crate::record::{Record, read_body};
 use ledger::model::event::Event;
 use ledger::model::redacted::REDACTED;
 use serde::Deserialize;
@@ -53,14 +52,32 @@ pub(super) fn may_be_structure(text: &str) -> bool {
         && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-'))
 }
 
-/// How many marks of redaction are left once the event has been read. `None` if it cannot be read,
-/// or is damaged.
-pub(super) fn count_read_marks(record: &Record) -> Option<usize> {
-    let body = serde_json::from_slice(record.body.as_ref()?).ok()?;
-    let event = decode_event(&record.kind, body).ok().filter(|read| !read.is_damaged)?.event;
-    let read = match &event {
-        Event::AttributeSet { attribute, value, .. } => read_attribute(*attribute, value)?,
-        _ => event.encode().body,
-    };
-    Some(read.to_string().matches(REDACTED).count())
+/// From the worst to the best.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Legibility {
+    #[default]
+    Unreadable,
+    Damaged,
+    Whole,
+}
+
+/// What the types make of a record.
+#[derive(Default)]
+pub(super) struct Reading {
+    pub(super) legibility: Legibility,
+    /// How many marks of redaction the event keeps.
+    pub(super) marks: usize,
+}
+
+impl Reading {
+    pub(super) fn of(record: &Record) -> Self {
+        let decoded = record
+            .body
+            .as_ref()
+            .and_then(|body| read_body::<Event, _>(record, body, decode_event).ok());
+        decoded.map_or_else(Self::default, |decoded| Self {
+            legibility: if decoded.is_damaged { Legibility::Damaged } else { Legibility::Whole },
+            marks: decoded.event.encode().body.to_string().matches(REDACTED).count(),
+        })
+    }
 }

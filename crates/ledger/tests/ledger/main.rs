@@ -19,6 +19,7 @@ mod conclusions;
 mod confirmations;
 mod contradictions;
 mod corroboration;
+mod damaged_values;
 mod decisions;
 mod disputes;
 mod documents;
