@@ -36,5 +36,5 @@ pub async fn confirm_redaction(
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why };
-    backend.apply_redaction(&session, &slug, command_id, form, Some(listed)).await
+    backend.apply_redaction(&session, &slug, command_id, form, listed).await
 }

@@ -82,16 +82,9 @@ impl Loop {
 }
 
 impl Engine {
-    /// Like [`start_configured_loops`](Self::start_configured_loops), but deletes no incident.
-    pub fn start_loops(&self, close_untouched_after: Option<Duration>) -> Loops {
-        let mut config = AutomationConfig::default();
-        config.close_untouched_after = close_untouched_after;
-        self.start_configured_loops(&config)
-    }
-
     /// Starts a server's loops. Call it once. The configuration says when the incidents that nobody has
     /// touched are closed and deleted.
-    pub fn start_configured_loops(&self, config: &AutomationConfig) -> Loops {
+    pub fn start_loops(&self, config: &AutomationConfig) -> Loops {
         let loops = [
             Loop::SourceHealth,
             Loop::StoreSignals,

@@ -125,15 +125,14 @@ impl Redactions for Engine {
         slug: &Slug,
         command_id: CommandId,
         form: RedactForm,
-        listed: Option<String>,
+        listed: String,
     ) -> Result<RedactionScope, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let (engine, session) = (self.clone(), session.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
         // to its end.
-        let redacting = async move {
-            engine.redact(&session, &ledger, &command_id, &form, listed.as_deref()).await
-        };
+        let redacting =
+            async move { engine.redact(&session, &ledger, &command_id, &form, &listed).await };
         self.tasks().spawn("removal", redacting).await.map_err(failed)?
     }
 }
@@ -175,15 +174,13 @@ impl Engine {
         ledger: &LedgerId,
         command_id: &CommandId,
         form: &RedactForm,
-        listed: Option<&str>,
+        listed: &str,
     ) -> Result<RedactionScope, ApiError> {
         // Scanning is slow and the locks block writers, so scan first and check only what is new
         // under them.
         let Preview { mut plans, scope } =
             Box::pin(self.plan_redaction(session, ledger, form)).await?;
-        if let Some(listed) = listed {
-            scope.check_listed(listed)?;
-        }
+        scope.check_listed(listed)?;
         check_command_id(command_id)?;
         check_reason(form)?;
         let RedactionScope { mut unsearched, linked, .. } = scope;

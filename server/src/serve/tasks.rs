@@ -27,7 +27,7 @@ impl Tasks {
         stopped: watch::Receiver<bool>,
     ) -> Result<Self, ServeError> {
         let notifier = start_notifier(engine, config, stopped).await?;
-        let loops = engine.start_configured_loops(config);
+        let loops = engine.start_loops(config);
         Ok(Self { engine: engine.clone(), loops, notifier })
     }
 

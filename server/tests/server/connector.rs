@@ -104,6 +104,14 @@ impl Site {
         Self::start_with("notebook").await
     }
 
+    async fn redact(&self, text: &str) {
+        let Self { engine, session, slug, .. } = self;
+        let form = RedactForm { text: text.into(), evidence: None, why: "Private.".into() };
+        let listed =
+            engine.preview_redaction(session, slug, form.clone()).await.unwrap().summarize();
+        engine.apply_redaction(session, slug, ids::command(), form, listed).await.unwrap();
+    }
+
     async fn start_with(kind: &str) -> Self {
         let (config, options) = configure(kind, KEYS).unwrap();
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -219,11 +227,7 @@ async fn a_rest_result_is_cited_exported_and_redacted() {
     site.post_rest("findings", json!({ "text": "The disk is new.", "evidence": ["E-1"] })).await;
     assert_contains(&site.open("s/agents/findings.md").await, &["The disk is new.", "replaced"]);
 
-    let form = RedactForm { text: "replaced".into(), evidence: None, why: "Private.".into() };
-    site.engine
-        .apply_redaction(&site.session, &site.slug, ids::command(), form, None)
-        .await
-        .unwrap();
+    site.redact("replaced").await;
     assert!(!site.open("E-1").await.contains("disk replaced"));
     assert!(!site.open("s/agents/findings.md").await.contains("replaced"));
 }

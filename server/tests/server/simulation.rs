@@ -143,7 +143,7 @@ impl Server {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let server = Self {
             address: listener.local_addr().unwrap(),
-            _loops: engine.start_loops(None),
+            _loops: engine.start_loops(&settings),
             _http: AbortOnDropHandle::new(tokio::spawn(
                 axum::serve(listener, router).into_future(),
             )),

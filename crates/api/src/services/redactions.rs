@@ -15,14 +15,13 @@ pub trait Redactions {
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError>;
-    /// Redacts. With `listed`, it refuses unless that is the [summary](RedactionScope::summarize) of
-    /// the preview.
+    /// Refuses unless `listed` is the [summary](RedactionScope::summarize) of the preview.
     async fn apply_redaction(
         &self,
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
         form: RedactForm,
-        listed: Option<String>,
+        listed: String,
     ) -> Result<RedactionScope, ApiError>;
 }

@@ -18,7 +18,7 @@ use ledger::model::command::{
 use ledger::model::event::{Material, QueryEnd, TimelineEntryKind};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use sources::clock::Clock;
-use sources::config::{Config, SignInConfig};
+use sources::config::{AutomationConfig, Config, SignInConfig};
 use sources::{CompletionRequest, Sources};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor, SqliteConnection};
@@ -222,6 +222,11 @@ impl Fixture {
         (file, bytes)
     }
 
+    async fn list_losses(&self, form: &RedactForm) -> String {
+        let preview = self.engine.preview_redaction(&self.ada, &self.slug, form.clone());
+        preview.await.unwrap().summarize()
+    }
+
     async fn import_all(
         &self,
         command: &str,
@@ -393,10 +398,16 @@ async fn a_run_that_an_earlier_server_left_open_is_ended() {
 async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
     let fixture = Fixture::new().await;
     let first = fixture.paste("first-paste", "password=hunter2").await;
-    let (file, bytes) = fixture.make_pipe(first).await;
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
-    let redacting =
-        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, None);
+    let listed = fixture.list_losses(&form).await;
+    let (file, bytes) = fixture.make_pipe(first).await;
+    let redacting = fixture.engine.apply_redaction(
+        &fixture.ada,
+        &fixture.slug,
+        "redact-it".into(),
+        form,
+        listed,
+    );
     let meanwhile = async {
         let mut pipe = open_pipe(file.clone()).await;
         // The redaction opens the file again, to see whether all of it can be searched.
@@ -480,9 +491,10 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let trigger = "create trigger damage after insert on events when new.kind = 'text.redacted' begin update events set hash = x'00' where ledger_id = new.ledger_id and seq = new.seq; end";
     database.execute(trigger).await.unwrap();
     let form = RedactForm { text: String::new(), evidence: Some(evidence), why: "A name.".into() };
+    let listed = fixture.list_losses(&form).await;
     let redacted = fixture
         .engine
-        .apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, None)
+        .apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, listed)
         .await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
@@ -557,7 +569,7 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
             .unwrap();
 
         let engine = start_engine_with(&fixture.data, settings).await;
-        let _loops = engine.start_loops(None);
+        let _loops = engine.start_loops(&AutomationConfig::default());
         let find_reason = |state: &State| state.watch.as_ref()?.readings.last()?.reason.clone();
         let has_failed = |state: &State| find_reason(state).is_some();
         let state =

@@ -4,9 +4,6 @@ use super::{Notebook, Site, assert_contains};
 use analysis_base::framework::registry::EvidenceStore;
 use analysis_base::framework::views::ResultView;
 use api::error::ApiError;
-use api::records::RedactForm;
-use api::services::Redactions;
-use engine::requests::ids;
 use engine::result_views::{self};
 use evidence::reading::{Cell, Column, ColumnRole, Line, Table};
 use ledger::id::EvidenceId;
@@ -131,11 +128,7 @@ async fn a_views_rows_are_cited_calculated_exported_and_redacted() {
     assert_eq!(site.post_rest("calculations", sql).await["data"]["table"]["rows"], json!([[48]]));
 
     // The rows do not contain this text, but they were computed from it.
-    let form = RedactForm { text: "fan noisy".into(), evidence: None, why: "Private.".into() };
-    site.engine
-        .apply_redaction(&site.session, &site.slug, ids::command(), form, None)
-        .await
-        .unwrap();
+    site.redact("fan noisy").await;
     for page in ["E-1", "E-2", "post-mortem.md"] {
         assert!(!site.open(page).await.contains(cited), "{page}");
     }
