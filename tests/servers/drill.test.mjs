@@ -94,7 +94,7 @@ test("a new drill leaves the ended one as it was, even if that is taken up again
   assert.match(await (await earlier.get(`/i/${earlier.slug}`)).text(), /now plays a later drill/);
   await waitForIdle(server);
   const after = await earlier.loadState();
-  assert.deepEqual([after.evidence, after.moments, after.item_attributes], [before.evidence, before.moments, before.item_attributes]);
+  assert.deepEqual([after.evidence, after.moments, after.field_writes.items], [before.evidence, before.moments, before.field_writes.items]);
   await assert.rejects(listStalled(earlier), /a later drill has replaced the data/);
   assert.equal((await server.enter()).slug, later.slug);
 });
