@@ -70,7 +70,7 @@ test("a version stays current through a review and other audiences' versions, un
 
 test("each version names the later retractions of what it rests on, and stays as it was", async () => {
   const { publish, retract, read, get } = await openReport();
-  const listLater = async () => (await get("report-draft", "profile=internal")).view.preview.later_retractions;
+  const listLater = async () => (await get("report-screen", "profile=internal")).view.preview.later_retractions;
   await publish("internal");
   const published = await read("version=1");
   await retract("F-3");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
+import { loadDraft } from "../support/report.mjs";
 
 const demo = await startDemo();
 after(() => demo.stop());
@@ -35,7 +36,7 @@ test("every number is traced to its evidence", () => {
 
 test("no typed section has a wrong number, an open point or an unsettled retraction", async () => {
   assert.doesNotMatch(archive, /differs from the cited evidence|^- The section /im);
-  const { view } = JSON.parse(await read("/rpc/report-draft?slug=lock-convoy&profile=internal"));
-  assert.deepEqual(view.sections.flatMap(({ flags }) => flags), []);
+  const { sections } = await loadDraft(visitor, "lock-convoy");
+  assert.deepEqual(sections.flatMap(({ flagged }) => flagged), []);
   assert.match(readSection("Why the metrics misled us"), /queue was empty.{0,10}past belief/);
 });

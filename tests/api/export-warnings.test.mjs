@@ -6,6 +6,7 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { importWithPart } from "../support/bundles.mjs";
 import { succeed } from "../support/released.mjs";
+import { loadDraft } from "../support/report.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -25,7 +26,7 @@ async function start() {
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
   const edit = (change) => send("edit-report", { edit: JSON.stringify(change) });
   const readPage = async (path) => (await server.ada.get(`/i/${slug}/${path}`)).text();
-  const readDraft = async () => (await (await server.ada.get(`/rpc/report-draft?slug=${slug}`)).json()).view;
+  const readDraft = () => loadDraft(server.ada, slug);
   async function markCause(hypothesis, conclusion, finding, evidence) {
     await call("/findings", { stream, text: finding, evidence: [evidence], meaning: "cause", hypothesis: conclusion });
     await send("mark-root-cause", { hypothesis, conclusion });
@@ -135,9 +136,9 @@ test("a retracted claim in the label of a link is flagged like any other citatio
   for (const profile of ["internal", "management"]) {
     assert.match(await read(profile), /\(F-1\)\*\*\]\(<https:\/\/example\.com\/a>\) \(based on a finding.* later retracted\)\. See \S+ too\./, profile);
   }
-  const { flags } = await readSection("summary");
-  assert.deepEqual(flags.map(({ belief }) => belief), [{ sentence: "No connection was free (F-1).", retracted: ["F-1"] }]);
-  await edit({ keep_as_past_belief: { section: "summary", belief: flags[0].belief } });
+  const { flaggedBeliefs } = await readSection("summary");
+  assert.deepEqual(flaggedBeliefs, [{ sentence: "No connection was free (F-1).", retracted: ["F-1"] }]);
+  await edit({ keep_as_past_belief: { section: "summary", belief: flaggedBeliefs[0] } });
   assert.match(await read("management"), /example\.com\/a>\) \(a past belief/);
 });
 
@@ -185,7 +186,7 @@ test("only the internal export quotes a dispute, even if management gets every s
   await accept("The pool ran dry (F-1).");
   assert.match(await read("customer"), /disputed/);
 
-  const sections = (await readDraft()).sections.filter(({ kind }) => kind !== "appendix");
+  const sections = (await readDraft()).sections.filter(({ is_appendix }) => !is_appendix);
   for (const { key } of sections) await edit({ show_to_management: { section: key, is_shown: true } });
   async function assertAudiences() {
     for (const format of FORMATS) {

@@ -8,6 +8,7 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { DEFAULT_APPENDICES, confirmRedaction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
+import { loadDraft } from "../support/report.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -37,7 +38,7 @@ async function start() {
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug: incident.slug, ...fields });
   const edit = (change) => send("edit-report", { edit: JSON.stringify(change) });
   const read = async (ending) => (await server.ada.get(`/i/${incident.slug}/post-mortem${ending}`)).text();
-  const readDraft = async () => (await (await server.ada.get(`/rpc/report-draft?slug=${incident.slug}`)).json()).view;
+  const readDraft = () => loadDraft(server.ada, incident.slug);
   const readFigures = async (query = "", key = section) => (await read(`.html?${query}`)).split(`<section id="${key}"`)[1].split("</section>")[0].match(/<figure[^]*?<\/figure>/g) ?? [];
   /** Makes `text` the section's text, and returns the HTML of its figures. */
   async function show(text, key = section) {

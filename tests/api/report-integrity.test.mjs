@@ -6,6 +6,7 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
 import { openCase } from "./proof.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
+import { loadDraft } from "../support/report.mjs";
 
 const stream = "prometheus";
 const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
@@ -25,7 +26,7 @@ async function start() {
     edit,
     write: (text) => edit({ write: { section: "summary", text } }),
     read: async (ending = "md?appendices=evidence") => (await server.ada.get(`/i/${slug}/post-mortem.${ending}`)).text(),
-    readDraft: async () => (await (await server.ada.get(`/rpc/report-draft?slug=${slug}`)).json()).view,
+    readDraft: () => loadDraft(server.ada, slug),
     retract: () => call("/retractions", { claim: "F-1", reason: "The gauge was broken.", refuted_by: ["E-2"] }),
   };
 }
@@ -70,7 +71,7 @@ test("quoting a confirmed finding does not clear the other sentences of a sectio
   await retract();
   await send("affirm-claims", { claims: "F-2", why: "The log shows it too." });
   for (const ending of ["md", "md?profile=management"]) assert.match(await read(ending), /No connection was free.*later retracted/, ending);
-  assert.equal((await readDraft()).sections.find(({ key }) => key === "summary").flags.length, 2);
+  assert.equal((await readDraft()).sections.find(({ key }) => key === "summary").flagged.length, 2);
 });
 
 test("a figure follows the table, quote, heading or emphasis that it would break", async () => {

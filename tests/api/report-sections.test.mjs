@@ -8,6 +8,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { importWithPart } from "../support/bundles.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
 import { succeed } from "../support/released.mjs";
+import { loadDraft } from "../support/report.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -31,7 +32,7 @@ function connect(slug) {
   const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
   const edit = (change, person) => send("edit-report", { edit: JSON.stringify(change) }, person);
   const read = async (ending = "md?appendices=evidence") => (await server.ada.get(`/i/${slug}/post-mortem.${ending}`)).text();
-  const readDraft = async () => (await (await server.ada.get(`/rpc/report-draft?slug=${slug}&profile=internal`)).json()).view;
+  const readDraft = () => loadDraft(server.ada, slug);
   return {
     slug,
     call,
@@ -54,11 +55,11 @@ test("a section starts from what it shows, stops following the record once it is
   const { source, basis } = await readSection("impact");
   assert.equal(source, "Orders failed.");
   await write("impact", "Nobody could order.", { basis });
-  assert.equal((await readSection("impact")).changed_record, null);
+  assert.equal((await readSection("impact")).changedRecord, null);
 
   await send("write-impact", { text: "Orders and refunds failed." });
   assert.match(await read(), /## Impact\s+Nobody could order\.\s+##/);
-  assert.equal((await readSection("impact")).changed_record, "Orders and refunds failed.");
+  assert.equal((await readSection("impact")).changedRecord, "Orders and refunds failed.");
   await edit({ restore: { section: "impact" } });
   assert.match(await read(), /## Impact\s+Orders and refunds failed\.\s+##/);
 });
@@ -118,7 +119,7 @@ test("a row that is left out is counted, and the timeline still follows the reco
   const report = await read();
   assert.match(report, /## Timeline\s+It was a short night\.[^#]*was resized[^#]*Orders recovered[^#]*1 more entry is on record/);
   assert.doesNotMatch(report, /Lunch/);
-  assert.deepEqual((await readDraft()).other_rows.map(({ row }) => row), ["M-1"]);
+  assert.deepEqual((await readDraft()).otherRows, ["M-1"]);
   await edit({ show_row: { row: "M-1", is_shown: true } });
   assert.match(await read(), /Lunch/);
 });
@@ -131,14 +132,14 @@ test("two people write at once, and a second text for the same section is kept a
   const { hint } = await write("summary", "Ben's summary.", { base }, server.ben);
   assert.match(hint, /kept .* as a suggestion/);
   assert.deepEqual((await read()).match(/(Ada|Ben)'s \w+/g), ["Ada's summary", "Ben's background"]);
-  assert.deepEqual((await readSection("summary")).suggestions.map(({ suggestion }) => suggestion.text), ["Ben's summary."]);
+  assert.deepEqual((await readSection("summary")).suggestions.map(({ text }) => text), ["Ben's summary."]);
   await assert.rejects(edit({ restore: { section: "summary", base } }, server.ben), /changed meanwhile/);
 });
 
 test("a retraction flags each sentence in every export, until its author settles that sentence", async () => {
   const { write, edit, read, readSection, retract } = await start();
   const sentences = ["We thought that nothing queued (F-2).", "The brokers were idle (F-2)."];
-  const listFlags = async () => (await readSection("summary")).flags.map(({ belief }) => belief);
+  const listFlags = async () => (await readSection("summary")).flaggedBeliefs;
   async function assertMarks(expected) {
     for (const ending of ["md?appendices=evidence", "html?appendices=", "md?profile=management", "html?profile=management"]) {
       assert.deepEqual((await read(ending)).match(/later retracted|a past belief/g), expected, ending);
@@ -229,7 +230,7 @@ test("two alerts with one summary are told apart by the labels in which they dif
 test("the text to start from has no figure for a step that shows none", async () => {
   // F-74 rests on a binary file, and F-75 on a chart.
   succeed(["import", fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url)), "--data", server.data]);
-  const { view } = await (await server.ada.get("/rpc/report-draft?slug=service-directory-is-slow&profile=internal")).json();
-  const { source } = view.sections.find(({ key }) => key === "proof");
+  const { sections } = await loadDraft(server.ada, "service-directory-is-slow");
+  const { source } = sections.find(({ key }) => key === "proof");
   assert.deepEqual(source.match(/!\[\]\(F-7[45]\)/g), ["![](F-75)"]);
 });

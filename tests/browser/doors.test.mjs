@@ -390,7 +390,7 @@ const queries = [
   ["thread-dumps", "", MEMBERS],
   ["timed", "evidence=E-3", MEMBERS],
   ["moved", "evidence=E-2&before[start]=0&before[end]=1&after[start]=1&after[end]=2", MEMBERS],
-  ...["report-draft", "report-screen", "number-points", "playbooks"].map((name) => [name, "", MEMBERS]),
+  ...["report-screen", "number-points", "playbooks"].map((name) => [name, "", MEMBERS]),
   ["traps", "", MEMBERS],
   ["trap-warnings", "evidence=E-2", MEMBERS],
   ["suggest-trap", "retraction=R-1", MEMBERS],

@@ -9,6 +9,7 @@ import { startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog } from "./ui.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
+import { loadDraft } from "../support/report.mjs";
 
 const SEED = process.env.INQUEST_DRAFT_SEED ?? "1";
 /** Enough for every kind of step to meet the others, within half a minute. */
@@ -47,7 +48,7 @@ async function openIncident(t, summary) {
   const path = `/i/${slug}/post-mortem`;
   const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
   const edit = (change, person) => send("edit-report", { edit: JSON.stringify(change) }, person);
-  const readSections = async () => (await (await server.ada.get(`/rpc/report-draft?slug=${slug}`)).json()).view.sections;
+  const readSections = async () => (await loadDraft(server.ada, slug)).sections;
   await edit({ write: { section: "summary", text: summary } });
   return {
     path,
@@ -58,7 +59,7 @@ async function openIncident(t, summary) {
     /** The text of a section, followed by those of its suggestions. */
     async listTexts(key) {
       const { source, suggestions } = (await readSections()).find((section) => section.key === key);
-      return [source, ...suggestions.map(({ suggestion }) => suggestion.text)];
+      return [source, ...suggestions.map(({ text }) => text)];
     },
     async open(person) {
       const { context, page } = await server.open(browser, person, path);
@@ -306,7 +307,7 @@ test("two people and an agent type, save, suggest, accept, reload and go offline
   async function assertNothingLost() {
     // A form closes only after its save, so the forms are read first.
     const drafts = await Promise.all(people.map(({ page }) => page.locator(".draft-form [name=text]:visible").evaluateAll((areas) => areas.map(({ value }) => value))));
-    const saved = (await readSections()).flatMap(({ source, suggestions }) => [source, ...suggestions.map(({ suggestion }) => suggestion.text)]);
+    const saved = (await readSections()).flatMap(({ source, suggestions }) => [source, ...suggestions.map(({ text }) => text)]);
     const kept = [...drafts.flat(), ...saved].join("\n");
     assert.deepEqual(typed.filter((sentence) => !kept.includes(sentence)), [], `seed ${SEED}: ${history.join(", ")}`);
   }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
+import { loadDraft } from "../support/report.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
@@ -35,8 +36,8 @@ const waitUntilGone = (control) => control.waitFor({ state: "hidden" });
 const exportReport = async (query = "") => (await server.ada.get(`${path}.md?appendices=&${query}`)).text();
 
 async function readSection(key) {
-  const { view } = await (await server.ada.get(`/rpc/report-draft?slug=${slug}`)).json();
-  return view.sections.find((found) => found.key === key);
+  const { sections } = await loadDraft(server.ada, slug);
+  return sections.find((found) => found.key === key);
 }
 
 async function startWriting(page, name, text) {
@@ -94,7 +95,7 @@ test("a colleague's changes leave an open form alone, and both texts of one sect
   await ben.keyboard.type(".");
   await save(ben);
   const { source, suggestions } = await readSection("summary");
-  assert.deepEqual([source, ...suggestions.map(({ suggestion }) => suggestion.text)], ["By Ada.", "By Ben."]);
+  assert.deepEqual([source, ...suggestions.map(({ text }) => text)], ["By Ada.", "By Ben."]);
 
   await link(section(ada, "Summary"), "Edit").click();
   await waitForFocus(textField(ada));
@@ -157,7 +158,7 @@ test("a reviewer makes a remark and finishes the review", async () => {
   await chooseFromMenu(ben, "Actions for Summary", "Suggest a change");
   await ben.getByRole("textbox", { name: "Remark" }).fill("Say why.");
   await save(ben);
-  const [{ suggestion }] = (await readSection("summary")).suggestions;
+  const [suggestion] = (await readSection("summary")).suggestions;
   assert.deepEqual([suggestion.text, suggestion.remark], ["", "Say why."]);
   await button(ben, "Finish review").click();
   await waitUntilGone(button(ben, "Finish review"));
@@ -216,7 +217,7 @@ test("back from the preview, a flagged sentence is kept as a past belief", async
   await link(ben, "Edit").click();
   await button(ben, "Keep as a past belief").click();
   await waitUntilGone(link(ben, "Reword"));
-  assert.deepEqual((await readSection("background")).flags, []);
+  assert.deepEqual((await readSection("background")).flagged, []);
 });
 
 test("an earlier time shows the preview, and an open form returns with its text", async () => {

@@ -53,7 +53,7 @@ export async function measureReport(report, rounds = 21) {
     assert.equal(response.status, 200);
     return response.text();
   }
-  const readDraft = () => read(`/rpc/report-draft?slug=${slug}&profile=internal`);
+  const readDraft = () => read(`/rpc/report-screen?slug=${slug}&profile=internal`);
   /** @type {(what: string, count: number, work: (round: number) => Promise<unknown>, goal?: import("./goals.mjs").Goal) => Promise<void>} */
   async function measure(what, count, work, goal) {
     const cpuBefore = await readCpuSeconds([server.pid]);
@@ -83,17 +83,17 @@ export async function measureReport(report, rounds = 21) {
     for (const format of ["html", "md", "tar"]) {
       await measure(`first export as ${format}`, 1, () => read(`/i/${slug}/post-mortem.${format}`), GOALS.reportExportMs);
     }
-    /** @type {{ key: string, source: string, html: string, is_written: boolean }[]} */
-    const sections = JSON.parse(await readDraft()).view.sections;
+    /** @type {{ key: string, start: { text: string }, text: string, is_written: boolean }[]} */
+    const sections = JSON.parse(await readDraft()).view.editor.sections;
     const written = sections.filter((section) => section.is_written);
-    assert.ok(written.flatMap(({ source }) => source.split(/\s+/)).length >= WORDS);
-    assert.equal(written.flatMap(({ html }) => html.match(/<figure/g) ?? []).length, SECTIONS * FIGURES_PER_SECTION);
+    assert.ok(written.flatMap(({ start }) => start.text.split(/\s+/)).length >= WORDS);
+    assert.equal(written.flatMap(({ text }) => text.match(/<figure/g) ?? []).length, SECTIONS * FIGURES_PER_SECTION);
 
     /** @param {number} round */
     async function saveAndRead(round) {
-      const { key, source } = written[round % SECTIONS];
+      const { key, start } = written[round % SECTIONS];
       const sentence = `This is revision r${round}.`;
-      await edit({ write: { section: key, text: `${sentence} ${source}` } });
+      await edit({ write: { section: key, text: `${sentence} ${start.text}` } });
       assert.ok((await readDraft()).includes(sentence));
     }
     await measure("from a save to the received draft", rounds, saveAndRead, GOALS.reportSaveMs);

@@ -8,7 +8,6 @@ use evidence::time::Micros;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Profile;
-use ledger::post_mortem::draft::ReportDraft;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -24,7 +23,7 @@ use {
     ledger::model::authoring::{ReportEdit, SectionKey, SuggestedChange},
     ledger::model::command::ReportField,
     ledger::post_mortem::SectionTemplate,
-    ledger::post_mortem::draft::PendingDraft,
+    ledger::post_mortem::draft::{PendingDraft, ReportDraft},
 };
 
 /// Readers, customers and earlier times always get the preview.
@@ -47,20 +46,6 @@ pub async fn read_report_screen(
         let appendices = snapshot.state.list_chosen_appendices();
         ReportScreen { editor: None, preview: load_preview(&snapshot, profile, appendices).await? }
     };
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// The data from which the editor is drawn.
-#[server(prefix = "/rpc", endpoint = "report-draft", input = GetUrl, output = Text)]
-pub async fn read_report_draft(
-    slug: Slug,
-    #[server(default)] profile: Profile,
-) -> Result<Page<ReportDraft>, ApiError> {
-    let snapshot = load_snapshot(&slug, None).await?;
-    if profile == Profile::Customer {
-        return Err(invalid("read the draft", "the text for customers has no sections"));
-    }
-    let view = load_draft(&snapshot, profile).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
