@@ -98,7 +98,7 @@ describe("redacting a result", { concurrency: true }, () => {
 
   test("erases every later measurement of its metric, and the names in the verdicts", async (context) => {
     const site = await openIncident(context);
-    const { chart } = JSON.parse((await site.loadState(site.slug)).attributes.find(([name]) => name === "alert")[1].text);
+    const { chart } = (await site.loadState(site.slug)).alerts.alert.value;
     const kept = [await runToEnd(site, "depth"), await runToEnd(site, "depth + 0")];
     await site.act();
     const measured = [(await site.waitForVerdict())[1].evidence];

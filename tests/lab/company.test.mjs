@@ -23,8 +23,7 @@ async function open(context, index) {
   const server = await openFromAlert(company.incidents[index], company.sources);
   context.after(() => server.stop(), LIMIT);
   const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
-  const [, recorded] = state.attributes.find(([name]) => name === "scope");
-  return { server, namespaces: JSON.parse(recorded.text).members.map(({ namespace }) => namespace) };
+  return { server, namespaces: state.alerts.scope.value.members.map(({ namespace }) => namespace) };
 }
 
 test("an alert of the shared ingress leads to the team that fails, and to its databases", LIMIT, async (context) => {

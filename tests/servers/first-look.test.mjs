@@ -154,7 +154,7 @@ test("the overview shows the leads without reading any response", async (context
 
 test("a dismissed lead leaves the overview", async (context) => {
   const { server, slug } = await runPass(context);
-  const { view: { services } } = JSON.parse((await server.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
+  const { view: { services } } = (await server.loadState(slug)).alerts.leads;
   for (const { key } of services) await server.ada.send("dismiss-lead", { slug, key });
   const { headline, leads, order } = await server.loadAlert(slug);
   assert.deepEqual([headline, leads, order], ["The services that stand out are dismissed.", [], []]);
@@ -166,7 +166,7 @@ test("a dismissed answer leaves the overview and the briefing", async (context) 
   const loadOrder = async () => (await server.api.call(`/incidents/${slug}/briefing`)).leads.order;
   assert.match(await loadScreen(), /Metrics that moved/);
   assert.equal((await loadOrder()).moved[0].service, "orders-metrics");
-  const { view: { order } } = JSON.parse((await server.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
+  const { view: { order } } = (await server.loadState(slug)).alerts.leads;
   for (const { key } of order.moved) await server.ada.send("dismiss-lead", { slug, key });
   assert.doesNotMatch(await loadScreen(), /Metrics that moved/);
   assert.equal((await loadOrder())?.moved, undefined);

@@ -267,8 +267,7 @@ const site = await startAlertServer({ after }, describeSource("metrics", "promet
 
 const waitForScope = (slug) =>
   until(`the scope of ${slug}`, async () => {
-    const recorded = (await site.loadState(slug)).attributes.find(([name]) => name === "scope");
-    const scope = recorded && JSON.parse(recorded[1].text);
+    const scope = (await site.loadState(slug)).alerts?.scope?.value;
     return scope?.contents && !scope.contents.is_outdated && scope;
   }, 60_000);
 

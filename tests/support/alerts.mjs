@@ -99,8 +99,7 @@ export async function startAlertServer(context, sources, env) {
     loadAlert: async (slug) => (await site.ada.get(`/rpc/overview-alert?slug=${slug}`)).json(),
     /** The recorded history of the alert, if it has one. */
     async loadLookback(slug) {
-      const recorded = (await site.loadState(slug)).attributes.find(([name]) => name === "lookback");
-      return recorded && JSON.parse(recorded[1].text);
+      return (await site.loadState(slug)).alerts?.lookback?.value;
     },
     waitForEnd: (slug, limitMs) => until(`the end of the pass of ${slug}`, () => site.loadAlert(slug).then((alert) => !alert.is_running && alert), limitMs),
     /** The queries on record, with their `id`. */

@@ -13,7 +13,6 @@ export const PATIENCE_MS = 150_000;
 /** An action is measured for two minutes, and its last sample may take another scrape. */
 const MEASURING_SECS = 140;
 
-const findAttribute = (attributes, name) => attributes.find(([key]) => key === name)?.[1].text;
 
 /** Starts `inquest demo`, with `config` (TOML) if there is one. */
 export async function startDrillServer(context, config) {
@@ -48,7 +47,7 @@ export async function startDrillServer(context, config) {
       slug,
       loadState,
       write: (endpoint, fields) => user.send(endpoint, { slug, ...fields }),
-      waitForFirstLook: () => until("the end of the first look", async () => findAttribute((await loadState()).attributes, "first_pass") === "finished", PATIENCE_MS),
+      waitForFirstLook: () => until("the end of the first look", async () => (await loadState()).alerts?.first_look?.value === "finished", PATIENCE_MS),
       /** The values of an instant query, by their label `pod`. */
       async readByPod(text, at = "now") {
         const { id } = await user.run(slug, { stream: "metrics", language: "promql", text, from: at, to: at, step: "instant" });

@@ -56,8 +56,7 @@ export async function startSharedSite(context, config = "") {
       }, 60_000),
     /** The recorded scope, with the `names` of its members and its `author`. */
     async loadScope(slug) {
-      const [, { text, stamp }] = (await site.loadState(slug)).attributes.find(([name]) => name === "scope");
-      const scope = JSON.parse(text);
+      const { value: scope, stamp } = (await site.loadState(slug)).alerts.scope;
       return { ...scope, author: stamp.by, names: scope.members.map(({ namespace, service }) => service ?? namespace).sort() };
     },
   });

@@ -33,10 +33,9 @@ async function readHistory(address, notification) {
     const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address }));
     const slug = await site.notify(notification);
     await site.waitForEnd(slug, WAIT_MS);
-    const { attributes, evidence, run_links: links } = await site.loadState(slug);
-    const { lookback } = Object.fromEntries(attributes);
+    const { alerts: { lookback }, evidence, run_links: links } = await site.loadState(slug);
     assert.ok(lookback, "the history must be read");
-    const { window } = JSON.parse(lookback.text);
+    const { window } = lookback.value;
     const scan = (await site.listRuns(slug)).find(isScan).progress.answered;
     const scanned = scan.executed_at + scan.took_us;
     assert.ok(evidence[links[0][0]].recorded.at >= scanned, "the history must not compete with the scan");
