@@ -20,7 +20,7 @@ use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
-    Command, IncidentCommand, NewIncident, NewStream, TeamCommand, TimelineCommand,
+    AlertCommand, Command, IncidentCommand, NewIncident, NewStream, TeamCommand,
 };
 #[cfg(feature = "ssr")]
 use ledger::model::event::Role;
@@ -132,7 +132,7 @@ pub async fn set_alerts_aside(
             let why = "the choice is neither a rule nor the time of an episode";
             return Err(invalid("set an alert aside", why));
         };
-        commands.push(Command::Timeline(TimelineCommand::SetAside { rule, choice }));
+        commands.push(Command::Alert(AlertCommand::SetAside { rule, choice }));
     }
     execute(slug, command_id, api::batch::Batch::from(commands).based_on(base)).await
 }

@@ -29,7 +29,7 @@ use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 use api::records::RunStarted;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
-    Command, EvidenceCommand, IncidentCommand, QuestionCommand, TeamCommand,
+    AlertCommand, Command, EvidenceCommand, QuestionCommand, TeamCommand,
 };
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
@@ -218,7 +218,7 @@ pub async fn dismiss_lead(
     execute(
         slug,
         command_id,
-        Command::Incident(IncidentCommand::DismissLead { key, is_dismissed: !restore }),
+        Command::Alert(AlertCommand::DismissLead { key, is_dismissed: !restore }),
     )
     .await
 }

@@ -125,6 +125,7 @@ dispatch_commands! {
     Hypothesis => hypothesis,
     Retraction => retraction,
     Timeline => timeline,
+    Alert => alert,
     Action => action,
     Note => note,
     Report => report,

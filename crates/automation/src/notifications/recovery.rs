@@ -9,6 +9,7 @@ use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::alert::FiringChange;
 use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::subjects::alert::AlertEvent;
 
 const MAX_TEXT_CHARS: usize = 200;
 
@@ -24,7 +25,7 @@ pub(super) fn concerns_alert(event: &Event) -> bool {
         event,
         Event::Timeline(TimelineEvent::Added { kind: TimelineEntryKind::Alert, .. })
             | Event::Timeline(TimelineEvent::Corrected { .. })
-            | Event::AttributeSet { attribute: Attribute::AlertGaps, .. }
+            | Event::Alert(AlertEvent::GapsChanged { .. })
     )
 }
 

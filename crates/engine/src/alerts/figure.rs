@@ -26,7 +26,7 @@ use evidence::values::statistics::median;
 use futures::FutureExt;
 use kafka_analysis::consumer_groups::title_lag;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::event::{Attribute, Direction};
+use ledger::model::event::Direction;
 use ledger::model::state::State;
 use ledger::rules::alert::Alert;
 use ledger::rules::episodes::Lookback;
@@ -44,7 +44,7 @@ type Point = (Micros, f64);
 /// All that a summary depends on besides its evidence.
 #[derive(PartialEq, Eq, Hash)]
 pub(crate) struct FigureKey {
-    alert_json: Option<String>,
+    alert_json: String,
     lookback_json: Option<String>,
     onset: Micros,
     unit: Option<String>,
@@ -63,7 +63,7 @@ impl Engine {
         };
         let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
         let key = FigureKey {
-            alert_json: state.attribute(None, Attribute::Alert).map(str::to_owned),
+            alert_json: json!(alert).to_string(),
             lookback_json: state.find_lookback().map(|lookback| json!(lookback).to_string()),
             onset,
             unit: state.find_unit(id).map(str::to_owned),

@@ -90,10 +90,6 @@ impl Leads {
         Self::read(state.find_leads()?)
     }
 
-    pub fn parse(value: &str) -> Option<Self> {
-        Self::read(&serde_json::from_str(value).ok()?)
-    }
-
     pub fn read(recorded: &RecordedLeads) -> Option<Self> {
         let mut leads: Self = recorded.read()?;
         leads.view.services.extend(leads.lines.drain(..).map(LeadLine::into_service));

@@ -12,7 +12,7 @@ use ledger::model::event::{
 use ledger::model::redacted::REDACTED;
 use ledger::proof::ProofView;
 use ledger::replay::apply::Content;
-use ledger::rules::episodes::{AlertRule, ChartLevel};
+use ledger::subjects::alert::AlertEvent;
 use ledger::text::figure::{FoundFigure, find_figures};
 use ledger_format::redaction::{RedactionError, Secret};
 use ledger_format::{Record, decode};
@@ -156,28 +156,7 @@ impl<'a> Rewriter<'a> {
                     }
                 })
             }
-            Event::AttributeSet {
-                attribute: Attribute::DismissedLead | Attribute::RestoredLead,
-                ..
-            } if self.reach.has_leads => record.edit_body(|body| erase(body, &["/value"])),
-            Event::AttributeSet { attribute: Attribute::AlertRule, value, .. }
-                if AlertRule::parse(value)?.notifications.iter().any(is_erased) =>
-            {
-                record.edit_body(|body| replace(body, "/value", "".into()))
-            }
-            Event::AttributeSet { attribute: Attribute::Level, value, .. }
-                if is_erased(&ChartLevel::parse(value)?.choice.evidence) =>
-            {
-                record.edit_body(|body| replace(body, "/value", "".into()))
-            }
-            Event::AttributeSet { attribute: Attribute::FirstPassLeads, value, .. } => {
-                let is_affected = |scan: &EvidenceId| self.reach.affected.contains(scan);
-                if self.reach.has_leads || Leads::parse(value)?.scans.iter().any(is_affected) {
-                    record.edit_body(|body| replace(body, "/value", "".into()))
-                } else {
-                    None
-                }
-            }
+            Event::Alert(event) => self.erase_from_alert(event, record),
             Event::Evidence(EvidenceEvent::ProofChosen { owner, view }) => {
                 self.erase_view(*owner, view.as_ref()?, record)
             }
@@ -187,6 +166,25 @@ impl<'a> Rewriter<'a> {
             } => record.edit_body(|body| self.erase_series_names(body)),
             _ => None,
         }
+    }
+
+    fn erase_from_alert(&self, event: &AlertEvent, record: &Record) -> Option<Record> {
+        let Reach { erased, affected, has_leads, .. } = self.reach;
+        let is_copy = match event {
+            AlertEvent::LeadDismissed { .. } | AlertEvent::LeadRestored { .. } if *has_leads => {
+                return record.edit_body(|body| erase(body, &["/value"]));
+            }
+            AlertEvent::RuleRecorded { rule: Some(rule), .. } => {
+                rule.notifications.iter().any(|id| erased.contains(id))
+            }
+            AlertEvent::LevelSet { level: Some(level) } => erased.contains(&level.choice.evidence),
+            AlertEvent::LeadsRecorded { leads } => {
+                let is_affected = |scan: &EvidenceId| affected.contains(scan);
+                *has_leads || Leads::read(leads.as_ref()?)?.scans.iter().any(is_affected)
+            }
+            _ => false,
+        };
+        is_copy.then(|| record.edit_body(|body| replace(body, "/value", "".into())))?
     }
 
     /// A figure names the series that it leaves out, and those names are copied from its evidence.

@@ -4,6 +4,7 @@ mod parts;
 mod system;
 
 pub use crate::subjects::action::commands::ActionCommand;
+pub use crate::subjects::alert::commands::AlertCommand;
 pub use crate::subjects::evidence::commands::{EvidenceCommand, WatchCommand};
 pub use crate::subjects::finding::commands::{FindingCommand, FixCommand};
 pub use crate::subjects::hypothesis::commands::{HypothesisChange, HypothesisCommand};
@@ -14,7 +15,7 @@ pub use crate::subjects::question::commands::QuestionCommand;
 pub use crate::subjects::report::commands::{FollowUpCommand, ReportCommand, ReportField};
 pub use crate::subjects::retraction::commands::RetractionCommand;
 pub use crate::subjects::team::commands::{StreamCommand, TeamCommand};
-pub use crate::subjects::timeline::commands::{Original, SetAside, TimelineCommand};
+pub use crate::subjects::timeline::commands::{Original, TimelineCommand};
 pub use parts::{
     CommandResult, Expectation, MAX_TIMELINE_ENTRIES, NewIncident, NewPrediction, NewRefuter,
     NewStream, NewTimelineEntry, PassEnd,
@@ -32,6 +33,7 @@ pub enum Command {
     Hypothesis(HypothesisCommand),
     Retraction(RetractionCommand),
     Timeline(TimelineCommand),
+    Alert(AlertCommand),
     Action(ActionCommand),
     Note(NoteCommand),
     Report(ReportCommand),

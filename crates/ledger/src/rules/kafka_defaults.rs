@@ -1,7 +1,6 @@
 //! What the Kafka pages query unless somebody chooses otherwise.
 
 use crate::id::EvidenceId;
-use crate::model::event::Attribute;
 use crate::model::state::State;
 use crate::rules::kafka_pages::shows_kafka_views;
 use crate::rules::onset;
@@ -48,8 +47,7 @@ pub fn find_first_look_windows(state: &State) -> Option<FirstLookWindows> {
     struct Leads {
         windows: FirstLookWindows,
     }
-    let leads = state.attribute(None, Attribute::FirstPassLeads)?;
-    let Leads { windows } = serde_json::from_str(leads).ok()?;
+    let Leads { windows } = state.find_leads()?.read()?;
     (Some(windows.incident.end) >= onset(state)).then_some(windows)
 }
 

@@ -14,12 +14,13 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+pub mod commands;
 pub mod transfers;
 pub(crate) mod unconverted;
 
-pub(crate) const DISMISSED_LEAD: &str = "dismissed lead";
-pub(crate) const RESTORED_LEAD: &str = "restored lead";
-pub(crate) const SET_ASIDE: &str = "choice of unrelated episodes";
+const DISMISSED_LEAD: &str = "dismissed lead";
+const RESTORED_LEAD: &str = "restored lead";
+const SET_ASIDE: &str = "choice of unrelated episodes";
 const EPISODES: &str = "list of episodes";
 
 /// A value of `None` clears the fact, unless the variant says otherwise.

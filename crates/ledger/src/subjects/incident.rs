@@ -2,7 +2,7 @@
 
 use crate::id::{ActorId, BlobId};
 use crate::model::drill::DrillRecord;
-use crate::model::event::{Attribute, Cite, IncidentState, RewrittenEvent, SourceMode};
+use crate::model::event::{Cite, IncidentState, RewrittenEvent, SourceMode};
 use crate::model::state::{AuthoredText, LifecycleChange, Stamp, State, is_default, is_web_url};
 use crate::model::synopsis::Synopsis;
 use crate::model::wording::{Row, Wording, field_row, row};
@@ -161,12 +161,6 @@ impl State {
     /// Checks the scheme again because imported events are not validated.
     pub fn call_link(&self) -> Option<&str> {
         Some(self.settings.call_link.as_str()).filter(|link| is_web_url(link))
-    }
-
-    /// Whether someone has dismissed the lead with this key.
-    pub fn is_lead_dismissed(&self, key: &str) -> bool {
-        let mut attributes = self.attributes.iter();
-        attributes.any(|(name, value)| *name == Attribute::DismissedLead && value.text == key)
     }
 }
 

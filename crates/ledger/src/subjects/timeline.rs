@@ -15,7 +15,6 @@ use std::sync::Arc;
 pub mod commands;
 pub(crate) mod duplicates;
 pub(crate) mod onset;
-pub(crate) mod set_aside;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum TimelineEvent {

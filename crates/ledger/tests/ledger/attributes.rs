@@ -4,8 +4,8 @@ use crate::fixture::{Fixture, START, person, query, record, report_outcome};
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
 use ledger::model::command::{
-    ActionCommand, Command, EvidenceCommand, HypothesisCommand, IncidentCommand, ItemCommand,
-    ReportField, RetractionCommand,
+    ActionCommand, AlertCommand, Command, EvidenceCommand, HypothesisCommand, IncidentCommand,
+    ItemCommand, ReportField, RetractionCommand,
 };
 use ledger::model::event::{Direction, Effect, Measurement, Pin, StatedOutcome};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
@@ -241,16 +241,13 @@ fn dismissed_leads_add_up_and_are_restored_one_by_one() {
     for key in ["cpu", "disk", "cpu"] {
         set(
             &mut fixture,
-            Command::Incident(IncidentCommand::DismissLead { key: key.into(), is_dismissed: true }),
+            Command::Alert(AlertCommand::DismissLead { key: key.into(), is_dismissed: true }),
         );
     }
     for key in ["cpu", "never dismissed"] {
         set(
             &mut fixture,
-            Command::Incident(IncidentCommand::DismissLead {
-                key: key.into(),
-                is_dismissed: false,
-            }),
+            Command::Alert(AlertCommand::DismissLead { key: key.into(), is_dismissed: false }),
         );
     }
     assert_eq!(["cpu", "disk"].map(|key| fixture.state.is_lead_dismissed(key)), [false, true]);

@@ -14,11 +14,11 @@ use ledger::id::{
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::authoring::{ReportEdit, SuggestedChange};
 use ledger::model::command::{
-    ActionCommand, Command, EvidenceCommand, Expectation, FindingCommand, FixCommand,
+    ActionCommand, AlertCommand, Command, EvidenceCommand, Expectation, FindingCommand, FixCommand,
     FollowUpCommand, HypothesisChange, HypothesisCommand, IncidentCommand, ItemCommand,
     NewPrediction, NewRefuter, NewStream, NewTimelineEntry, NoteCommand, PassEnd, QuestionCommand,
-    ReportCommand, ReportField, ResolutionCommand, RetractionCommand, SetAside, StreamCommand,
-    TeamCommand, TimelineCommand, WatchCommand,
+    ReportCommand, ReportField, ResolutionCommand, RetractionCommand, StreamCommand, TeamCommand,
+    TimelineCommand, WatchCommand,
 };
 use ledger::model::event::{
     Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
@@ -28,6 +28,7 @@ use ledger::model::event::{
 use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::trap::TrapCommand;
+use ledger::rules::episodes::SetAside;
 use ledger::rules::steps::{Step, StepRole};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -628,7 +629,7 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
     let step = Step::new(StepRole::Cause, None, Some(finding), "");
     let request = AnalysisRequest::new("changes", BTreeMap::new());
     let prioritize = FollowUpCommand::Prioritize { follow_up: FollowUpId(1), priority: text() };
-    let set_aside = TimelineCommand::SetAside { rule: moment, choice: SetAside::Rule };
+    let set_aside = AlertCommand::SetAside { rule: moment, choice: SetAside::Rule };
     let mark_onset = TimelineCommand::MarkFurtherOnset { moment, is_marked: true };
     // The rule for an action that exists also depends on its proposer and its assignee.
     let assign = ActionCommand::Assign { action: ActionId(99), assignee: None };
@@ -652,7 +653,7 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
             ))),
             PEOPLE,
         ),
-        (Command::Timeline(set_aside), PEOPLE),
+        (Command::Alert(set_aside), PEOPLE),
         (ReportEdit::FinishReview.to_command(), PEOPLE),
         (ReportField::Title.to_command(text()), PEOPLE),
         (ReportField::RootCause.to_command(text()), PEOPLE),
@@ -690,7 +691,7 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::Action(assign), CONTRIBUTORS),
         (Command::Report(ReportCommand::FollowUp(prioritize)), CONTRIBUTORS),
         (
-            Command::Incident(IncidentCommand::DismissLead { key: text(), is_dismissed: true }),
+            Command::Alert(AlertCommand::DismissLead { key: text(), is_dismissed: true }),
             CONTRIBUTORS,
         ),
         (

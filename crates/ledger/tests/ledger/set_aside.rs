@@ -4,11 +4,11 @@ use crate::fixture::{Fixture, by_link, names, person};
 use ledger::access::authorization::{Act, may};
 use ledger::id::TimelineEntryId;
 use ledger::model::actor::ActorKind;
-use ledger::model::command::{Command, NewTimelineEntry, SetAside, TimelineCommand};
+use ledger::model::command::{AlertCommand, Command, NewTimelineEntry, TimelineCommand};
 use ledger::model::event::{Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry};
-use ledger::rules::episodes::{AlertRule, History};
+use ledger::rules::episodes::{AlertRule, History, SetAside};
 use ledger::subjects::alert::AlertEvent;
 use ledger::view::changes::changes;
 
@@ -35,7 +35,7 @@ fn only_a_person_sets_a_rule_aside_or_restores_it() {
     agent.nature = ActorKind::Agent;
     for (choice, is_clear) in [(SetAside::Rule, true), (SetAside::Episodes(Vec::new()), false)] {
         let command =
-            || Command::Timeline(TimelineCommand::SetAside { rule: RULE, choice: choice.clone() });
+            || Command::Alert(AlertCommand::SetAside { rule: RULE, choice: choice.clone() });
         let refusal = fixture.try_execute(&agent, &command()).unwrap_err();
         assert_eq!(refusal.kind, RefusalKind::Forbidden);
         fixture.execute(&person("max"), command());

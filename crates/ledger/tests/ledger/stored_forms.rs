@@ -115,8 +115,7 @@ fn a_first_look_whose_status_cannot_be_read_has_ended_for_that_reason() {
     let mut fixture = Fixture::open();
     apply(&mut fixture, FirstLookStatus::Running.to_event());
     assert!(fixture.state.permits_first_look());
-    let (attribute, value) = (Attribute::FirstPass, "paused".to_owned());
-    apply(&mut fixture, Event::AttributeSet { item: None, attribute, value, cites: Vec::new() });
+    apply(&mut fixture, FirstLookStatus::Unreadable.to_event());
     assert!(!fixture.state.permits_first_look());
     let status = fixture.state.first_look_status().expect("a status");
     assert_ne!(status, FirstLookStatus::Redacted, "nothing was redacted");

@@ -29,4 +29,8 @@ impl State {
     pub fn list_dismissed_leads(&self) -> impl Iterator<Item = &str> {
         self.alerts.dismissed_leads.iter().map(String::as_str)
     }
+
+    pub fn is_lead_dismissed(&self, key: &str) -> bool {
+        self.list_dismissed_leads().any(|dismissed| dismissed == key)
+    }
 }

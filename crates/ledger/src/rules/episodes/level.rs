@@ -83,10 +83,6 @@ impl ChartLevel {
         Self { entry, choice, crossings }
     }
 
-    pub fn parse(value: &str) -> Option<Self> {
-        serde_json::from_str(value).ok()
-    }
-
     /// Such as `Produce p99 above 200 ms`.
     pub fn describe(&self) -> String {
         let level = format_value(self.crossings.value, &self.crossings.unit);

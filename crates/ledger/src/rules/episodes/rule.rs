@@ -102,10 +102,6 @@ impl RuleQuery {
 }
 
 impl AlertRule {
-    pub fn parse(value: &str) -> Option<Self> {
-        serde_json::from_str(value).ok()
-    }
-
     pub fn to_event(&self, id: TimelineEntryId) -> Event {
         AlertEvent::RuleRecorded { entry: id, rule: Some(Box::new(self.clone())) }.into()
     }

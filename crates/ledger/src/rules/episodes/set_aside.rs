@@ -2,7 +2,6 @@
 
 use super::{Episode, Lanes};
 use crate::id::TimelineEntryId;
-pub use crate::model::command::SetAside;
 use crate::model::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
 use serde::{Deserialize, Serialize};
@@ -10,17 +9,13 @@ use std::collections::BTreeSet;
 
 const WHOLE_RULE: &str = "rule";
 
-impl Serialize for SetAside {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.to_value().serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for SetAside {
-    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::parse(&String::deserialize(deserializer)?)
-            .ok_or_else(|| serde::de::Error::custom("not a choice of episodes"))
-    }
+/// What a person has declared unrelated to the incident, of one alert rule.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SetAside {
+    Rule,
+    /// The episodes that include these times. With no times, nothing is set aside.
+    Episodes(Vec<Micros>),
 }
 
 impl SetAside {

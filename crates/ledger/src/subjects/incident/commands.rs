@@ -2,7 +2,7 @@
 
 use super::{details, resolution, source_mode, visibility};
 use crate::access::authorization::{EDITING_INCIDENT, Rule};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::ActionId;
 use crate::model::command::NewIncident;
 use crate::model::event::{IncidentState, SourceMode};
@@ -47,11 +47,6 @@ pub enum IncidentCommand {
     /// Overrides whether the evidence suggests the Kafka pages.
     ShowKafkaViews {
         is_shown: bool,
-    },
-    /// Hides a lead of "What changed" from everyone, or shows it again.
-    DismissLead {
-        key: String,
-        is_dismissed: bool,
     },
     SetVisibility {
         private: bool,
@@ -108,7 +103,6 @@ impl IncidentCommand {
             Self::Resolution(
                 ResolutionCommand::NameFixes(_) | ResolutionCommand::ChoosePeriods(_),
             ) => Rule::Judge,
-            Self::DismissLead { .. } => Rule::Contribute,
         }
     }
 
@@ -121,10 +115,9 @@ impl IncidentCommand {
             Self::Close { .. } => "closing the incident".to_owned(),
             Self::Reopen { .. } => "reopening the incident".to_owned(),
             Self::Resolve { .. } => "resolving the incident".to_owned(),
-            Self::SetNextStep { .. }
-            | Self::ShowKafkaViews { .. }
-            | Self::DismissLead { .. }
-            | Self::Resolution(_) => EDITING_INCIDENT.to_owned(),
+            Self::SetNextStep { .. } | Self::ShowKafkaViews { .. } | Self::Resolution(_) => {
+                EDITING_INCIDENT.to_owned()
+            }
             Self::SetVisibility { .. } => "changing who can see the incident".to_owned(),
             Self::SetSourceMode { source, mode, .. } => {
                 format!("marking source {source} as {}", mode.as_str())
@@ -140,7 +133,6 @@ impl IncidentCommand {
             | Self::Resolution(..)
             | Self::SetNextStep { .. }
             | Self::ShowKafkaViews { .. }
-            | Self::DismissLead { .. }
             | Self::SetVisibility { .. }
             | Self::SetSourceMode { .. }
             | Self::Edit { .. } => true,
@@ -181,9 +173,6 @@ pub(crate) fn decide(
         IncidentCommand::SetNextStep { text } => details::set_next_step(context, text),
         IncidentCommand::ShowKafkaViews { is_shown } => {
             Ok(details::show_kafka_views(context, *is_shown))
-        }
-        IncidentCommand::DismissLead { key, is_dismissed } => {
-            field::dismiss_lead(context, key, *is_dismissed)
         }
         IncidentCommand::SetUpdateDue { at } => details::set_update_due(context, *at),
     }

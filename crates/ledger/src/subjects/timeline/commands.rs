@@ -1,7 +1,7 @@
 //! The commands about timeline entries and milestones.
 
 use super::onset::{Candidate, name_onsets};
-use super::{duplicates, onset, set_aside};
+use super::{duplicates, onset};
 use crate::access::authorization::{Rule, describe_edit};
 use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision, field};
@@ -15,7 +15,6 @@ use crate::model::refusal::Refusal;
 use crate::rules::find_similar;
 use crate::rules::impact::FURTHER_ONSET;
 use crate::text::one_line;
-use evidence::time::Micros;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TimelineCommand {
@@ -51,11 +50,6 @@ pub enum TimelineCommand {
         moment: TimelineEntryId,
         is_marked: bool,
     },
-    /// Replaces what is set aside of the alert rule whose first alert is the entry `rule`.
-    SetAside {
-        rule: TimelineEntryId,
-        choice: SetAside,
-    },
 }
 
 /// What a timeline entry duplicates.
@@ -65,20 +59,11 @@ pub enum Original {
     Action(ActionId),
 }
 
-/// What a person has declared unrelated to the incident, of one alert rule.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SetAside {
-    Rule,
-    /// The episodes that include these times. With no times, nothing is set aside.
-    Episodes(Vec<Micros>),
-}
-
 impl TimelineCommand {
     pub(crate) fn rule(&self) -> Rule<'_> {
         match self {
             Self::Add { moments: entries } => Rule::AddMoments(entries),
             Self::Correct { moment: entry, .. } => Rule::CorrectMoment(*entry),
-            Self::SetAside { .. } => Rule::Judge,
             Self::Name { .. }
             | Self::SetType { .. }
             | Self::Merge { .. }
@@ -90,8 +75,7 @@ impl TimelineCommand {
         match self {
             Self::SetType { moment: entry, .. }
             | Self::Merge { moment: entry, .. }
-            | Self::MarkFurtherOnset { moment: entry, .. }
-            | Self::SetAside { rule: entry, .. } => describe_edit(*entry),
+            | Self::MarkFurtherOnset { moment: entry, .. } => describe_edit(*entry),
             Self::Add { .. } => "adding timeline entries".to_owned(),
             Self::Correct { .. } => "correcting the timeline entry".to_owned(),
             Self::Name { milestone, .. } => {
@@ -106,8 +90,7 @@ impl TimelineCommand {
             | Self::Name { .. }
             | Self::SetType { .. }
             | Self::Merge { .. }
-            | Self::MarkFurtherOnset { .. }
-            | Self::SetAside { .. } => true,
+            | Self::MarkFurtherOnset { .. } => true,
             Self::Add { .. } => false,
         }
     }
@@ -138,7 +121,6 @@ pub(crate) fn decide(
             context.require_item(*entry)?;
             Ok(onset::withdraw(context.state, *entry).into())
         }
-        TimelineCommand::SetAside { rule, choice } => set_aside::choose(context, *rule, choice),
     }
 }
 
