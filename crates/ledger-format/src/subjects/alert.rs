@@ -144,3 +144,43 @@ pub(super) fn encode(event: &AlertEvent) -> Form {
     };
     stored.into()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_damaged_value_has_an_event_and_is_reported() {
+        let entry = TimelineEntryId(1);
+        for (stored, expected) in [
+            (
+                Stored::from_text(Name::FirstPass, "paused"),
+                AlertEvent::FirstLookChanged { status: FirstLookStatus::Unreadable },
+            ),
+            (
+                Stored::from_text(Name::EpisodeChange, REDACTED).on(entry),
+                AlertEvent::HistoryChanged { entry, change: None },
+            ),
+            (
+                Stored::from_json(Name::DelegationEnds, &json!({ REDACTED: Micros(1) })),
+                AlertEvent::DelegationsEnded { ends: None },
+            ),
+            (
+                Stored::from_json(Name::RememberedScope, &json!({ "scope": { REDACTED: [] } })),
+                AlertEvent::ScopeRemembered { scope: None },
+            ),
+        ] {
+            assert_eq!(decode(&stored), Some(expected.into()));
+            assert!(stored.is_damaged(), "{stored:?}");
+        }
+    }
+
+    #[test]
+    fn leads_are_damaged_by_a_redacted_name_but_not_by_a_redacted_text() {
+        for (view, is_damaged) in [(json!({ REDACTED: "" }), true), (json!([REDACTED]), false)] {
+            let stored = Stored::from_json(Name::FirstPassLeads, &json!({ "view": view }));
+            assert!(decode(&stored).is_some());
+            assert_eq!(stored.is_damaged(), is_damaged);
+        }
+    }
+}

@@ -31,7 +31,7 @@ pub enum AlertState {
 pub enum Doubt {
     /// The charted comparison still holds, so a guard or an edit of the rule has cleared the alert.
     StillFailing,
-    /// The limit has moved, and the metric has not. Only histories of earlier releases have it.
+    /// The limit has moved, and the metric has not. Only some stored histories have it.
     Unchanged,
     DataMissing,
     TrafficFell,
@@ -111,7 +111,7 @@ impl Lane {
 }
 
 impl History {
-    /// A history that an earlier release has stored has only its status.
+    /// Some stored histories have only their status.
     pub(super) fn find_alert_state(&self) -> AlertState {
         let has_ended = self.episodes.last().is_some_and(|last| last.alert_ended.is_some());
         match (self.status, self.alert_state) {

@@ -54,7 +54,7 @@ impl Episode {
         self.cleared.and(self.stopped)
     }
 
-    /// When the alert ended. Notifications and earlier releases give only [`Self::cleared`].
+    /// When the alert ended. Notifications and some stored episodes give only [`Self::cleared`].
     pub fn find_alert_end(&self) -> Option<Micros> {
         self.alert_ended.or(self.cleared)
     }
