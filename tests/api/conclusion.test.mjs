@@ -91,8 +91,8 @@ test("a conclusion records its steps, rivals, action and summary, and marks no r
   assert.deepEqual([title, status], ["Stop backup", "proposed"]);
 
   const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
-  assert.match(JSON.stringify(state.item_attributes["H-4"]), /F-3/);
-  assert.match(JSON.stringify(state.item_attributes["H-5"]), /F-2/);
+  assert.match(JSON.stringify(state.hypotheses["H-4"].links), /F-3/);
+  assert.match(JSON.stringify(state.hypotheses["H-5"].links), /F-2/);
   const briefing = JSON.stringify(await lead.call("/briefing"));
   assert.ok(briefing.includes(conclusion.summary) && briefing.includes(conclusion.impact), briefing);
   assert.doesNotMatch(briefing, /was ruled out on/, "the summary is not out of date");

@@ -26,7 +26,7 @@ test("a step or support that answers a test belongs to the tested hypothesis", a
     const { ids } = await ada.send("record-finding-with-meaning", fields);
     assert.deepEqual(ids.filter((id) => id.startsWith("H-")), [], kind);
     const { state } = await (await ada.get(`/i/${slug}/state`)).json();
-    assert.match(JSON.stringify(state.item_attributes[expected]), new RegExp(ids[0]), kind);
+    assert.match(JSON.stringify(state.hypotheses[expected].links), new RegExp(ids[0]), kind);
   }
 });
 

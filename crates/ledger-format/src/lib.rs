@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `attribute` | The body of `attribute.set`, and the forms of its value |
 //! | `unconverted` | The attributes that have no typed event |
+//! | `steps` | The forms of a hypothesis's steps |
 //! | `subjects` | The kinds and attributes in which each subject's events are stored |
 //! | `kinds` | Kinds, versions and the JSON of bodies |
 //! | `record` | Records and their hashes |
@@ -18,9 +19,11 @@ mod chain;
 mod kinds;
 mod record;
 pub mod redaction;
+mod steps;
 mod subjects;
 mod unconverted;
 
 pub use chain::{Chain, ChainError, Head, verify};
 pub use kinds::{Decoded, Encoded, LedgerEvent, decode_event};
 pub use record::{Envelope, GENESIS, MAX_BODY_BYTES, Record, TooLarge, body_sha256, decode, seal};
+pub use steps::parse_step;

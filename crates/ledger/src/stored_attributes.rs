@@ -3,59 +3,13 @@
 use crate::model::linked_runs::{AnalysisRequest, PlaybookCheck};
 use crate::model::state::{Evidence, State};
 use crate::rules::alert::FirstLookStatus;
-use crate::rules::steps::{Step, StepRole};
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::Micros;
 
-/// Precedes the role of an inferred step.
-const INFERRED: &str = "inferred ";
 /// How 0.2.0 started a question that asks for a scan. Never reword it.
 const OLD_REQUEST: &str =
     "What changed? Compare the incident with a baseline on the What changed page";
 /// The queries of one analysis were recorded within this time of each other, in microseconds.
 const OLD_RUN_MICROS: u64 = 2_000_000;
-
-impl Step {
-    /// Gives each step whose text is `old` the text `new`. Other lines stay as they are.
-    pub(crate) fn replace_text(stored: &str, old: &str, new: &str) -> String {
-        let replace = |line: &str| match Self::parse(line) {
-            Some(step) if step.text == old => {
-                Self::write_all(&[Self { text: new.to_owned(), ..step }])
-            }
-            _ => line.to_owned(),
-        };
-        stored.lines().map(replace).collect::<Vec<_>>().join("\n")
-    }
-
-    /// Reads `role | time | finding | text`.
-    pub fn parse(line: &str) -> Option<Self> {
-        let mut fields = line.splitn(4, '|').map(str::trim);
-        let name = fields.next()?;
-        let inferred = name.strip_prefix(INFERRED);
-        let role = StepRole::parse(inferred.unwrap_or(name))?;
-        let mut optional =
-            || fields.next().map(|field| Some(field).filter(|text| !text.is_empty()));
-        let at = optional()?.map(|text| parse_timestamp(text, Micros(0))).transpose().ok()?;
-        let finding = optional()?.map(str::parse).transpose().ok()?;
-        Some(Self::new(role, at, finding, fields.next()?).inferred(inferred.is_some()))
-    }
-
-    /// A line that cannot be read, as after a redaction in version 1, is shown as it is.
-    pub(crate) fn read_all(text: &str) -> impl Iterator<Item = Self> {
-        let keep = |line| Self::new(StepRole::Unknown, None, None, line);
-        text.lines().map(move |line| Self::parse(line).unwrap_or_else(|| keep(line)))
-    }
-
-    pub fn write_all(steps: &[Self]) -> String {
-        let to_line = |step: &Self| {
-            let at = step.at.map(Micros::rfc3339).unwrap_or_default();
-            let finding = step.finding.map(String::from).unwrap_or_default();
-            let text = step.text.replace('\n', " ");
-            let mark = if step.is_inferred { INFERRED } else { "" };
-            format!("{mark}{} | {at} | {finding} | {text}", step.role.as_str())
-        };
-        steps.iter().map(to_line).collect::<Vec<_>>().join("\n").trim_end().to_owned()
-    }
-}
 
 impl AnalysisRequest {
     /// The settings followed the fixed start, each as `name: value` in backquotes.

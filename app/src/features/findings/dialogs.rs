@@ -233,7 +233,7 @@ fn flag_contradiction(side: Option<AnyId>) -> Dialog {
 
 /// Quotes the wording that was disputed, if an agent has changed it since.
 fn describe_amendment(state: &State, dispute: &Contradiction) -> Option<String> {
-    dispute.find_agent_amendment(state)?;
+    dispute.agent_amendment.as_ref()?;
     let finding = state.findings.get(&dispute.disputed_finding()?)?;
     let (.., wording) = finding.amended.iter().find(|(stamp, ..)| stamp.seq > dispute.noted.seq)?;
     Some(format!(

@@ -10,7 +10,6 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
-use ledger::model::event::Attribute;
 use ledger::model::state::{Hypothesis, State};
 use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use ledger::rules::{
@@ -34,10 +33,7 @@ pub(crate) fn lacks_support(state: &State, hypothesis: &Hypothesis) -> bool {
     match state_of(state, hypothesis) {
         HypothesisState::Surviving(_) | HypothesisState::Contradicted => false,
         HypothesisState::Hunch => {
-            find_dismissal(state, hypothesis).is_none()
-                && state
-                    .attribute(Some(hypothesis.id.into()), Attribute::ContributingFactor)
-                    .is_none()
+            find_dismissal(state, hypothesis).is_none() && hypothesis.contribution.is_none()
         }
         _ => is_candidate(state, hypothesis),
     }

@@ -6,8 +6,8 @@ use super::recovery::{self, LastChange};
 use super::text::{quote, write_message};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
-use ledger::id::{AnyId, LedgerId, Slug};
-use ledger::model::event::{Attribute, Event, IncidentEvent, IncidentState, RetractionEvent};
+use ledger::id::{LedgerId, Slug};
+use ledger::model::event::{Event, HypothesisEvent, IncidentEvent, IncidentState, RetractionEvent};
 use ledger::model::state::State;
 use ledger::rules::alert::{FiringChange, FirstLookStatus};
 use ledger::view::chip::quote_item;
@@ -30,12 +30,7 @@ impl Poster {
         {
             news = format!("{news}: \"{text}\"");
         }
-        if let Event::AttributeSet {
-            item: Some(AnyId::HypothesisId(id)),
-            attribute: Attribute::Conclusion,
-            ..
-        } = &change.event
-        {
+        if let Event::Hypothesis(HypothesisEvent::Concluded { hypothesis: id }) = &change.event {
             news = format!("{news}: {}", quote(&state.hypotheses.get(id)?.text, usize::MAX));
         }
         if let Event::Incident(IncidentEvent::Closed { .. }) = change.event
@@ -165,9 +160,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::Retraction(RetractionEvent::Retracted { claim, why, .. }) => {
             (format!("{claim} was retracted"), why)
         }
-        Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
-            ("root cause".to_owned(), "")
-        }
+        Event::Hypothesis(HypothesisEvent::Concluded { .. }) => ("root cause".to_owned(), ""),
         _ if FirstLookStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
         // The text for these events is built later, from the incident's state.
         _ if recovery::concerns_alert(event) || recovery::find_verdict(event).is_some() => {

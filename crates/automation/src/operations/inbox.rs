@@ -10,7 +10,6 @@ use crate::problem::Problem;
 use api::error::ApiError;
 use ledger::id::{ActorId, AnyId, StreamKey};
 use ledger::model::command::{Command, StreamCommand, TeamCommand};
-use ledger::model::event::Attribute;
 use ledger::model::state::{Stamp, State};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -188,8 +187,7 @@ fn list_news(state: &State, after: u64, me: &ActorId) -> Vec<(u64, AnyId)> {
         let id = AnyId::from(hypothesis.id);
         let edited = state.edits.get(&id).and_then(|edits| edits.last()).map(|(stamp, _)| stamp);
         let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp);
-        let merged = state.authored_attribute(Some(id), Attribute::AbsorbedBy);
-        let merged = merged.map(|survivor| &survivor.stamp);
+        let merged = hypothesis.merged.as_ref().map(|survivor| &survivor.stamp);
         add(id, &[Some(&hypothesis.noted), hypothesis.proposed.as_ref(), edited, marked, merged]);
     }
     for action in state.actions.values() {

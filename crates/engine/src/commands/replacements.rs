@@ -10,7 +10,7 @@ use evidence::display::shorten;
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::command::{Command, HypothesisChange, HypothesisCommand};
-use ledger::model::event::{Attribute, Event};
+use ledger::model::event::{Event, HypothesisEvent};
 use ledger::model::state::State;
 use ledger::model::synopsis::{Replacement, Slot};
 use ledger::replay::apply::Content;
@@ -114,6 +114,6 @@ fn amends_steps(event: &Event, commands: &[Command]) -> bool {
             Command::Hypothesis(HypothesisCommand::Change(_, HypothesisChange::WriteSteps(_)))
         )
     };
-    matches!(event, Event::AttributeSet { attribute: Attribute::Steps, .. })
+    matches!(event, Event::Hypothesis(HypothesisEvent::StepsWritten { .. }))
         && !commands.iter().any(writes_list)
 }

@@ -18,8 +18,8 @@ use super::{Context, Decision};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
 use crate::model::actor::{ActorKind, SYSTEM_ACTOR};
 use crate::model::event::{
-    Attribute, Event, EvidenceEvent, HypothesisEvent, ItemEvent, NoteEvent, Observed, Part,
-    QuestionEvent, RetractionEvent,
+    Event, EvidenceEvent, HypothesisEvent, ItemEvent, NoteEvent, Observed, Part, QuestionEvent,
+    RetractionEvent,
 };
 use crate::model::publication::section_text;
 use crate::model::refusal::{Refusal, RefusalKind};
@@ -28,6 +28,7 @@ use crate::replay::apply::{Content, Entry, apply};
 use crate::rules::steps::rows::list_steps;
 use crate::rules::titles::{Statement, StepText};
 use crate::rules::{linked_findings, root_causes, ruling_findings};
+use crate::subjects::hypothesis::Bearing;
 use std::collections::BTreeMap;
 
 /// Everything that pages and reports give as the cause.
@@ -145,12 +146,8 @@ pub fn object_to_answer(state: &State, answer: &Event) -> Vec<Event> {
             record(&mut draft, &contradiction);
             events.push(contradiction);
         }
-        events.push(Event::AttributeSet {
-            item: Some(cause.into()),
-            attribute: Attribute::Dispute,
-            value: "Only a person can rule out a marked root cause.".to_owned(),
-            cites: Vec::new(),
-        });
+        let why = "Only a person can rule out a marked root cause.".to_owned();
+        events.push(HypothesisEvent::Reopened { hypothesis: cause, why, cites: Vec::new() }.into());
     }
     events
 }
@@ -197,14 +194,13 @@ fn find_objection(
     event: &Event,
 ) -> Option<Objection> {
     match event {
-        Event::AttributeSet {
-            item: Some(AnyId::HypothesisId(cause)),
-            attribute: Attribute::RuledOutBy,
-            value,
-            ..
-        } if given.hypotheses.contains_key(cause) => Some(Objection {
-            text: format!("An agent says that {value} rules out the root cause {cause}."),
-            sides: vec![(*cause).into(), value.parse().ok()?],
+        Event::Hypothesis(HypothesisEvent::FindingLinked {
+            hypothesis: cause,
+            finding: Some(finding),
+            bearing: Some(Bearing::RulesOut),
+        }) if given.hypotheses.contains_key(cause) => Some(Objection {
+            text: format!("An agent says that {finding} rules out the root cause {cause}."),
+            sides: vec![(*cause).into(), (*finding).into()],
         }),
         Event::Hypothesis(HypothesisEvent::RefuterLookedFor {
             question,

@@ -2,7 +2,7 @@
 
 use crate::id::FindingId;
 use evidence::time::Micros;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -54,6 +54,7 @@ impl StepRole {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
+    #[serde(deserialize_with = "read_role")]
     pub role: StepRole,
     pub at: Option<Micros>,
     pub finding: Option<FindingId>,
@@ -74,4 +75,23 @@ impl Step {
     pub fn inferred(self, is_inferred: bool) -> Self {
         Self { is_inferred, ..self }
     }
+
+    /// One line of `role | time | finding | text` for each step, as the history and the search show them.
+    pub fn write_all(steps: &[Self]) -> String {
+        let to_line = |step: &Self| {
+            if step.role == StepRole::Unknown {
+                return step.text.clone();
+            }
+            let at = step.at.map(Micros::rfc3339).unwrap_or_default();
+            let finding = step.finding.map(String::from).unwrap_or_default();
+            let mark = if step.is_inferred { "inferred " } else { "" };
+            format!("{mark}{} | {at} | {finding} | {}", step.role.as_str(), step.text)
+        };
+        steps.iter().map(to_line).collect::<Vec<_>>().join("\n").trim_end().to_owned()
+    }
+}
+
+/// Unlike a person's input, the state can have [`StepRole::Unknown`].
+fn read_role<'de, D: Deserializer<'de>>(deserializer: D) -> Result<StepRole, D::Error> {
+    Ok(StepRole::parse(&String::deserialize(deserializer)?).unwrap_or(StepRole::Unknown))
 }

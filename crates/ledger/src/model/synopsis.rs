@@ -2,6 +2,7 @@
 
 use crate::id::AnyId;
 use crate::model::event::{Cite, Profile};
+use std::borrow::Cow;
 
 /// Each subject builds this for its events. The default describes an event of the incident itself that
 /// has no text, and that changes every version of the post-mortem.
@@ -12,7 +13,7 @@ pub struct Synopsis<'a> {
     pub(crate) is_new: bool,
     pub(crate) cites: &'a [Cite],
     /// What a search finds `item` by.
-    pub(crate) texts: Vec<&'a str>,
+    pub(crate) texts: Vec<Cow<'a, str>>,
     /// A form that has not shown the previous values must not replace them.
     pub replacements: Vec<Replacement>,
     pub(crate) field: Option<Field>,
@@ -93,7 +94,12 @@ impl<'a> Synopsis<'a> {
     }
 
     pub(crate) fn searching(mut self, text: &'a str) -> Self {
-        self.texts.extend((!text.is_empty()).then_some(text));
+        self.texts.extend((!text.is_empty()).then_some(text.into()));
+        self
+    }
+
+    pub(crate) fn searching_owned(mut self, text: String) -> Self {
+        self.texts.extend((!text.is_empty()).then_some(text.into()));
         self
     }
 

@@ -38,7 +38,7 @@ pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
             match role {
                 CausalRole::SupersededBy(other) => Some(format!("Superseded by {other}")),
                 CausalRole::ContributingFactor => state
-                    .attribute(Some(summary.id.into()), Attribute::ContributingFactor)
+                    .contribution(summary.id)
                     .map(|how| format!("Contributed: {}", single_line(how))),
             }
         }));

@@ -16,7 +16,7 @@ use crate::id::{
 };
 use crate::model::authoring::SectionKey;
 use crate::model::command::ReportField;
-use crate::model::event::{Attribute, CitationKind, Cite, Milestone, Part};
+use crate::model::event::{CitationKind, Cite, Milestone, Part};
 use crate::model::state::State;
 use crate::rules::action_status::pending_actions;
 use crate::rules::retraction_impact::{RetractionImpact, needs_no_review};
@@ -297,8 +297,7 @@ fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Li
         if needs_no_review(state, hypothesis.id.into()) {
             continue;
         }
-        let steps = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps);
-        if steps.is_some()
+        if hypothesis.steps.is_some()
             && list_steps(state, hypothesis)
                 .iter()
                 .any(|step| step.is_flagged && !step.is_retracted)

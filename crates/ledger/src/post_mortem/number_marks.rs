@@ -7,8 +7,7 @@ use super::{Doubt, DoubtfulNumber, NumberMark, NumberPoints, Place};
 use crate::id::AnyId;
 use crate::model::command::ReportField;
 use crate::model::event::Attribute;
-use crate::model::state::{Attributes, AuthoredText, State};
-use crate::rules::steps::Step;
+use crate::model::state::{Attributes, AuthoredText, Hypothesis, State};
 use crate::text::figure::find_figures;
 use crate::text::{Prose, skip_cited_lines};
 use std::borrow::Cow;
@@ -103,9 +102,6 @@ impl MarkedText<'_> {
                 {
                     Arc::make_mut(title).text = self.write(Syntax::Plain);
                 }
-                if let Some(attributes) = state.item_attributes.get_mut(&id) {
-                    self.mark_attributes(attributes);
-                }
             }
         }
     }
@@ -122,7 +118,9 @@ impl MarkedText<'_> {
             }
             AnyId::HypothesisId(id) => {
                 let hypothesis = state.hypotheses.get_mut(&id).map(Arc::make_mut);
-                hypothesis.into_iter().map(|hypothesis| &mut hypothesis.text).collect()
+                let Some(Hypothesis { text, steps, .. }) = hypothesis else { return };
+                let steps = steps.iter_mut().flat_map(|written| &mut Arc::make_mut(written).steps);
+                steps.map(|step| &mut step.text).chain([text]).collect()
             }
             AnyId::QuestionId(id) => {
                 let question = state.questions.get_mut(&id).map(Arc::make_mut);
@@ -151,13 +149,6 @@ impl MarkedText<'_> {
         for hypothesis in state.hypotheses.values_mut().filter(|other| other.text == name) {
             let marked = self.write(Syntax::Markdown);
             skip_cited_lines(&marked).clone_into(&mut Arc::make_mut(hypothesis).text);
-        }
-    }
-
-    fn mark_attributes(&self, attributes: &mut Attributes) {
-        if let Some(steps) = find(attributes, Attribute::Steps) {
-            let marked = Step::replace_text(&steps.text, self.text, &self.write(Syntax::Markdown));
-            Arc::make_mut(steps).text = marked;
         }
     }
 

@@ -6,8 +6,7 @@
 
 use super::supporting_findings;
 use crate::id::{AnyId, FindingId};
-use crate::model::event::Attribute;
-use crate::model::state::{Contradiction, Stamp, State};
+use crate::model::state::{Contradiction, State};
 
 pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";
 
@@ -18,11 +17,6 @@ impl Contradiction {
             [AnyId::FindingId(id)] => Some(*id),
             _ => None,
         }
-    }
-
-    /// When an agent last amended the finding during this dispute.
-    pub fn find_agent_amendment<'a>(&self, state: &'a State) -> Option<&'a Stamp> {
-        Some(&state.authored_attribute(Some(self.id.into()), Attribute::AgentAmendment)?.stamp)
     }
 }
 

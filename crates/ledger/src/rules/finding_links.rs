@@ -1,9 +1,9 @@
 //! The findings that support a hypothesis or rule it out without a test.
 
 use super::{TestOutcome, absence_of_finding, evaluate_test, underlying_evidence};
-use crate::id::{FindingId, HypothesisId};
-use crate::model::event::Attribute;
+use crate::id::HypothesisId;
 use crate::model::state::{AuthoredText, Finding, Hypothesis, Stamp, State};
+use crate::subjects::hypothesis::Bearing;
 use crate::text::skip_cited_lines;
 
 /// A finding that someone tied to a hypothesis.
@@ -23,17 +23,17 @@ pub(crate) fn list_links(state: &State, id: HypothesisId) -> impl Iterator<Item 
 }
 
 fn collect_links(state: &State, id: HypothesisId) -> Vec<FindingLink<'_>> {
-    let reopening = state.authored_attribute(Some(id.into()), Attribute::Dispute);
+    let Some(hypothesis) = state.hypotheses.get(&id) else { return Vec::new() };
+    let reopening = hypothesis.reopening.as_deref();
     // A reopening covers only the rulings that the hypothesis had at that time.
     let find_dispute = |rules_out: bool, since: &Stamp| {
         reopening.filter(|dispute| rules_out && since.seq < dispute.stamp.seq)
     };
-    let attributes = state.item_attributes.get(&id.into()).into_iter().flatten();
-    let own = attributes.filter(|(name, _)| name.links_finding()).filter_map(|(name, value)| {
-        let finding = state.findings.get(&value.text.parse::<FindingId>().ok()?)?;
-        let rules_out = *name == Attribute::RuledOutBy;
-        let dispute = find_dispute(rules_out, &value.stamp);
-        Some(FindingLink { finding, rules_out, stamp: &value.stamp, dispute })
+    let own = hypothesis.links.iter().filter_map(|link| {
+        let finding = state.findings.get(&link.finding)?;
+        let rules_out = link.bearing == Bearing::RulesOut;
+        let dispute = find_dispute(rules_out, &link.stamp);
+        Some(FindingLink { finding, rules_out, stamp: &link.stamp, dispute })
     });
     let mut links: Vec<FindingLink<'_>> = own.collect();
     for merge in state.list_merges_into(id) {

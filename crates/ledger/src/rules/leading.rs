@@ -2,7 +2,6 @@
 
 use super::{HypothesisState, count_tests, state_of};
 use crate::id::{AnyId, HypothesisId};
-use crate::model::event::Attribute;
 use crate::model::state::{Contradiction, Hypothesis, State};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -26,7 +25,7 @@ impl CausalRole {
 
 /// A role never hides that the hypothesis was ruled out.
 pub fn causal_role(state: &State, id: HypothesisId) -> Option<CausalRole> {
-    let contribution = state.attribute(Some(id.into()), Attribute::ContributingFactor);
+    let contribution = state.contribution(id);
     let role = state.superseded_by(id).map(CausalRole::SupersededBy);
     let role = role.or(contribution.map(|_| CausalRole::ContributingFactor))?;
     is_viable(state, state.hypotheses.get(&id)?).then_some(role)

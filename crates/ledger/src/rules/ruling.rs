@@ -20,7 +20,7 @@ use super::{
     CausalRole, HypothesisState, TestOutcome, causal_role, evaluate_test, find_flaw, state_of,
 };
 use crate::id::{ActorId, AnyId};
-use crate::model::event::{Attribute, Observed, Role};
+use crate::model::event::{Observed, Role};
 use crate::model::state::{
     AuthoredText, Finding, Hypothesis, LifecycleChange, Refuter, Stamp, State,
 };
@@ -108,7 +108,7 @@ pub fn find_dismissal<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Optio
         return Some(Dismissal { kind: DismissalKind::RuledOut, stamp });
     }
     let Some(CausalRole::SupersededBy(_)) = causal_role(state, id) else { return None };
-    let successor = state.authored_attribute(Some(id.into()), Attribute::SupersededBy)?;
+    let successor = hypothesis.superseded.as_ref()?;
     Some(Dismissal { kind: DismissalKind::Superseded, stamp: &successor.stamp })
 }
 
@@ -126,7 +126,7 @@ pub fn find_reopening<'a>(
         let disputed = test.looks.iter().rfind(|result| result.stamp.seq < dispute.stamp.seq)?;
         (disputed.observed == Observed::Yes).then_some(dispute)
     };
-    let own = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Dispute);
+    let own = hypothesis.reopening.as_deref();
     let disputes = hypothesis.refuters.iter().filter_map(dispute_of_failure).chain(own);
     disputes.max_by_key(|dispute| dispute.stamp.seq)
 }
@@ -176,7 +176,7 @@ struct Support<'a> {
     is_cause: bool,
 }
 
-fn list_support<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<Support<'a>> {
+fn list_support<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Vec<Support<'a>> {
     let id = hypothesis.id;
     let steps = state.steps(id);
     let is_cause = |finding: &Finding| {
@@ -188,9 +188,7 @@ fn list_support<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<Support<'a
         all.push(Support { finding, stamp: link.stamp, is_cause: is_cause(finding) });
     }
     // Steps that were written as a whole have no links, so they take the stamp of the list.
-    let Some(written) = state.authored_attribute(Some(id.into()), Attribute::Steps) else {
-        return all;
-    };
+    let Some(written) = &hypothesis.steps else { return all };
     for step in steps.iter().filter(|step| step.role.is_support()) {
         if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id))
             && list_links(state, id).all(|link| link.finding.id != finding.id)

@@ -27,7 +27,7 @@ pub use later::check_live_summary;
 pub(crate) use later::describe_later_events;
 
 use crate::id::AnyId;
-use crate::model::event::{Attribute, Cite};
+use crate::model::event::Cite;
 use crate::model::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
@@ -237,7 +237,7 @@ pub(crate) fn find_elimination<'a>(
     if let Some((stamp, _)) = &hypothesis.demoted {
         return Some(Invalidation { item, verb: "marked as only a trigger", stamp });
     }
-    let successor = state.authored_attribute(Some(item), Attribute::SupersededBy)?;
+    let successor = hypothesis.superseded.as_ref()?;
     Some(Invalidation { item, verb: "superseded", stamp: &successor.stamp })
 }
 

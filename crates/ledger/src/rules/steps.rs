@@ -6,7 +6,6 @@ pub mod trigger;
 
 use crate::id::{FindingId, HypothesisId};
 use crate::model::command::{Command, HypothesisChange, HypothesisCommand};
-use crate::model::event::Attribute;
 use crate::model::state::{Finding, State};
 use trigger::find_step_time;
 
@@ -53,25 +52,20 @@ impl Command {
 impl State {
     /// Whether the finding was recorded as the impact of the incident.
     pub fn describes_impact(&self, id: FindingId) -> bool {
-        self.attribute(Some(id.into()), Attribute::DescribesImpact).is_some()
+        self.findings.get(&id).is_some_and(|finding| finding.describes_impact)
     }
 
     /// The unretracted findings about the incident's impact, oldest first.
     pub(crate) fn list_impact_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.values().map(AsRef::as_ref).filter(|finding: &&Finding| {
-            self.describes_impact(finding.id) && !self.is_retracted(finding.id)
-        })
+        self.findings
+            .values()
+            .map(AsRef::as_ref)
+            .filter(|finding: &&Finding| finding.describes_impact && !self.is_retracted(finding.id))
     }
 
     /// Those findings as steps, which belong to no hypothesis.
     pub(crate) fn list_impact_steps(&self) -> impl Iterator<Item = Step> {
         self.list_impact_findings()
             .map(|finding| Step::new(StepRole::Impact, None, Some(finding.id), ""))
-    }
-
-    /// The written steps of a hypothesis, in order.
-    pub fn steps(&self, id: HypothesisId) -> Vec<Step> {
-        let text = self.attribute(Some(id.into()), Attribute::Steps).unwrap_or_default();
-        Step::read_all(text).collect()
     }
 }

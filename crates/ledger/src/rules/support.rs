@@ -6,7 +6,7 @@ use super::{
     linked_findings, root_causes, ruling_findings,
 };
 use crate::id::{AnyId, EvidenceId};
-use crate::model::event::{Attribute, CitationKind, Cite, EntryType, Milestone, Observed};
+use crate::model::event::{CitationKind, Cite, EntryType, Milestone, Observed};
 use crate::model::state::{Finding, Hypothesis, State};
 use evidence::reading::Outcome;
 
@@ -48,7 +48,7 @@ pub(crate) fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec
             found.extend(&test.evidence);
         }
     }
-    if let Some(steps) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps) {
+    if let Some(steps) = &hypothesis.steps {
         found.extend(evidence_behind(state, &steps.cites));
     }
     for finding in backing_findings(state, hypothesis.id) {
@@ -67,7 +67,7 @@ pub(crate) fn list_linked_support(state: &State, hypothesis: &Hypothesis) -> Vec
     }
     let steps = state.steps(id).into_iter();
     let mut support: Vec<AnyId> = steps.filter_map(|step| step.finding.map(AnyId::from)).collect();
-    if let Some(steps) = state.authored_attribute(Some(id.into()), Attribute::Steps) {
+    if let Some(steps) = &hypothesis.steps {
         let cited = steps.cites.iter().filter(|cite| cite.is_evidential());
         support.extend(cited.map(|cite| cite.id));
     }

@@ -7,7 +7,6 @@
 
 use crate::id::{AnyId, FindingId};
 use crate::model::command::ReportField;
-use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, State};
 use crate::rules::root_causes;
 use crate::rules::stale::find_elimination;
@@ -128,9 +127,7 @@ fn follows_all_conclusions(state: &State, seq: u64) -> bool {
     concluded.all(|cause| {
         let retracted = state.retraction_of(cause.id).map(|retraction| &retraction.stamp);
         let eliminated = find_elimination(state, cause).map(|invalidation| invalidation.stamp);
-        let reduced = state
-            .authored_attribute(Some(cause.id.into()), Attribute::ContributingFactor)
-            .map(|role| &role.stamp);
+        let reduced = cause.contribution.as_ref().map(|role| &role.stamp);
         [retracted, eliminated, reduced].into_iter().flatten().any(|fall| fall.seq < seq)
     })
 }

@@ -2,7 +2,7 @@
 
 use crate::id::{FindingId, QuestionId, StreamKey};
 use crate::model::event::{Amendment, Cite};
-use crate::model::state::{Stamp, State};
+use crate::model::state::{Stamp, State, is_default};
 use crate::model::synopsis::Synopsis;
 use crate::model::wording::{Row, Wording, item_row};
 use crate::replay::apply::links::{link_all, unlink_all};
@@ -59,6 +59,10 @@ pub enum FindingEvent {
         why: String,
         cites: Vec<Cite>,
     },
+    ImpactMarked {
+        finding: FindingId,
+        describes_impact: bool,
+    },
 }
 
 /// A claim supported by evidence.
@@ -80,6 +84,9 @@ pub struct Finding {
     pub amended: Vec<(Stamp, Amendment, String)>,
     /// The recorded fix.
     pub mended: Option<Fix>,
+    /// Whether it describes the incident's impact, whichever hypothesis is right.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub describes_impact: bool,
 }
 
 /// A fix for the problem that a finding describes.
@@ -115,6 +122,8 @@ impl FindingEvent {
             Self::FixChecked { finding, why, cites, .. } => {
                 Synopsis::of(*finding).searching(why).citing(cites)
             }
+            Self::ImpactMarked { finding, describes_impact } => Synopsis::of(*finding)
+                .editing("impact mark", if *describes_impact { "true" } else { "" }),
         }
     }
 
@@ -138,6 +147,11 @@ impl FindingEvent {
                 if *holds { "its fix addresses it" } else { "its fix does not address it" },
                 why,
             ),
+            Self::ImpactMarked { finding, describes_impact } => {
+                let label =
+                    if *describes_impact { "marked as impact" } else { "impact mark cleared" };
+                item_row(*finding, label, "")
+            }
         }
     }
 }
@@ -164,6 +178,7 @@ pub(crate) fn apply(
                 could_not_check: None,
                 amended: Vec::new(),
                 mended: None,
+                describes_impact: false,
             };
             state.findings.insert(*finding, Arc::new(recorded));
             link_all(state, (*finding).into(), cites);
@@ -194,6 +209,10 @@ pub(crate) fn apply(
             unlink_all(state, (*finding).into(), &before);
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS | end_by_amendment(state, stamp, *finding))
+        }
+        FindingEvent::ImpactMarked { finding, describes_impact } => {
+            get_mut(&mut state.findings, finding)?.describes_impact = *describes_impact;
+            Ok(Touched::ALL)
         }
         FindingEvent::Fixed { finding, by, cites } => {
             get_mut(&mut state.findings, finding)?.mended =

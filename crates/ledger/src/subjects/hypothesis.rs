@@ -1,15 +1,19 @@
 //! Hypotheses, with their tests, predictions and contradictions.
 
 use crate::id::{
-    ActorId, AnyId, ContradictionId, EvidenceId, HypothesisId, ParagraphId, PredictionId,
-    QuestionId, StreamKey,
+    ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
+    PredictionId, QuestionId, StreamKey,
 };
-use crate::model::event::{Attribute, Cite, Observed, PredictedQuery, Rating, Relation, Score};
-use crate::model::state::{Contradiction, Explanation, Prediction, PredictionScore, Stamp, State};
+use crate::model::event::{Cite, Observed, PredictedQuery, Rating, Relation, Score};
+use crate::model::redacted::REDACTED;
+use crate::model::state::{
+    AuthoredText, Contradiction, Explanation, Prediction, PredictionScore, Stamp, State, is_default,
+};
+use crate::model::step::Step;
 use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, item_row};
+use crate::model::wording::{Row, Wording, field_row, item_row};
 use crate::replay::apply::links::{link, link_all, unlink_all};
-use crate::replay::apply::{Touched, ensure_new, get_mut, not_found};
+use crate::replay::apply::{Touched, ensure_new, get_mut, not_found, sign_text};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,6 +30,11 @@ pub(crate) mod reopening;
 pub(crate) mod revision;
 pub(crate) mod steps;
 pub(crate) mod unconverted;
+
+// What people call the fields that both a refusal and the history name.
+const STEPS: &str = "list of steps";
+const CONTRIBUTION: &str = "contribution";
+const DRAFT_CONCLUSION: &str = "draft of the conclusion";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum HypothesisEvent {
@@ -122,6 +131,66 @@ pub enum HypothesisEvent {
         text: String,
         cites: Vec<Cite>,
     },
+    /// Directly precedes an agent's amendment of the disputed finding, which then leaves the dispute open.
+    DisputeKeptOpen {
+        contradiction: ContradictionId,
+    },
+    /// Replaces what a finding means for a hypothesis.
+    FindingLinked {
+        hypothesis: HypothesisId,
+        /// `None` if a redaction has erased the ID.
+        finding: Option<FindingId>,
+        /// `None` unlinks the finding.
+        bearing: Option<Bearing>,
+    },
+    /// Replaces all the steps. An empty list removes them.
+    StepsWritten {
+        hypothesis: HypothesisId,
+        steps: Vec<Step>,
+        cites: Vec<Cite>,
+    },
+    /// Whatever had dismissed the hypothesis was disputed.
+    Reopened {
+        hypothesis: HypothesisId,
+        why: String,
+        cites: Vec<Cite>,
+    },
+    /// The hypothesis made the incident worse or more likely without being its cause.
+    MarkedContributing {
+        hypothesis: HypothesisId,
+        /// An empty text removes that role.
+        how: String,
+        cites: Vec<Cite>,
+    },
+    Superseded {
+        hypothesis: HypothesisId,
+        /// `None` restores the hypothesis.
+        successor: Option<HypothesisId>,
+    },
+    Merged {
+        hypothesis: HypothesisId,
+        /// `None` undoes the merge.
+        survivor: Option<HypothesisId>,
+    },
+    /// A merge whose survivor a redaction has erased. The fold reports it as a problem.
+    MergeDamaged {
+        hypothesis: HypothesisId,
+        survivor: String,
+    },
+    /// A merge copied the steps at these positions from the hypothesis to its survivor.
+    StepsCopied {
+        hypothesis: HypothesisId,
+        positions: Vec<usize>,
+    },
+    /// Words were offered to the person who will conclude. An empty text withdraws them.
+    ConclusionDrafted {
+        hypothesis: HypothesisId,
+        text: String,
+    },
+    /// A person has put the hypothesis into words as a root cause.
+    Concluded {
+        hypothesis: HypothesisId,
+    },
 }
 
 /// A hypothesis, or a hunch if it has no refuter yet.
@@ -143,6 +212,66 @@ pub struct Hypothesis {
     pub cause: Option<(Stamp, HypothesisId)>,
     /// Who rated each piece of evidence. The values are in [`Ratings`](crate::replay::ratings::Ratings).
     pub rated: BTreeMap<EvidenceId, BTreeSet<ActorId>>,
+    /// Oldest first, without those of the hypotheses that it absorbed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) links: Vec<Link>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) steps: Option<Arc<WrittenSteps>>,
+    /// The latest dispute of whatever dismissed it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) reopening: Option<Arc<AuthoredText>>,
+    /// How it made the incident worse or more likely without being its cause.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub contribution: Option<Arc<AuthoredText>>,
+    /// The hypothesis that replaces it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) superseded: Option<Successor>,
+    /// The hypothesis that it was merged into.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub merged: Option<Successor>,
+    /// The hypotheses that were merged directly into it, oldest merge first.
+    #[serde(default, skip_serializing_if = "is_default")]
+    absorbed: Vec<HypothesisId>,
+    /// The positions of the steps that its merge copied to the survivor.
+    #[serde(default, skip_serializing_if = "is_default")]
+    copied_steps: Vec<usize>,
+    /// The words that are offered to the person who will conclude.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) draft_conclusion: Option<Arc<AuthoredText>>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    concluded: Option<Stamp>,
+}
+
+/// What a finding means for a hypothesis.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Bearing {
+    Supports,
+    RulesOut,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Link {
+    pub finding: FindingId,
+    pub bearing: Bearing,
+    pub stamp: Stamp,
+}
+
+/// How a hypothesis explains the incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct WrittenSteps {
+    pub stamp: Stamp,
+    /// Never empty.
+    pub steps: Vec<Step>,
+    /// The findings of the steps, and what their texts cite.
+    pub cites: Vec<Cite>,
+}
+
+/// The hypothesis that took the place of another.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Successor {
+    pub id: HypothesisId,
+    pub stamp: Stamp,
 }
 
 impl Hypothesis {
@@ -179,16 +308,30 @@ impl RefuterTest {
 /// What is known about the hypotheses as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct HypothesisFacts {}
+pub struct HypothesisFacts {
+    /// For each test or prediction that a merge has moved, the hypothesis that it was written for.
+    written_for: BTreeMap<AnyId, HypothesisId>,
+}
 
 impl State {
     /// When a person last made the text of the hypothesis their conclusion.
     pub fn find_conclusion(&self, id: HypothesisId) -> Option<&Stamp> {
-        Some(&self.authored_attribute(Some(id.into()), Attribute::Conclusion)?.stamp)
+        self.hypotheses.get(&id)?.concluded.as_ref()
     }
 
     pub fn superseded_by(&self, id: HypothesisId) -> Option<HypothesisId> {
-        self.attribute(Some(id.into()), Attribute::SupersededBy)?.parse().ok()
+        Some(self.hypotheses.get(&id)?.superseded.as_ref()?.id)
+    }
+
+    /// How the hypothesis made the incident worse, if it was marked as a contributing factor.
+    pub fn contribution(&self, id: HypothesisId) -> Option<&str> {
+        Some(&self.hypotheses.get(&id)?.contribution.as_ref()?.text)
+    }
+
+    /// The written steps of a hypothesis, in order.
+    pub fn steps(&self, id: HypothesisId) -> Vec<Step> {
+        let written = self.hypotheses.get(&id).and_then(|hypothesis| hypothesis.steps.as_ref());
+        written.map(|written| written.steps.clone()).unwrap_or_default()
     }
 }
 
@@ -217,6 +360,43 @@ impl HypothesisEvent {
             Self::ContradictionExplained { contradiction, text, cites } => {
                 Synopsis::of(*contradiction).searching(text).citing(cites)
             }
+            Self::DisputeKeptOpen { contradiction } => {
+                Synopsis::of(*contradiction).setting("amendment by an agent", true)
+            }
+            Self::FindingLinked { hypothesis, finding, bearing } => {
+                let label = match bearing {
+                    Some(Bearing::Supports) => "supporting finding",
+                    Some(Bearing::RulesOut) => "refuting finding",
+                    None => "unlinked finding",
+                };
+                Synopsis::of(*hypothesis).setting(label, bearing.is_some()).keyed(id_text(*finding))
+            }
+            Self::StepsWritten { hypothesis, steps, cites } => Synopsis::of(*hypothesis)
+                .editing_unquoted(STEPS, !steps.is_empty())
+                .searching_owned(Step::write_all(steps))
+                .citing(cites),
+            Self::Reopened { hypothesis, why, cites } => {
+                Synopsis::of(*hypothesis).editing("dispute", why).searching(why).citing(cites)
+            }
+            Self::MarkedContributing { hypothesis, how, cites } => {
+                Synopsis::of(*hypothesis).editing(CONTRIBUTION, how).searching(how).citing(cites)
+            }
+            Self::Superseded { hypothesis, successor } => {
+                Synopsis::of(*hypothesis).editing("replacement", id_text(*successor))
+            }
+            Self::Merged { hypothesis, survivor } => {
+                Synopsis::of(*hypothesis).editing("merge", id_text(*survivor))
+            }
+            Self::MergeDamaged { hypothesis, survivor } => {
+                Synopsis::of(*hypothesis).editing("merge", survivor)
+            }
+            Self::StepsCopied { hypothesis, positions } => {
+                Synopsis::of(*hypothesis).setting("list of copied steps", !positions.is_empty())
+            }
+            Self::ConclusionDrafted { hypothesis, text } => {
+                Synopsis::of(*hypothesis).setting(DRAFT_CONCLUSION, !text.is_empty())
+            }
+            Self::Concluded { hypothesis } => Synopsis::of(*hypothesis).setting("conclusion", true),
             Self::RefuterAdded { .. }
             | Self::RefuterLookedFor { .. }
             | Self::Related { .. }
@@ -284,9 +464,49 @@ impl HypothesisEvent {
             Self::ContradictionExplained { contradiction, text, .. } => {
                 item_row(*contradiction, "explained", text)
             }
-            Self::EvidenceRated { .. } => None,
+            Self::FindingLinked { hypothesis, finding, bearing } => {
+                let label = match bearing {
+                    Some(Bearing::Supports) => "supported by",
+                    Some(Bearing::RulesOut) => "ruled out by",
+                    None => "unlinked from",
+                };
+                let finding = finding.map_or_else(|| REDACTED.to_owned(), String::from);
+                item_row(*hypothesis, label, &finding)
+            }
+            Self::StepsWritten { hypothesis, steps, .. } => {
+                field_row(Some((*hypothesis).into()), STEPS, &Step::write_all(steps))
+            }
+            Self::Reopened { hypothesis, why, .. } => item_row(*hypothesis, "reopened", why),
+            Self::MarkedContributing { hypothesis, how, .. } if how.is_empty() => {
+                item_row(*hypothesis, "contribution cleared", "")
+            }
+            Self::MarkedContributing { hypothesis, how, .. } => {
+                item_row(*hypothesis, "marked as a contributing factor", how)
+            }
+            Self::Superseded { hypothesis, successor } => {
+                let label = successor.map_or("replacement cleared", |_| "superseded by");
+                item_row(*hypothesis, label, &id_text(*successor))
+            }
+            Self::Merged { hypothesis, survivor } => {
+                let label = survivor.map_or("merge cleared", |_| "merged into");
+                item_row(*hypothesis, label, &id_text(*survivor))
+            }
+            Self::MergeDamaged { hypothesis, survivor } => {
+                item_row(*hypothesis, "merged into", survivor)
+            }
+            Self::ConclusionDrafted { hypothesis, text } => {
+                field_row(Some((*hypothesis).into()), DRAFT_CONCLUSION, text)
+            }
+            Self::Concluded { hypothesis } => item_row(*hypothesis, "marked as the root cause", ""),
+            Self::EvidenceRated { .. }
+            | Self::DisputeKeptOpen { .. }
+            | Self::StepsCopied { .. } => None,
         }
     }
+}
+
+fn id_text(id: Option<impl Into<String>>) -> String {
+    id.map(Into::into).unwrap_or_default()
 }
 
 pub(crate) fn apply(
@@ -440,6 +660,7 @@ pub(crate) fn apply(
                 sides: sides.clone(),
                 noted: stamp.clone(),
                 explained: None,
+                agent_amendment: None,
             };
             state.contradictions.insert(*contradiction, Arc::new(noted));
             for side in sides {
@@ -464,6 +685,67 @@ pub(crate) fn apply(
             }
             Ok(Touched::CONTRADICTIONS | Touched::HYPOTHESES)
         }
+        HypothesisEvent::DisputeKeptOpen { contradiction } => {
+            get_mut(&mut state.contradictions, contradiction)?.agent_amendment =
+                Some(stamp.clone());
+            Ok(Touched::EVIDENCE)
+        }
+        HypothesisEvent::FindingLinked { hypothesis, finding, bearing } => {
+            let links = &mut get_mut(&mut state.hypotheses, hypothesis)?.links;
+            if let Some(finding) = *finding {
+                links.retain(|old| old.finding != finding);
+                links.extend(bearing.map(|bearing| Link {
+                    finding,
+                    bearing,
+                    stamp: stamp.clone(),
+                }));
+                merge::override_links(state, *hypothesis, finding, *bearing)?;
+            }
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::StepsWritten { hypothesis, steps, cites } => {
+            let written =
+                WrittenSteps { stamp: stamp.clone(), steps: steps.clone(), cites: cites.clone() };
+            get_mut(&mut state.hypotheses, hypothesis)?.steps =
+                (!steps.is_empty()).then(|| Arc::new(written));
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::Reopened { hypothesis, why, cites } => {
+            get_mut(&mut state.hypotheses, hypothesis)?.reopening =
+                Some(sign_text(stamp, why, cites));
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::MarkedContributing { hypothesis, how, cites } => {
+            get_mut(&mut state.hypotheses, hypothesis)?.contribution =
+                (!how.is_empty()).then(|| sign_text(stamp, how, cites));
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::Superseded { hypothesis, successor } => {
+            get_mut(&mut state.hypotheses, hypothesis)?.superseded =
+                successor.map(|id| Successor { id, stamp: stamp.clone() });
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::Merged { hypothesis, survivor } => {
+            merge::apply(state, stamp, *hypothesis, *survivor)?;
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::MergeDamaged { survivor, .. } => Err(not_found(survivor)),
+        HypothesisEvent::StepsCopied { hypothesis, positions } => {
+            get_mut(&mut state.hypotheses, hypothesis)?.copied_steps.clone_from(positions);
+            Ok(Touched::EVIDENCE)
+        }
+        HypothesisEvent::ConclusionDrafted { hypothesis, text } => {
+            get_mut(&mut state.hypotheses, hypothesis)?.draft_conclusion =
+                (!text.is_empty()).then(|| sign_text(stamp, text, &[]));
+            Ok(Touched::ALL)
+        }
+        HypothesisEvent::Concluded { hypothesis } => {
+            let cause = get_mut(&mut state.hypotheses, hypothesis)?;
+            cause.concluded = Some(stamp.clone());
+            // Rewording a conclusion keeps the time at which the cause was marked.
+            cause.cause.get_or_insert_with(|| (stamp.clone(), *hypothesis));
+            Ok(Touched::ALL)
+        }
     }
 }
 
@@ -479,6 +761,16 @@ fn new_hunch(id: HypothesisId, stamp: &Stamp, text: &str) -> Hypothesis {
         demoted: None,
         cause: None,
         rated: BTreeMap::new(),
+        links: Vec::new(),
+        steps: None,
+        reopening: None,
+        contribution: None,
+        superseded: None,
+        merged: None,
+        absorbed: Vec::new(),
+        copied_steps: Vec::new(),
+        draft_conclusion: None,
+        concluded: None,
     }
 }
 

@@ -1,7 +1,6 @@
 //! What disputes, roles and the age of evidence add to a hypothesis's card.
 
 use crate::id::{FindingId, HypothesisId, QuestionId};
-use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, Refuter, State};
 use crate::rules::steps::Step;
 use crate::rules::{self, CausalRole, FindingLink, TestResult};
@@ -78,7 +77,7 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
         (test.question, TestReview { results: results.collect(), dispute })
     };
     let role = rules::causal_role(state, hypothesis.id);
-    let contribution = state.attribute(Some(hypothesis.id.into()), Attribute::ContributingFactor);
+    let contribution = state.contribution(hypothesis.id);
     let count = rules::count_tests(state, hypothesis);
     let steps = state.steps(hypothesis.id);
     let linked = rules::list_links(state, hypothesis.id).filter(|link| {

@@ -2,7 +2,7 @@
 
 use crate::id::{ActionId, AnyId, TimelineEntryId};
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, EntryType, IncidentState, Milestone, Occurred, Precision};
+use crate::model::event::{EntryType, IncidentState, Milestone, Occurred, Precision};
 use crate::model::state::{LifecycleChange, LifecycleEntry, State, TimelineEntry};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::steps::StepRole;
@@ -392,11 +392,8 @@ fn list_timed_steps(state: &State, triggers: &[Trigger]) -> Vec<TimedStep> {
     let is_current_edition = !state.predates_editor();
     let mut steps: Vec<TimedStep> = Vec::new();
     for hypothesis in explanations(state) {
-        let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
-        else {
-            continue;
-        };
-        for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
+        let Some(written) = &hypothesis.steps else { continue };
+        for (step, row) in written.steps.iter().zip(list_steps(state, hypothesis)) {
             let finding = step.finding.and_then(|id| state.findings.get(&id));
             let happened = find_step_time(state, step);
             let at = happened.or(finding.map(|finding| finding.recorded.at));

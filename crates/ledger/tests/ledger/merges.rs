@@ -5,7 +5,7 @@ use evidence::reading::Outcome;
 use ledger::id::{AnyId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{Command, HypothesisChange, HypothesisCommand, NewRefuter};
-use ledger::model::event::{Attribute, Event, Observed, Profile, RetractionEvent, Role};
+use ledger::model::event::{Event, HypothesisEvent, Observed, Profile, RetractionEvent, Role};
 use ledger::model::refusal::RefusalKind;
 use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::replay::apply::fold;
@@ -191,8 +191,7 @@ fn a_chain_of_merges_is_undone_from_its_end_and_cannot_become_a_cycle() {
         let refusal = refuse(&mut fixture, id, HypothesisChange::Merge { survivor });
         assert!(refusal.contains(advice), "{refusal}");
     }
-    let (item, attribute) = (Some(H1.into()), Attribute::AbsorbedBy);
-    let cycle = Event::AttributeSet { item, attribute, value: "H-3".into(), cites: Vec::new() };
+    let cycle = Event::from(HypothesisEvent::Merged { hypothesis: H1, survivor: Some(H3) });
     fixture.append(&"carla".into(), &[cycle]);
     assert_eq!((fixture.state.problems.len(), list_rows(&fixture)), (1, vec![H1]));
 

@@ -5,8 +5,9 @@ use crate::fixture::{Fixture, START, ask_query, person};
 use evidence::query::Statement;
 use ledger::id::{EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::{Command, EvidenceCommand, QuestionCommand};
-use ledger::model::event::{Attribute, Event, HypothesisEvent};
+use ledger::model::event::{Event, HypothesisEvent};
 use ledger::model::linked_runs::{AnalysisRequest, AnalysisRun};
+use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry};
 use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::steps::{Step, StepRole};
@@ -99,14 +100,20 @@ fn steps_are_stored_as_fields() {
 #[test]
 fn an_old_step_that_cannot_be_read_is_kept() {
     let mut fixture = with_hypothesis();
-    let value = "[redacted] |  |  | A deploy\nimpact |  |  | Uploads fail".to_owned();
-    let (item, attribute) = (Some(H1.into()), Attribute::Steps);
-    apply(&mut fixture, Event::AttributeSet { item, attribute, value, cites: Vec::new() });
+    let step = Step::new(StepRole::Cause, None, None, "A deploy");
+    fixture.execute(&person("max"), Command::write_steps(H1, &[step]));
+    let (mut record, mut body) = store_latest(&fixture);
+    body["value"] = json!("[redacted] |  |  | A deploy\nimpact |  |  | Uploads fail");
+    (record.version, record.body) = (1, Some(body.to_string().into_bytes()));
+    let Content::Event(event) = decode::<Event>(&record).event else { panic!("unreadable") };
+    apply(&mut fixture, event);
     let expected = [
         Step::new(StepRole::Unknown, None, None, "[redacted] | | | A deploy"),
         Step::new(StepRole::Impact, None, None, "Uploads fail"),
     ];
     assert_eq!(fixture.state.steps(H1), expected);
+    let sent: State = serde_json::from_value(json!(fixture.state)).expect("a state");
+    assert_eq!(sent.steps(H1), expected, "a browser reads the step too");
     assert_eq!(store_latest(&fixture).0.version, 1);
 }
 

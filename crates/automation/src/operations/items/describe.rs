@@ -8,7 +8,7 @@ use crate::operations::results::{Evidence, Outcome, TimeRange};
 use crate::operations::steps::{WrittenStep, describe_steps};
 use evidence::query::query_title;
 use ledger::id::AnyId;
-use ledger::model::event::{Attribute, Cite, QuestionEnd, Score};
+use ledger::model::event::{Cite, QuestionEnd, Score};
 use ledger::model::state::{self, EvidenceKind, Stamp};
 use ledger::rules;
 use ledger::text::one_line;
@@ -327,7 +327,7 @@ fn describe_hypothesis(context: &Context, hypothesis: &state::Hypothesis) -> Ite
     Item {
         status: find_status(state, hypothesis),
         rank: find_rank(state, hypothesis),
-        details: state.attribute(Some(id.into()), Attribute::ContributingFactor).map(str::to_owned),
+        details: state.contribution(id).map(str::to_owned),
         superseded_by: state.superseded_by(id).map(String::from),
         merged_into: state.absorbed_by(id).map(|_| state.find_survivor(id).into()),
         cites: list_citations(&hypothesis.cites),

@@ -101,6 +101,7 @@ pub fn draft_claim(
         could_not_check: None,
         amended: Vec::new(),
         mended: None,
+        describes_impact: false,
     };
     if let Some(page) = page {
         let facts = Arc::make_mut(&mut state.evidence_facts);

@@ -3,7 +3,7 @@
 use super::claims::{claim_of_text, list_evidence};
 use super::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
-use crate::model::event::{Attribute, CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
+use crate::model::event::{CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
 use crate::model::state::{Hypothesis, State};
 use crate::proof::Claim;
 use crate::rules::retraction_impact::RetractionImpact;
@@ -57,8 +57,7 @@ impl StepRow {
 
 /// The first explanation that has written steps.
 pub(crate) fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
-    let mut ids = explanations(state).into_iter().map(|hypothesis| hypothesis.id);
-    ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
+    Some(explanations(state).into_iter().find(|hypothesis| hypothesis.steps.is_some())?.id)
 }
 
 /// The hypothesis that the Hypotheses page features, normally the first explanation. If that
@@ -122,8 +121,8 @@ pub(crate) fn list_shown_steps(state: &State, id: HypothesisId) -> Vec<Step> {
 pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow> {
     let (written, impact) = (list_shown_steps(state, hypothesis.id), RetractionImpact::of(state));
     if !written.is_empty() {
-        let cites = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps);
-        let mut cites = cites.map(|steps| steps.cites.clone()).unwrap_or_default();
+        let mut cites =
+            hypothesis.steps.as_ref().map(|steps| steps.cites.clone()).unwrap_or_default();
         cites.extend(state.list_impact_findings().map(|finding| Cite {
             id: finding.id.into(),
             line: None,

@@ -11,7 +11,7 @@
 use super::rows::list_steps;
 use super::{Step, StepRole};
 use crate::id::{AnyId, TimelineEntryId};
-use crate::model::event::{Attribute, EntryType};
+use crate::model::event::EntryType;
 use crate::model::state::{State, TimelineEntry};
 use crate::rules::{are_alike, explanations, is_change};
 use crate::text::{citations, headline};
@@ -49,11 +49,8 @@ impl Trigger {
 pub fn list_triggers(state: &State) -> Vec<Trigger> {
     let mut triggers: Vec<Trigger> = Vec::new();
     for hypothesis in explanations(state) {
-        let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
-        else {
-            continue;
-        };
-        for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
+        let Some(written) = &hypothesis.steps else { continue };
+        for (step, row) in written.steps.iter().zip(list_steps(state, hypothesis)) {
             if step.role != StepRole::Trigger || row.is_flagged {
                 continue;
             }

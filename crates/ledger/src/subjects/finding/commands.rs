@@ -2,9 +2,9 @@
 
 use super::recording;
 use crate::access::authorization::{Rule, describe_edit};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{EvidenceId, FindingId, QuestionId, StreamKey};
-use crate::model::event::{Amendment, Attribute, Observed};
+use crate::model::event::{Amendment, FindingEvent, Observed};
 use crate::model::refusal::Refusal;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,12 +98,12 @@ impl FindingCommand {
 
 pub(crate) fn decide(context: &Context<'_>, command: &FindingCommand) -> Result<Decision, Refusal> {
     match command {
-        FindingCommand::MarkImpact { finding, describes_impact } => field::set_flag(
-            context,
-            (*finding).into(),
-            Attribute::DescribesImpact,
-            *describes_impact,
-        ),
+        &FindingCommand::MarkImpact { finding, describes_impact } => {
+            if context.finding(finding)?.describes_impact == describes_impact {
+                return Ok(Decision::default());
+            }
+            Ok(FindingEvent::ImpactMarked { finding, describes_impact }.into())
+        }
         FindingCommand::Record { stream, text, evidence, question, severity, observed } => {
             recording::record(
                 context,

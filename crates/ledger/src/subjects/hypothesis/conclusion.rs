@@ -4,15 +4,16 @@
 //! the root cause has those words. The earlier text stays in the history of edits.
 
 use super::proposals::require_support;
-use super::revision;
+use super::{DRAFT_CONCLUSION, revision};
 use crate::access::authorization::{Act, may};
-use crate::decide::Context;
-use crate::decide::check::MAX_SENTENCE_CHARS;
+use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
 use crate::decide::marked_cause::apply_draft;
+use crate::decide::{Context, Decision};
 use crate::id::HypothesisId;
 use crate::model::command::{Command, NoteCommand};
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Event, HypothesisEvent};
 use crate::model::refusal::Refusal;
+use crate::model::state::State;
 use crate::rules::drafts::quote_root_causes;
 use crate::rules::root_causes;
 use crate::rules::summary::find_own_status;
@@ -34,17 +35,12 @@ pub(crate) fn conclude(
         require_support(context, hypothesis)?;
     }
     let text = context.text("the conclusion", text, MAX_SENTENCE_CHARS)?;
-    let mut events = revision::clear_roles(context, id)?;
+    let mut events = revision::clear_roles(state, id);
     events.extend(texts::edit_text(context, id.into(), &text)?.events);
     if events.is_empty() && state.find_conclusion(id).is_some() {
         return Ok(events);
     }
-    events.push(Event::AttributeSet {
-        item: Some(id.into()),
-        attribute: Attribute::Conclusion,
-        value: true.to_string(),
-        cites: Vec::new(),
-    });
+    events.push(HypothesisEvent::Concluded { hypothesis: id }.into());
     if may_replace_status(context, id)
         && let Some(status) = word_status(context, &events, is_marked)
     {
@@ -53,11 +49,28 @@ pub(crate) fn conclude(
     Ok(events)
 }
 
+/// An empty text withdraws the draft.
+pub(super) fn draft(
+    context: &Context<'_>,
+    id: HypothesisId,
+    text: &str,
+) -> Result<Decision, Refusal> {
+    let text = context.field_text(DRAFT_CONCLUSION, text, MAX_PARAGRAPH_CHARS)?;
+    if find_draft(context.state, id).unwrap_or_default() == text {
+        return Ok(Decision::default());
+    }
+    Ok(HypothesisEvent::ConclusionDrafted { hypothesis: id, text }.into())
+}
+
+fn find_draft(state: &State, id: HypothesisId) -> Option<&str> {
+    Some(&state.hypotheses.get(&id)?.draft_conclusion.as_ref()?.text)
+}
+
 /// A status in a person's own words stays, with its author and its time. An agent's summary does not,
 /// because it was the draft of this conclusion. Where the status stays, the coordinator is offered a draft.
 fn may_replace_status(context: &Context<'_>, id: HypothesisId) -> bool {
     let (state, actor) = (context.state, context.permit.actor());
-    let suggested = state.attribute(Some(id.into()), Attribute::DraftConclusion);
+    let suggested = find_draft(state, id);
     let write = Command::Note(NoteCommand::WriteStatus { text: String::new() });
     may(state, actor, Act::Write(&write)).is_ok()
         && find_own_status(state).is_none_or(|status| {

@@ -4,9 +4,9 @@ use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision};
 use crate::id::{AnyId, ContradictionId, FindingId};
 use crate::model::actor::ActorKind;
-use crate::model::event::{Attribute, CitationKind, Cite, Event, HypothesisEvent};
+use crate::model::event::{CitationKind, Cite, HypothesisEvent};
 use crate::model::refusal::Refusal;
-use crate::model::state::{Stamp, State};
+use crate::model::state::{Stamp, State, is_default};
 use crate::replay::apply::Touched;
 use crate::rules::{find_dismissal, find_dispute, find_support_conflict};
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,9 @@ pub struct Contradiction {
     pub sides: Vec<AnyId>,
     pub noted: Stamp,
     pub explained: Option<Explanation>,
+    /// When an agent last amended the finding during this dispute.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub agent_amendment: Option<Stamp>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,12 +129,7 @@ pub(crate) fn keep_dispute_open(context: &Context<'_>, finding: FindingId) -> Op
         return None;
     }
     let dispute = find_dispute(context.state, finding.into())?.id;
-    let mark = Event::AttributeSet {
-        item: Some(dispute.into()),
-        attribute: Attribute::AgentAmendment,
-        value: true.to_string(),
-        cites: Vec::new(),
-    };
+    let mark = HypothesisEvent::DisputeKeptOpen { contradiction: dispute }.into();
     let hint = format!("The dispute {dispute} stays open until a person accepts your amendment.");
     Some(Decision { events: vec![mark], hint: Some(hint) })
 }
@@ -148,10 +146,9 @@ pub(crate) fn end_by_retraction(state: &mut State, stamp: &Stamp, claim: AnyId) 
 }
 
 /// Ends the disputes of an amended finding, because they were about its earlier wording. An
-/// amendment that is marked as an agent's ends none. Records up to 0.5.0 have no such marks.
+/// amendment that is marked as an agent's ends none.
 pub(crate) fn end_by_amendment(state: &mut State, stamp: &Stamp, finding: FindingId) -> Touched {
-    let mark =
-        find_dispute(state, finding.into()).and_then(|open| open.find_agent_amendment(state));
+    let mark = find_dispute(state, finding.into()).and_then(|open| open.agent_amendment.as_ref());
     if mark.is_some_and(|mark| mark.seq + 1 == stamp.seq) {
         return Touched::CONTRADICTIONS | Touched::HYPOTHESES;
     }

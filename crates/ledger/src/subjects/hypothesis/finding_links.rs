@@ -1,37 +1,38 @@
 //! Decides what a finding means for a hypothesis.
 
-use super::{revision, steps};
+use super::{Bearing, revision, steps};
 use crate::decide::{Context, Decision};
 use crate::id::{FindingId, HypothesisId};
-use crate::model::event::{Attribute, Event, HypothesisEvent};
+use crate::model::event::{Event, HypothesisEvent};
 use crate::model::refusal::Refusal;
 use crate::rules::steps::Step;
 use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
 
-/// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
+/// Links a finding or, without a `bearing`, unlinks it. A hunch becomes a hypothesis.
 pub(crate) fn link(
     context: &Context<'_>,
     id: HypothesisId,
-    attribute: Attribute,
+    bearing: Option<Bearing>,
     finding: FindingId,
 ) -> Result<Decision, Refusal> {
     let mut decision = Decision::default();
-    if attribute == Attribute::UnlinkedFinding {
+    if bearing.is_none() {
         context.finding(finding)?;
         revision::check_may_revise(context, id)?;
     } else {
         decision = check_finding(context, id, finding)?;
     }
-    if attribute == Attribute::SupportedBy {
+    let is_support = bearing == Some(Bearing::Supports);
+    if is_support {
         warn_of_dismissal(context, id, &mut decision)?;
     }
     let mut kept = context.state.steps(id);
     let count = kept.len();
-    kept.retain(|step| attribute == Attribute::SupportedBy || step.finding != Some(finding));
+    kept.retain(|step| is_support || step.finding != Some(finding));
     if kept.len() < count {
         decision.events.extend(steps::write(context, id, &kept)?);
     }
-    decision.events.push(set_link(id, attribute, finding));
+    decision.events.push(set_link(id, bearing, finding));
     Ok(decision)
 }
 
@@ -55,11 +56,10 @@ pub(crate) fn add_step(
     }
     steps::insert(&mut all, step);
     decision.events.extend(steps::write(context, id, &all)?);
-    let is_symptom = !role.is_support();
-    let attribute = if is_symptom { Attribute::UnlinkedFinding } else { Attribute::SupportedBy };
+    let bearing = role.is_support().then_some(Bearing::Supports);
     let was_linked = linked_findings(state, id).any(|(found, _)| found.id == finding);
-    if was_linked || !is_symptom {
-        decision.events.push(set_link(id, attribute, finding));
+    if was_linked || bearing.is_some() {
+        decision.events.push(set_link(id, bearing, finding));
     }
     Ok(decision)
 }
@@ -127,7 +127,10 @@ fn check_finding(
     Ok(Decision { events: proposed.into_iter().collect(), hint })
 }
 
-pub(crate) fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {
-    let value = finding.to_string();
-    Event::AttributeSet { item: Some(id.into()), attribute, value, cites: Vec::new() }
+pub(crate) fn set_link(
+    hypothesis: HypothesisId,
+    bearing: Option<Bearing>,
+    finding: FindingId,
+) -> Event {
+    HypothesisEvent::FindingLinked { hypothesis, finding: Some(finding), bearing }.into()
 }

@@ -8,11 +8,12 @@
 //! there, so every rule judges its results against that hypothesis and its age. Linked findings stay
 //! where they are, because the rules collect them from the absorbed hypotheses.
 
-use crate::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
-use crate::model::event::Attribute;
-use crate::model::state::{AuthoredText, Hypothesis, Refuter, Stamp, State};
+use super::{Bearing, Successor};
+use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
+use crate::model::state::{Hypothesis, Refuter, Stamp, State};
 use crate::replay::apply::links::{link, link_all, unlink};
-use crate::replay::apply::{get_mut, not_found, sign_text};
+use crate::replay::apply::{get_mut, not_found};
+use std::sync::Arc;
 
 /// A merge as its survivor sees it.
 pub(crate) struct Merge<'a> {
@@ -24,12 +25,12 @@ impl State {
     /// The hypotheses that no merge has absorbed, in the order of their IDs.
     pub fn list_hypotheses(&self) -> impl DoubleEndedIterator<Item = &Hypothesis> + Clone {
         let all = self.hypotheses.values().map(|hypothesis| &**hypothesis);
-        all.filter(|hypothesis| self.absorbed_by(hypothesis.id).is_none())
+        all.filter(|hypothesis| hypothesis.merged.is_none())
     }
 
     /// The hypothesis that this one was merged into. That one may have been merged too.
     pub fn absorbed_by(&self, id: HypothesisId) -> Option<HypothesisId> {
-        self.attribute(Some(id.into()), Attribute::AbsorbedBy)?.parse().ok()
+        Some(self.hypotheses.get(&id)?.merged.as_ref()?.id)
     }
 
     /// `id`, and then each hypothesis that absorbed the one before it.
@@ -59,27 +60,21 @@ impl State {
     }
 
     pub(crate) fn list_merges_into(&self, id: HypothesisId) -> impl Iterator<Item = Merge<'_>> {
-        let attributes = self.item_attributes.get(&id.into()).into_iter().flatten();
-        attributes.filter(|(name, _)| *name == Attribute::Absorbs).filter_map(move |(_, value)| {
-            let absorbed = value.text.parse().ok()?;
-            // An imported log is not validated, so it may set the derived attribute to anything.
-            let is_merged = self.absorbed_by(absorbed) == Some(id);
-            is_merged.then_some(Merge { absorbed, stamp: &value.stamp })
+        let absorbed = self.hypotheses.get(&id).into_iter().flat_map(|survivor| &survivor.absorbed);
+        absorbed.filter_map(|&absorbed| {
+            let stamp = &self.hypotheses.get(&absorbed)?.merged.as_ref()?.stamp;
+            Some(Merge { absorbed, stamp })
         })
     }
 }
 
-/// An empty `survivor` undoes the merge.
+/// Without a `survivor`, it undoes the merge.
 pub(super) fn apply(
     state: &mut State,
     stamp: &Stamp,
     id: HypothesisId,
-    survivor: &str,
+    survivor: Option<HypothesisId>,
 ) -> Result<(), String> {
-    let survivor: Option<HypothesisId> = match survivor {
-        "" => None,
-        text => Some(text.parse().map_err(|_| not_found(&text))?),
-    };
     if let Some(missing) = survivor.into_iter().chain([id]).find(|id| !state.has((*id).into())) {
         return Err(not_found(&missing));
     }
@@ -87,46 +82,50 @@ pub(super) fn apply(
         return Err(format!("would merge {id} into itself"));
     }
     if let Some(earlier) = state.absorbed_by(id) {
-        let text = id.to_string();
-        remove(state, earlier.into(), |name, old| name == Attribute::Absorbs && old.text == text);
-        remove(state, id.into(), |name, _| name == Attribute::AbsorbedBy);
+        get_mut(&mut state.hypotheses, &earlier)?.absorbed.retain(|other| *other != id);
     }
+    get_mut(&mut state.hypotheses, &id)?.merged =
+        survivor.map(|survivor| Successor { id: survivor, stamp: stamp.clone() });
     if let Some(survivor) = survivor {
-        add(state, stamp, id.into(), Attribute::AbsorbedBy, survivor);
-        add(state, stamp, survivor.into(), Attribute::Absorbs, id);
+        get_mut(&mut state.hypotheses, &survivor)?.absorbed.push(id);
     }
-    move_tests(state, stamp)?;
-    move_predictions(state, stamp)
+    move_tests(state)?;
+    move_predictions(state)
 }
 
 /// A finding that somebody unlinks from a survivor, or links to it with another meaning, must not
 /// keep its old meaning through an absorbed hypothesis.
-pub(super) fn override_links(state: &mut State, id: HypothesisId, link: Attribute, finding: &str) {
+pub(super) fn override_links(
+    state: &mut State,
+    id: HypothesisId,
+    finding: FindingId,
+    bearing: Option<Bearing>,
+) -> Result<(), String> {
     for absorbed in state.list_all_absorbed(id) {
-        remove(state, absorbed.into(), |name, old| {
-            name.links_finding() && name != link && old.text == finding
-        });
+        let links = &mut get_mut(&mut state.hypotheses, &absorbed)?.links;
+        links.retain(|old| old.finding != finding || Some(old.bearing) == bearing);
     }
+    Ok(())
 }
 
-fn move_tests(state: &mut State, stamp: &Stamp) -> Result<(), String> {
+fn move_tests(state: &mut State) -> Result<(), String> {
     let tests: Vec<QuestionId> = state.questions.keys().copied().collect();
     for test in tests {
         let Some(from) = state.questions.get(&test).and_then(|asked| asked.refutes) else {
             continue;
         };
-        if let Some(to) = track_move(state, stamp, test.into(), from) {
+        if let Some(to) = track_move(state, test.into(), from) {
             move_test(state, test, from, to)?;
         }
     }
     Ok(())
 }
 
-fn move_predictions(state: &mut State, stamp: &Stamp) -> Result<(), String> {
+fn move_predictions(state: &mut State) -> Result<(), String> {
     let predictions: Vec<_> = state.predictions.values().cloned().collect();
     for prediction in predictions {
         let (id, Some(from)) = (prediction.id, prediction.hypothesis) else { continue };
-        if let Some(to) = track_move(state, stamp, id.into(), from) {
+        if let Some(to) = track_move(state, id.into(), from) {
             get_mut(&mut state.predictions, &id)?.hypothesis = Some(to);
             unlink(state, from.into(), id.into());
             link(state, to.into(), id.into());
@@ -136,22 +135,18 @@ fn move_predictions(state: &mut State, stamp: &Stamp) -> Result<(), String> {
 }
 
 /// The hypothesis that `item` has to move to, if that is not its `holder`. While the item is away from
-/// the hypothesis that it was written for, an attribute remembers that one.
-fn track_move(
-    state: &mut State,
-    stamp: &Stamp,
-    item: AnyId,
-    holder: HypothesisId,
-) -> Option<HypothesisId> {
-    let remembered = state.attribute(Some(item), Attribute::WrittenFor);
-    let home: HypothesisId = remembered.and_then(|id| id.parse().ok()).unwrap_or(holder);
+/// the hypothesis that it was written for, the state remembers that one.
+fn track_move(state: &mut State, item: AnyId, holder: HypothesisId) -> Option<HypothesisId> {
+    let home = state.hypothesis_facts.written_for.get(&item).copied().unwrap_or(holder);
     let survivor = state.find_survivor(home);
     if survivor == holder || !state.has(survivor.into()) {
         return None;
     }
-    remove(state, item, |name, _| name == Attribute::WrittenFor);
-    if survivor != home {
-        add(state, stamp, item, Attribute::WrittenFor, home);
+    let written_for = &mut Arc::make_mut(&mut state.hypothesis_facts).written_for;
+    if survivor == home {
+        written_for.remove(&item);
+    } else {
+        written_for.insert(item, home);
     }
     Some(survivor)
 }
@@ -185,17 +180,4 @@ fn move_test(
 
 fn list_evidence(test: &Refuter) -> impl Iterator<Item = EvidenceId> {
     test.looks.iter().flat_map(|result| result.evidence.iter().copied())
-}
-
-fn add(state: &mut State, stamp: &Stamp, item: AnyId, attribute: Attribute, value: HypothesisId) {
-    let value = sign_text(stamp, &value.to_string(), &[]);
-    state.item_attributes.entry(item).or_default().push((attribute, value));
-}
-
-fn remove(state: &mut State, item: AnyId, is_removed: impl Fn(Attribute, &AuthoredText) -> bool) {
-    let Some(attributes) = state.item_attributes.get_mut(&item) else { return };
-    attributes.retain(|(name, value)| !is_removed(*name, value));
-    if attributes.is_empty() {
-        state.item_attributes.remove(&item);
-    }
 }

@@ -1,18 +1,17 @@
 //! Decides the merge of two hypotheses that say the same, and its undoing.
 //!
 //! The survivor keeps its words, its age and its role. The fold gives it the tests and findings of the
-//! absorbed hypothesis. Steps are one text that people edit, so this module copies them.
+//! absorbed hypothesis. Steps are one list that people edit, so this module copies them.
 
 use super::steps;
 use crate::decide::Context;
 use crate::decide::marked_cause::apply_draft;
 use crate::id::HypothesisId;
-use crate::model::event::{Attribute, Event, HypothesisEvent};
+use crate::model::event::{Event, HypothesisEvent};
 use crate::model::refusal::Refusal;
 use crate::model::state::State;
 use crate::rules::root_causes;
 use crate::rules::steps::Step;
-use serde_json::json;
 
 /// Merges `id` into `survivor`. `None` undoes that.
 pub(crate) fn merge(
@@ -51,7 +50,7 @@ pub(crate) fn merge(
         }));
     }
     events.extend(copy_steps(context, id, survivor_id)?);
-    events.push(set(id, Attribute::AbsorbedBy, survivor_id.to_string()));
+    events.push(HypothesisEvent::Merged { hypothesis: id, survivor: Some(survivor_id) }.into());
     check_root_cause_stays(context, &events, [id, survivor_id])?;
     Ok(events)
 }
@@ -105,7 +104,7 @@ fn copy_steps(
         return Ok(Vec::new());
     }
     let mut events = steps::write(context, survivor, &all)?;
-    events.push(set(absorbed, Attribute::CopiedSteps, json!(copied).to_string()));
+    events.push(HypothesisEvent::StepsCopied { hypothesis: absorbed, positions: copied }.into());
     Ok(events)
 }
 
@@ -118,18 +117,15 @@ fn undo(context: &Context<'_>, id: HypothesisId) -> Result<Vec<Event>, Refusal> 
         let why = format!("{id} was merged into {survivor}, which was then merged into {later}");
         return Err(context.conflict(why, format!("Undo the merge of {survivor} first.")));
     }
-    let mut events = vec![set(id, Attribute::AbsorbedBy, String::new())];
-    if let Some(copied) = state.attribute(Some(id.into()), Attribute::CopiedSteps) {
-        let positions: Vec<usize> = serde_json::from_str(copied).unwrap_or_default();
+    let mut events = vec![HypothesisEvent::Merged { hypothesis: id, survivor: None }.into()];
+    if let Some(absorbed) = state.hypotheses.get(&id).filter(|found| !found.copied_steps.is_empty())
+    {
+        let positions = &absorbed.copied_steps;
         let originals = state.steps(id);
         let mut kept = state.steps(survivor);
         kept.retain(|step| positions.iter().all(|position| originals.get(*position) != Some(step)));
         events.extend(steps::write(context, survivor, &kept)?);
-        events.push(set(id, Attribute::CopiedSteps, String::new()));
+        events.push(HypothesisEvent::StepsCopied { hypothesis: id, positions: Vec::new() }.into());
     }
     Ok(events)
-}
-
-fn set(id: HypothesisId, attribute: Attribute, value: String) -> Event {
-    Event::AttributeSet { item: Some(id.into()), attribute, value, cites: Vec::new() }
 }

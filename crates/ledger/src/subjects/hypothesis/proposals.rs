@@ -307,7 +307,7 @@ pub(crate) fn propose_cause(
         text,
         cites,
     });
-    let mut events = revision::clear_roles(context, hypothesis)?;
+    let mut events = revision::clear_roles(context.state, hypothesis);
     events.extend([
         written,
         Event::Hypothesis(HypothesisEvent::CauseProposed { hypothesis, rival, paragraph }),

@@ -1,11 +1,11 @@
 //! Decides a dispute of a hypothesis's dismissal, which makes it a possible cause again.
 
 use super::finding_links::set_link;
-use super::revision;
+use super::{Bearing, revision};
 use crate::decide::Context;
 use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::id::HypothesisId;
-use crate::model::event::{Attribute, Event, HypothesisEvent};
+use crate::model::event::{Event, HypothesisEvent};
 use crate::model::refusal::Refusal;
 use crate::model::state::{Hypothesis, State};
 use crate::rules::{
@@ -25,8 +25,8 @@ pub(crate) fn reopen(
         let why = format!("{id} is not ruled out or superseded");
         return Err(context.conflict(why, "To question a test's result, dispute that test."));
     };
-    let value = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
-    let cites = context.resolve_citations(&value)?;
+    let reason = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
+    let cites = context.resolve_citations(&reason)?;
     let mut events = Vec::new();
     if dismissal.kind == DismissalKind::Retracted {
         // Without new support there is nothing to carry over, so the retraction stands.
@@ -36,12 +36,8 @@ pub(crate) fn reopen(
         let successor = HypothesisId::next(&state.hypotheses);
         events = propose_again(state, hypothesis, successor);
         // Members are told of a reopening only for a hypothesis that is not retracted.
-        events.push(Event::AttributeSet {
-            item: Some(successor.into()),
-            attribute: Attribute::Dispute,
-            value: value.clone(),
-            cites: cites.clone(),
-        });
+        let (why, cites) = (reason.clone(), cites.clone());
+        events.push(HypothesisEvent::Reopened { hypothesis: successor, why, cites }.into());
     } else {
         for test in &hypothesis.refuters {
             if test.looks.iter().any(|result| evaluate_test(state, result) == TestOutcome::Seen) {
@@ -52,8 +48,7 @@ pub(crate) fn reopen(
             events.extend(revision::supersede(context, id, None)?);
         }
     }
-    let item = Some(id.into());
-    events.push(Event::AttributeSet { item, attribute: Attribute::Dispute, value, cites });
+    events.push(HypothesisEvent::Reopened { hypothesis: id, why: reason, cites }.into());
     Ok(events)
 }
 
@@ -64,24 +59,15 @@ fn propose_again(state: &State, retracted: &Hypothesis, successor: HypothesisId)
         text: retracted.text.clone(),
         cites: retracted.cites.clone(),
     })];
-    let attribute = Attribute::Steps;
-    if let Some(steps) = state.authored_attribute(Some(retracted.id.into()), attribute) {
-        events.push(Event::AttributeSet {
-            item: Some(successor.into()),
-            attribute,
-            value: steps.text.clone(),
-            cites: steps.cites.clone(),
-        });
-        events.push(Event::AttributeSet {
-            item: Some(retracted.id.into()),
-            attribute,
-            value: String::new(),
-            cites: Vec::new(),
-        });
+    if let Some(written) = &retracted.steps {
+        let write =
+            |hypothesis, steps, cites| HypothesisEvent::StepsWritten { hypothesis, steps, cites };
+        events.push(write(successor, written.steps.clone(), written.cites.clone()).into());
+        events.push(write(retracted.id, Vec::new(), Vec::new()).into());
     }
     for link in list_links(state, retracted.id).filter(|link| !link.rules_out) {
-        events.push(set_link(successor, Attribute::SupportedBy, link.finding.id));
-        events.push(set_link(retracted.id, Attribute::UnlinkedFinding, link.finding.id));
+        events.push(set_link(successor, Some(Bearing::Supports), link.finding.id));
+        events.push(set_link(retracted.id, None, link.finding.id));
     }
     events
 }

@@ -1,13 +1,14 @@
 //! Decides disputes of tests, and the roles that a hypothesis can have besides being a cause.
 
-use super::{conclusion, finding_links, merging, reopening};
+use super::{Bearing, CONTRIBUTION, conclusion, finding_links, merging, reopening};
 use crate::decide::check::MAX_SENTENCE_CHARS;
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::ActorKind;
 use crate::model::command::HypothesisChange;
-use crate::model::event::{Attribute, Event, QuestionEvent};
+use crate::model::event::{Event, HypothesisEvent, QuestionEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
+use crate::model::state::State;
 use crate::rules::{HypothesisState, state_of};
 
 pub(crate) fn decide(
@@ -18,20 +19,18 @@ pub(crate) fn decide(
     context.require_item(id)?;
     // A finding for a hypothesis that was merged meanwhile joins the others of its survivor.
     let holder = context.state.find_survivor(id);
-    let link = |attribute, finding| finding_links::link(context, holder, attribute, finding);
+    let link = |bearing, finding| finding_links::link(context, holder, bearing, finding);
     Ok(match command {
-        HypothesisChange::Support(finding) => link(Attribute::SupportedBy, *finding)?,
-        HypothesisChange::RuleOut(finding) => link(Attribute::RuledOutBy, *finding)?,
-        HypothesisChange::Unlink(finding) => link(Attribute::UnlinkedFinding, *finding)?,
+        HypothesisChange::Support(finding) => link(Some(Bearing::Supports), *finding)?,
+        HypothesisChange::RuleOut(finding) => link(Some(Bearing::RulesOut), *finding)?,
+        HypothesisChange::Unlink(finding) => link(None, *finding)?,
         HypothesisChange::AddStep(step) => finding_links::add_step(context, holder, step.clone())?,
         HypothesisChange::WriteSteps(steps) => finding_links::replace_steps(context, id, steps)?,
         HypothesisChange::Reopen { why } => reopening::reopen(context, id, why)?.into(),
         HypothesisChange::MarkContributing { how } => mark_contributing(context, id, how)?.into(),
         HypothesisChange::Supersede { successor } => supersede(context, id, *successor)?.into(),
         HypothesisChange::Merge { survivor } => merging::merge(context, id, *survivor)?.into(),
-        HypothesisChange::DraftConclusion { text } => {
-            field::set(context, Some(id.into()), Attribute::DraftConclusion, text)?
-        }
+        HypothesisChange::DraftConclusion { text } => conclusion::draft(context, id, text)?,
         HypothesisChange::Conclude { text } => conclusion::conclude(context, id, text)?.into(),
     })
 }
@@ -69,7 +68,7 @@ fn mark_contributing(
     let hypothesis = context.active_hypothesis(id)?;
     check_may_revise(context, id)?;
     if how.trim().is_empty() {
-        return clear(context, id, Attribute::ContributingFactor);
+        return Ok(clear_contribution(context.state, id).into_iter().collect());
     }
     if matches!(
         state_of(context.state, hypothesis),
@@ -79,8 +78,12 @@ fn mark_contributing(
         let next_step = "Propose a new hypothesis that says how it contributed.";
         return Err(context.conflict(why, next_step));
     }
-    let mut events = clear(context, id, Attribute::SupersededBy)?;
-    events.extend(field::set(context, Some(id.into()), Attribute::ContributingFactor, how)?.events);
+    let how = context.field_text(CONTRIBUTION, how, MAX_SENTENCE_CHARS)?;
+    let cites = context.resolve_citations(&how)?;
+    let mut events: Vec<_> = set_successor(context.state, id, None).into_iter().collect();
+    if hypothesis.contribution.as_ref().is_none_or(|old| old.text != how || old.cites != cites) {
+        events.push(HypothesisEvent::MarkedContributing { hypothesis: id, how, cites }.into());
+    }
     Ok(events)
 }
 
@@ -92,24 +95,23 @@ pub(crate) fn supersede(
 ) -> Result<Vec<Event>, Refusal> {
     context.active_hypothesis(id)?;
     check_may_revise(context, id)?;
-    let Some(successor) = successor else { return clear(context, id, Attribute::SupersededBy) };
+    let state = context.state;
+    let Some(successor) = successor else {
+        return Ok(set_successor(state, id, None).into_iter().collect());
+    };
     context.active_hypothesis(successor)?;
     // Requiring a current successor also rules out cycles.
-    if successor == id || context.state.superseded_by(successor).is_some() {
+    if successor == id || state.superseded_by(successor).is_some() {
         let why = format!("{successor} is superseded, or is the same hypothesis");
         return Err(context.invalid(why, "Choose a current hypothesis."));
     }
-    let mut events = clear(context, id, Attribute::ContributingFactor)?;
-    let value = successor.to_string();
-    events.extend(field::set(context, Some(id.into()), Attribute::SupersededBy, &value)?.events);
-    Ok(events)
+    let replacement = set_successor(state, id, Some(successor));
+    Ok(clear_contribution(state, id).into_iter().chain(replacement).collect())
 }
 
 /// Makes a hypothesis a candidate for the cause again.
-pub(crate) fn clear_roles(context: &Context<'_>, id: HypothesisId) -> Result<Vec<Event>, Refusal> {
-    let mut events = clear(context, id, Attribute::ContributingFactor)?;
-    events.extend(clear(context, id, Attribute::SupersededBy)?);
-    Ok(events)
+pub(super) fn clear_roles(state: &State, id: HypothesisId) -> Vec<Event> {
+    clear_contribution(state, id).into_iter().chain(set_successor(state, id, None)).collect()
 }
 
 /// Only a person marks a root cause, so only a person may reword it or change its role.
@@ -123,6 +125,18 @@ pub(crate) fn check_may_revise(context: &Context<'_>, id: HypothesisId) -> Resul
     Ok(())
 }
 
-fn clear(context: &Context<'_>, id: HypothesisId, role: Attribute) -> Result<Vec<Event>, Refusal> {
-    Ok(field::set(context, Some(id.into()), role, "")?.events)
+fn clear_contribution(state: &State, hypothesis: HypothesisId) -> Option<Event> {
+    state.contribution(hypothesis)?;
+    let (how, cites) = (String::new(), Vec::new());
+    Some(HypothesisEvent::MarkedContributing { hypothesis, how, cites }.into())
+}
+
+/// `None` if nothing changes.
+fn set_successor(
+    state: &State,
+    hypothesis: HypothesisId,
+    successor: Option<HypothesisId>,
+) -> Option<Event> {
+    (state.superseded_by(hypothesis) != successor)
+        .then(|| HypothesisEvent::Superseded { hypothesis, successor }.into())
 }

@@ -1,11 +1,14 @@
 //! Decides the steps of a hypothesis.
 
-use super::revision;
-use crate::decide::{Context, field};
+use super::{STEPS, revision};
+use crate::decide::Context;
 use crate::id::HypothesisId;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{Event, HypothesisEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::steps::{MAX_STEP_CHARS, Step, StepRole};
+
+/// Bounds the size of one event. More than a thousand findings fit.
+const MAX_STEP_LIST_CHARS: usize = 100_000;
 
 /// Inserts a step after the steps with the same or an earlier role.
 pub(crate) fn insert(steps: &mut Vec<Step>, step: Step) {
@@ -24,8 +27,14 @@ pub(crate) fn write(
     for (step, number) in steps.iter().zip(1..) {
         check_step(context, step, number)?;
     }
-    let value = Step::write_all(steps);
-    Ok(field::set(context, Some(id.into()), Attribute::Steps, &value)?.events)
+    let lines = context.field_text(STEPS, &Step::write_all(steps), MAX_STEP_LIST_CHARS)?;
+    let cites = context.resolve_citations(&lines)?;
+    let current = context.hypothesis(id)?.steps.as_ref();
+    if current.map_or(steps.is_empty(), |current| current.steps == steps && current.cites == cites)
+    {
+        return Ok(Vec::new());
+    }
+    Ok(vec![HypothesisEvent::StepsWritten { hypothesis: id, steps: steps.to_vec(), cites }.into()])
 }
 
 fn check_step(context: &Context<'_>, step: &Step, number: usize) -> Result<(), Refusal> {

@@ -3,7 +3,6 @@
 use super::{Inbox, Kind, Message};
 use crate::access::absence::list_stand_ins;
 use crate::id::{ActorId, AnyId, QuestionId};
-use crate::model::event::Attribute::{ContributingFactor, SupersededBy};
 use crate::model::event::IncidentState;
 use crate::model::state::{
     Action, Contradiction, Hypothesis, LifecycleChange, Retraction, Stamp, State,
@@ -81,10 +80,10 @@ fn announce_new_role(inbox: &Inbox<'_>, hypothesis: &Hypothesis) -> Option<Messa
     let item = Some(hypothesis.id.into());
     let (stamp, label, text) = if let Some((stamp, why)) = &hypothesis.demoted {
         (stamp, HypothesisStatus::TriggerOnly.label(), why.clone())
-    } else if let Some(successor) = inbox.state.authored_attribute(item, SupersededBy) {
-        (&successor.stamp, "Superseded by", name_items(inbox.state, &successor.text))
+    } else if let Some(successor) = &hypothesis.superseded {
+        (&successor.stamp, "Superseded by", name_items(inbox.state, &successor.id.to_string()))
     } else {
-        let contribution = inbox.state.authored_attribute(item, ContributingFactor)?;
+        let contribution = hypothesis.contribution.as_ref()?;
         (&contribution.stamp, CausalRole::ContributingFactor.label(), contribution.text.clone())
     };
     let heading = "No longer the root cause".to_owned();

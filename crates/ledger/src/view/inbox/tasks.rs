@@ -76,7 +76,7 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
 /// an agent, to its owner. The coordinator gets both kinds. Once an agent has amended a disputed
 /// finding, the objector is asked to review it too.
 fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Message> {
-    let Contradiction { id, text, sides, noted, explained: None } = contradiction else {
+    let Contradiction { id, text, sides, noted, explained: None, .. } = contradiction else {
         return None;
     };
     let state = inbox.state;
@@ -92,7 +92,7 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
         }
     }
     let mut findings = state.findings.values().filter(|found| sides.contains(&found.id.into()));
-    let amendment = contradiction.find_agent_amendment(state);
+    let amendment = contradiction.agent_amendment.as_ref();
     let reviews_amendment = amendment.is_some() && noted.by == *inbox.me;
     let finding = findings.find(|found| reviews_amendment || answers_for(&found.recorded))?;
     if let Some(amendment) = amendment {

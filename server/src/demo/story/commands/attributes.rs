@@ -7,7 +7,6 @@ use ledger::model::command::{
     IncidentCommand, ItemCommand, ReportCommand, ReportField, ResolutionCommand, TimelineCommand,
 };
 use ledger::model::event::Attribute;
-use ledger::rules::steps::Step;
 use std::collections::BTreeMap;
 
 impl EntryParser<'_> {
@@ -61,7 +60,7 @@ impl EntryParser<'_> {
                 ))
             }
             Attribute::Steps => {
-                let steps: Option<Vec<_>> = text.lines().map(Step::parse).collect();
+                let steps: Option<Vec<_>> = text.lines().map(ledger_format::parse_step).collect();
                 let steps = steps.ok_or("a step is not written as role | time | finding | text")?;
                 Command::write_steps(options.value("")?, &steps)
             }
