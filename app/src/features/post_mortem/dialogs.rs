@@ -18,7 +18,7 @@ use ledger::id::FollowUpId;
 use ledger::model::authoring::{ReportEdit, SectionKey};
 use ledger::model::command::ReportField;
 use ledger::model::event::{Profile, Role};
-use ledger::model::state::{FollowUp, State};
+use ledger::model::state::FollowUp;
 use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
@@ -29,7 +29,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "restore-section" => restore_section(request),
         "customer-text" => Some(review_customer_text(request)),
         "ask-for-review" => Some(ask_for_review(request)),
-        "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
+        "follow-up" if request.param("item").is_none() => Some(add_follow_up()),
         "follow-up" => edit_follow_up(request),
         "close-follow-up" => request.parse("item").map(close_follow_up),
         "figure" => super::figure_dialog::change_figure(request),
@@ -104,8 +104,8 @@ fn ask_for_review(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new(TITLE, form)
 }
 
-fn add_follow_up(state: &State) -> Dialog {
-    let assignment = assignment_fields(state, None);
+fn add_follow_up() -> Dialog {
+    let assignment = assignment_fields(None);
     let form = view! {
         <DialogForm action={Submission::to::<SaveFollowUp>()} name="follow-up" submit="Add">
             <TextAreaField name="form[text]" label="Task" rows=2 required=true/>
@@ -119,8 +119,7 @@ fn add_follow_up(state: &State) -> Dialog {
 fn edit_follow_up(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: FollowUpId = request.parse("item")?;
     let task: &FollowUp = request.state.follow_ups.get(&id)?;
-    let (text, assignment) =
-        (one_line(&task.text, 200), assignment_fields(request.state, Some(task)));
+    let (text, assignment) = (one_line(&task.text, 200), assignment_fields(Some(task)));
     let (action, name) = (Submission::to::<SaveFollowUp>(), format!("assign-{id}"));
     let form = view! {
         <DialogForm action name submit="Save">
@@ -130,7 +129,7 @@ fn edit_follow_up(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(Dialog::new("Edit follow-up", form))
 }
 
-fn assignment_fields(state: &State, task: Option<&FollowUp>) -> AnyView {
+fn assignment_fields(task: Option<&FollowUp>) -> AnyView {
     let (owner, ticket) =
         task.map(|task| (task.owner.clone(), task.ticket.clone())).unwrap_or_default();
     let due = task

@@ -5,6 +5,7 @@
 //! that is empty, [stale](crate::rules::stale), or older than what the draft reports.
 
 use crate::id::AnyId;
+use crate::model::command::ReportField;
 use crate::model::event::{Attribute, Cite};
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::rules::action_status::{ActionStatus, judge_action, pending_actions};
@@ -171,7 +172,7 @@ pub(crate) fn quote_root_causes(state: &State) -> String {
 /// Like [`quote_root_causes`], or else the cause that a person wrote without a hypothesis.
 pub(crate) fn quote_given_cause(state: &State) -> Option<String> {
     if root_causes(state).is_empty() {
-        let written = state.attribute(None, Attribute::RootCause)?;
+        let written = state.report_text(ReportField::RootCause)?;
         return Some(format!("{ROOT_CAUSE}: {written}"));
     }
     Some(quote_root_causes(state))

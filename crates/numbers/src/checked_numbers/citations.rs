@@ -2,7 +2,8 @@
 
 use api::numbers::Claim;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::model::event::{Attribute, Cite, Part};
+use ledger::model::command::ReportField;
+use ledger::model::event::{Cite, Part};
 use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::state::{Answer, AuthoredText, State};
 use ledger::post_mortem::Place;
@@ -150,13 +151,12 @@ fn find_reasoning(state: &State, id: AnyId) -> Option<Claim> {
 
 /// The summaries and the written sections. They cite only what their text names.
 fn list_section_claims(state: &State) -> Vec<(Place, Claim)> {
-    let conclusion =
-        |part, attribute| (Place::Part(part), state.authored_attribute(None, attribute));
+    let conclusion = |part, field| (Place::Part(part), state.report_field(field));
     let summaries = [
         (Place::Impact, state.impact.last().map(|latest| &**latest)),
         (Place::Stand, state.stand.last().map(|latest| &**latest)),
-        conclusion(Part::Hypotheses, Attribute::RootCause),
-        conclusion(Part::Actions, Attribute::Resolution),
+        conclusion(Part::Hypotheses, ReportField::RootCause),
+        conclusion(Part::Actions, ReportField::Resolution),
     ];
     let parts = state.parts.iter().map(|(part, text)| (Place::Part(*part), Some(&**text)));
     let to_claim = |(place, section): (Place, Option<&AuthoredText>)| {
