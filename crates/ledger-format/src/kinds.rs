@@ -113,7 +113,14 @@ fn find_query(event: &Event) -> Option<&QuerySpec> {
     }
 }
 
-fn decode_fields(kind: &str, body: Value) -> serde_json::Result<Event> {
+fn decode_fields(kind: &str, mut body: Value) -> serde_json::Result<Event> {
+    // The first timeline entries had this flag instead of a kind.
+    if kind == "moment.added"
+        && let Some(fields) = body.as_object_mut()
+        && fields.get("change") == Some(&Value::Bool(true))
+    {
+        fields.insert("kind".to_owned(), "change".into());
+    }
     for subject in SUBJECTS {
         if let Some(known) = subject.kinds.iter().find(|known| known.name == kind) {
             return serde_json::from_value(tag(subject.variant, tag(known.variant, body)));

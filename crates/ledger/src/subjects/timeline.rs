@@ -25,12 +25,7 @@ pub enum TimelineEvent {
         text: String,
         cites: Vec<Cite>,
         stream: Option<StreamKey>,
-        #[serde(
-            default,
-            alias = "change",
-            deserialize_with = "TimelineEntryKind::deserialize_kind_or_flag",
-            skip_serializing_if = "TimelineEntryKind::is_default"
-        )]
+        #[serde(default, skip_serializing_if = "TimelineEntryKind::is_default")]
         kind: TimelineEntryKind,
         /// Origin of an imported entry.
         #[serde(default, skip_serializing_if = "Provenance::is_empty")]
@@ -69,12 +64,7 @@ pub struct TimelineEntry {
     pub text: String,
     pub cites: Vec<Cite>,
     pub stream: Option<StreamKey>,
-    #[serde(
-        default,
-        alias = "change",
-        deserialize_with = "TimelineEntryKind::deserialize_kind_or_flag",
-        skip_serializing_if = "TimelineEntryKind::is_default"
-    )]
+    #[serde(default, skip_serializing_if = "TimelineEntryKind::is_default")]
     pub kind: TimelineEntryKind,
     /// Origin of an imported entry.
     #[serde(default, skip_serializing_if = "Provenance::is_empty")]

@@ -1,7 +1,7 @@
 //! Time, precision, kind and provenance of timeline entries.
 
 use evidence::time::Micros;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 /// When something happened, as opposed to when it was recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,23 +155,6 @@ impl TimelineEntryKind {
 
     pub(crate) fn is_default(&self) -> bool {
         *self == Self::default()
-    }
-
-    /// Also accepts the boolean `change` field of older records.
-    pub(crate) fn deserialize_kind_or_flag<'de, D: Deserializer<'de>>(
-        from: D,
-    ) -> Result<Self, D::Error> {
-        #[derive(Deserialize)]
-        #[serde(untagged)]
-        enum Stored {
-            Flag(bool),
-            Kind(TimelineEntryKind),
-        }
-        Ok(match Stored::deserialize(from)? {
-            Stored::Flag(false) => Self::Moment,
-            Stored::Flag(true) => Self::Change,
-            Stored::Kind(kind) => kind,
-        })
     }
 }
 
