@@ -14,7 +14,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, TimelineEntryId};
-use ledger::model::event::Attribute;
+use ledger::model::event::StatedOutcome;
 use ledger::model::state::{Action, State};
 use ledger::rules::find_retraction_warning;
 use ledger::text::{escape_markdown, one_line};
@@ -141,8 +141,8 @@ fn correct_time(id: ActionId, at: Micros) -> Dialog {
 }
 
 fn report_outcome(state: &State, id: ActionId) -> Dialog {
-    let [outcome, note] = [Attribute::Outcome, Attribute::OutcomeNote]
-        .map(|name| state.attribute(Some(id.into()), name).unwrap_or_default().to_owned());
+    let outcome = state.stated_outcome(id).map_or("", StatedOutcome::as_str).to_owned();
+    let note = state.outcome_note(id).unwrap_or_default().to_owned();
     let action = Submission::to::<ReportOutcome>();
     let form = view! {
         <DialogForm action name=format!("outcome-{id}") submit="Save">

@@ -3,12 +3,12 @@
 use super::correction::is_firing;
 use super::flapping::Flapping;
 use super::text::quote;
-use ledger::id::{ActionId, AnyId};
-use ledger::model::event::{Attribute, Event, TimelineEntryKind, TimelineEvent};
+use ledger::id::ActionId;
+use ledger::model::event::{ActionEvent, Event, TimelineEntryKind, TimelineEvent};
 use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
 use ledger::rules::alert::FiringChange;
-use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::rules::assessment::Judgement;
 use ledger::subjects::alert::AlertEvent;
 
 const MAX_TEXT_CHARS: usize = 200;
@@ -51,13 +51,8 @@ pub(super) fn describe_change(state: &State, change: &FiringChange) -> String {
 
 /// The action whose verdict this event records, if that verdict should be posted to the chat.
 pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
-    let Event::AttributeSet { item, attribute: Attribute::Assessment, value, .. } = event else {
-        return None;
-    };
-    let (Some(AnyId::ActionId(action)), assessment) = (item, Assessment::parse(value)?) else {
-        return None;
-    };
-    assessment.is_settled_news.then_some(*action)
+    let Event::Action(ActionEvent::Assessed { action, verdict }) = event else { return None };
+    verdict.as_ref()?.is_settled_news.then_some(*action)
 }
 
 /// `None` if the action has lost its settled verdict meanwhile, or if a relapse has overtaken its recovery.

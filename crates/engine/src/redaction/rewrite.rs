@@ -136,11 +136,9 @@ impl<'a> Rewriter<'a> {
             {
                 record.edit_body(|body| number_series(body, [before, after]))
             }
-            Event::AttributeSet {
-                attribute: Attribute::Assessment,
-                item: Some(AnyId::ActionId(action)),
-                ..
-            } if self.reach.actions.contains(action) => {
+            Event::Action(ActionEvent::Assessed { action, .. })
+                if self.reach.actions.contains(action) =>
+            {
                 record.edit_body(|body| erase(body, &["/value/series"]))
             }
             Event::Timeline(TimelineEvent::Added { text, cites, .. })

@@ -681,13 +681,6 @@ async fn many_changes_hide_no_action_and_are_counted() {
     }
     let at = START.plus_secs(120);
     let action = Action {
-        id: ActionId(1),
-        text: "Stop the consumers.".to_owned(),
-        cites: Vec::new(),
-        command: String::new(),
-        proposed: stamp(at),
-        expects: None,
-        decided: None,
         done: Some(Done {
             recorded: stamp(at),
             at,
@@ -695,8 +688,7 @@ async fn many_changes_hide_no_action_and_are_counted() {
             earlier: Vec::new(),
             corrected: None,
         }),
-        confirmed: None,
-        measured: None,
+        ..Action::new(ActionId(1), "Stop the consumers.".to_owned(), stamp(at))
     };
     fixture.state.actions.insert(action.id, Arc::new(action));
     let page = fixture.page(of, "").await;

@@ -5,12 +5,12 @@
 //! the serialized state, so their wording is fixed.
 
 use crate::model::event::{
-    ActionEvent, Attribute, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent,
-    IncidentEvent, ItemEvent, NoteEvent, Part, QuestionEvent, ReportEvent, RetractionEvent,
-    TeamEvent, TimelineEvent,
+    ActionEvent, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent, IncidentEvent,
+    ItemEvent, NoteEvent, Part, QuestionEvent, ReportEvent, RetractionEvent, TeamEvent,
+    TimelineEvent,
 };
 use crate::model::state::{AuthoredText, Incident, Problem, Stamp, State};
-use crate::rules::drafts::find_quoted_verdict;
+use crate::subjects::action::remember_quoted_verdict;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
@@ -49,7 +49,11 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     let folded = match &entry.event {
         Content::Event(event) => {
             let stamp = Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() };
-            remember_quoted_verdict(state, &stamp, event);
+            if let Event::Note(NoteEvent::StatusWritten { text, .. })
+            | Event::Report(ReportEvent::PartWritten { part: Part::Summary, text, .. }) = event
+            {
+                remember_quoted_verdict(state, &stamp, text);
+            }
             match event.apply(state, &stamp) {
                 Ok(touched) => {
                     let synopsis = event.synopsis();
@@ -78,19 +82,6 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
         }
     };
     touched | folded
-}
-
-/// Lets an accepted draft be recognized after a later measurement has reworded its verdict.
-fn remember_quoted_verdict(state: &mut State, stamp: &Stamp, event: &Event) {
-    if let Event::Note(NoteEvent::StatusWritten { text, .. })
-    | Event::Report(ReportEvent::PartWritten { part: Part::Summary, text, .. }) = event
-        && let Some(verdict) = find_quoted_verdict(state, text)
-    {
-        state
-            .attributes
-            .retain(|(name, old)| *name != Attribute::QuotedVerdict || old.text != verdict);
-        state.attributes.push((Attribute::QuotedVerdict, sign_text(stamp, &verdict, &[])));
-    }
 }
 
 fn report_problem(state: &mut State, seq: u64, kind: &str, what: String) -> Touched {

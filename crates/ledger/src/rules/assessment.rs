@@ -4,15 +4,14 @@
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
 
 use crate::id::{ActionId, EvidenceId};
-use crate::model::event::{Attribute, Event};
-use crate::model::state::{Action, State};
+use crate::model::event::{ActionEvent, Event};
 use crate::rules::action_status::ActionStatus;
 use crate::rules::episodes::{Doubt, Quiet, RuleFindings};
 use evidence::display::{format_duration, format_value};
 use evidence::secrets::mask;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use std::sync::Arc;
 
 /// A recovery is dated to within about one usual scrape interval.
 pub(crate) const ESTIMATE_ERROR_SECS: i64 = 15;
@@ -198,13 +197,8 @@ impl Assessment {
         }
     }
 
-    pub fn parse(value: &str) -> Option<Self> {
-        serde_json::from_str(value).ok()
-    }
-
     pub fn to_event(&self, action: ActionId) -> Event {
-        let (item, value) = (Some(action.into()), json!(self).to_string());
-        Event::AttributeSet { item, attribute: Attribute::Assessment, value, cites: Vec::new() }
+        ActionEvent::Assessed { action, verdict: Some(Arc::new(self.clone())) }.into()
     }
 
     /// Whether both assessments have the same judgement, and agree on whether the metric failed
@@ -399,13 +393,4 @@ impl Assessment {
 /// The time of day, with the date unless it is that of the action.
 pub(crate) fn format_near(at: Micros, done: Micros) -> String {
     if at.day() == done.day() { at.clock() } else { at.short() }
-}
-
-impl State {
-    /// `None` unless it belongs to the action's present measurement.
-    pub fn find_assessment(&self, action: &Action) -> Option<Assessment> {
-        let (measured, ..) = action.measured.as_ref()?;
-        let value = self.authored_attribute(Some(action.id.into()), Attribute::Assessment)?;
-        Assessment::parse(&value.text).filter(|_| value.stamp.seq > measured.seq)
-    }
 }

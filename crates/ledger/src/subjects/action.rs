@@ -1,18 +1,23 @@
 //! Actions on the affected system, and their effects.
 
 use crate::id::{ActionId, ActorId};
-use crate::model::event::{Attribute, Cite, Direction, Effect, Measurement, Role, StatedOutcome};
-use crate::model::state::{Stamp, State};
-use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, format_code, item_row};
+use crate::model::event::{Cite, Direction, Effect, Measurement, Role, StatedOutcome};
+use crate::model::state::{AuthoredText, Stamp, State, is_default};
+use crate::model::synopsis::{Field, Synopsis, Values};
+use crate::model::wording::{Row, Wording, field_row, format_code, item_row};
 use crate::replay::apply::links::{link, link_all, unlink};
-use crate::replay::apply::{Touched, ensure_new, get_mut};
+use crate::replay::apply::{Touched, ensure_new, get_mut, sign_text};
+use crate::rules::assessment::Assessment;
+use crate::rules::drafts::find_quoted_verdict;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 pub(crate) mod assignee;
 pub mod commands;
+
+const OUTCOME_NOTE: &str = "outcome note";
+pub(crate) const FIXES: &str = "list of fixes";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ActionEvent {
@@ -64,9 +69,36 @@ pub enum ActionEvent {
         action: ActionId,
         effect: Box<Effect>,
     },
+    Assigned {
+        action: ActionId,
+        /// `None` leaves the action unassigned.
+        to: Option<ActorId>,
+    },
+    /// A person stated the effect without a measurement, or took that back.
+    OutcomeStated {
+        action: ActionId,
+        outcome: Option<StatedOutcome>,
+    },
+    /// A person said how they know the outcome. An empty text removes the note.
+    OutcomeNoted {
+        action: ActionId,
+        text: String,
+        cites: Vec<Cite>,
+    },
+    /// The server reached a verdict on the latest measurement.
+    Assessed {
+        action: ActionId,
+        /// `None` if a redaction has made it unreadable.
+        verdict: Option<Arc<Assessment>>,
+    },
+    /// A person said which actions fixed the incident.
+    FixesNamed {
+        /// An empty list says that no recorded action did. `None` leaves the question open.
+        fixes: Option<Vec<ActionId>>,
+    },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Action {
     pub id: ActionId,
     pub text: String,
@@ -82,6 +114,45 @@ pub struct Action {
     pub confirmed: Option<Stamp>,
     /// The metric before and after the action.
     pub measured: Option<(Stamp, Measurement, Measurement)>,
+    /// The verdict on `measured`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub assessment: Option<Arc<Assessment>>,
+    /// The latest assignment. [`State::assignee`] tells whether it still holds.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub assignment: Option<Assignment>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub outcome: Option<OutcomeReport>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub outcome_note: Option<Arc<AuthoredText>>,
+}
+
+impl Action {
+    /// A proposal that has no citations and no command.
+    pub fn new(id: ActionId, text: String, proposed: Stamp) -> Self {
+        Self {
+            id,
+            text,
+            cites: Vec::new(),
+            command: String::new(),
+            proposed,
+            expects: None,
+            decided: None,
+            done: None,
+            confirmed: None,
+            measured: None,
+            assessment: None,
+            assignment: None,
+            outcome: None,
+            outcome_note: None,
+        }
+    }
+}
+
+/// What a person said about the effect of an action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OutcomeReport {
+    pub stated: StatedOutcome,
+    pub stamp: Stamp,
 }
 
 /// The record of an action being performed.
@@ -122,27 +193,55 @@ impl Assignment {
 
 impl State {
     pub fn stated_outcome(&self, id: ActionId) -> Option<StatedOutcome> {
-        StatedOutcome::parse(self.attribute(Some(id.into()), Attribute::Outcome)?)
+        Some(self.actions.get(&id)?.outcome.as_ref()?.stated)
+    }
+
+    pub fn outcome_note(&self, id: ActionId) -> Option<&str> {
+        Some(&self.actions.get(&id)?.outcome_note.as_ref()?.text)
+    }
+
+    /// `None` unless the action's present measurement has one.
+    pub fn find_assessment(&self, action: &Action) -> Option<Assessment> {
+        action.measured.as_ref()?;
+        self.actions.get(&action.id)?.assessment.as_deref().cloned()
     }
 
     /// `None` while the assignee is read-only, and for good once they were removed, so that
     /// someone else can take the action.
     pub fn assignee(&self, id: ActionId) -> Option<Assignment> {
-        let value = self.authored_attribute(Some(id.into()), Attribute::Assignee)?;
-        let person = ActorId(value.text.clone());
-        let member = self.members.get(&person)?;
-        let has_rejoined = member.since > value.stamp.at;
-        if member.role == Role::Reader || has_rejoined {
-            return None;
-        }
-        Some(Assignment { person, stamp: value.stamp.clone() })
+        let assignment = self.actions.get(&id)?.assignment.as_ref()?;
+        let member = self.members.get(&assignment.person)?;
+        let has_rejoined = member.since > assignment.stamp.at;
+        (member.role != Role::Reader && !has_rejoined).then(|| assignment.clone())
     }
 }
 
 /// What is known about the actions as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ActionFacts {}
+pub struct ActionFacts {
+    /// The latest answer. [`State::find_named_fixes`] tells whether it still holds.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) fixes: Option<NamedFixes>,
+    /// The verdicts as a status or a summary quoted them, oldest first.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) quoted_verdicts: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct NamedFixes {
+    pub actions: Vec<ActionId>,
+    pub stamp: Stamp,
+}
+
+/// The answer as a message quotes it.
+pub(crate) fn format_fixes(fixes: Option<&[ActionId]>) -> String {
+    match fixes {
+        None => String::new(),
+        Some([]) => "none".to_owned(),
+        Some(fixes) => fixes.iter().map(ActionId::to_string).collect::<Vec<_>>().join(" "),
+    }
+}
 
 impl ActionEvent {
     pub(crate) fn synopsis(&self) -> Synopsis<'_> {
@@ -160,6 +259,21 @@ impl ActionEvent {
             }
             Self::Confirmed { action } => Synopsis::of(*action),
             Self::EffectMeasured { action, .. } => Synopsis::of(*action).automatic(),
+            Self::Assigned { action, to } => {
+                Synopsis::of(*action).editing_unquoted("assignee", to.is_some())
+            }
+            Self::OutcomeStated { action, outcome } => {
+                Synopsis::of(*action).editing("outcome", outcome.map_or("", StatedOutcome::as_str))
+            }
+            Self::OutcomeNoted { action, text, cites } => {
+                Synopsis::of(*action).editing(OUTCOME_NOTE, text).searching(text).citing(cites)
+            }
+            Self::Assessed { action, verdict } => {
+                Synopsis::of(*action).setting("verdict", verdict.is_some()).automatic()
+            }
+            Self::FixesNamed { fixes } => {
+                Synopsis::default().editing(FIXES, format_fixes(fixes.as_deref()))
+            }
         }
     }
 
@@ -193,6 +307,20 @@ impl ActionEvent {
                 "measured",
                 &format!("{} before, {} after", before.median, after.median),
             ),
+            Self::Assigned { action, to: Some(person) } => {
+                item_row(*action, format!("assigned to {}", wording.person(person)), "")
+            }
+            Self::Assigned { action, to: None } => item_row(*action, "assignee cleared", ""),
+            Self::OutcomeStated { action, outcome } => field_row(
+                Some((*action).into()),
+                "outcome",
+                outcome.map_or("", StatedOutcome::as_str),
+            ),
+            Self::OutcomeNoted { action, text, .. } => {
+                field_row(Some((*action).into()), OUTCOME_NOTE, text)
+            }
+            Self::Assessed { .. } => None,
+            Self::FixesNamed { fixes } => field_row(None, FIXES, &format_fixes(fixes.as_deref())),
         }
     }
 }
@@ -206,16 +334,9 @@ pub(crate) fn apply(
         ActionEvent::Proposed { action, text, command, cites } => {
             ensure_new(&state.actions, action)?;
             let proposed = Action {
-                id: *action,
-                text: text.clone(),
                 cites: cites.clone(),
                 command: command.clone(),
-                proposed: stamp.clone(),
-                expects: None,
-                decided: None,
-                done: None,
-                confirmed: None,
-                measured: None,
+                ..Action::new(*action, text.clone(), stamp.clone())
             };
             state.actions.insert(*action, Arc::new(proposed));
             link_all(state, (*action).into(), cites);
@@ -275,13 +396,48 @@ pub(crate) fn apply(
             get_mut(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
         }
         ActionEvent::EffectMeasured { action, before, after } => {
-            get_mut(&mut state.actions, action)?.measured =
-                Some((stamp.clone(), before.clone(), after.clone()));
+            let measured = get_mut(&mut state.actions, action)?;
+            measured.measured = Some((stamp.clone(), before.clone(), after.clone()));
+            measured.assessment = None;
             link(state, before.evidence.into(), (*action).into());
             link(state, after.evidence.into(), (*action).into());
         }
+        ActionEvent::Assessed { action, verdict } => {
+            get_mut(&mut state.actions, action)?.assessment.clone_from(verdict);
+        }
+        ActionEvent::Assigned { action, to } => {
+            get_mut(&mut state.actions, action)?.assignment =
+                to.clone().map(|person| Assignment { person, stamp: stamp.clone() });
+            return Ok(Touched::ALL);
+        }
+        ActionEvent::OutcomeStated { action, outcome } => {
+            get_mut(&mut state.actions, action)?.outcome =
+                outcome.map(|stated| OutcomeReport { stated, stamp: stamp.clone() });
+            return Ok(Touched::ALL);
+        }
+        ActionEvent::OutcomeNoted { action, text, cites } => {
+            get_mut(&mut state.actions, action)?.outcome_note =
+                (!text.is_empty()).then(|| sign_text(stamp, text, cites));
+            return Ok(Touched::ALL);
+        }
+        ActionEvent::FixesNamed { fixes } => {
+            Arc::make_mut(&mut state.action_facts).fixes =
+                fixes.clone().map(|actions| NamedFixes { actions, stamp: stamp.clone() });
+            return Ok(Touched::ALL);
+        }
     }
     Ok(Touched::ACTIONS)
+}
+
+/// Lets an accepted draft be recognized after a later measurement has reworded its verdict.
+pub(crate) fn remember_quoted_verdict(state: &mut State, stamp: &Stamp, text: &str) {
+    let Some(verdict) = find_quoted_verdict(state, text) else { return };
+    let values = Values::OnePerKey(format!("quoted verdict {verdict}"));
+    let field = Field { label: "quoted verdict", is_set: true, values, is_manual: true };
+    state.field_writes.record(None, field, stamp);
+    let quoted = &mut Arc::make_mut(&mut state.action_facts).quoted_verdicts;
+    quoted.retain(|earlier| *earlier != verdict);
+    quoted.push(verdict);
 }
 
 fn discard_measurement(state: &mut State, id: ActionId) -> Result<(), String> {

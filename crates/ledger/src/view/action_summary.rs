@@ -2,7 +2,6 @@
 
 use crate::id::{ActionId, ActorId};
 use crate::model::actor::Names;
-use crate::model::event::Attribute;
 use crate::model::state::{Action, State};
 use crate::rules::action_status::{ActionStatus, ActionVerdict, OutcomeCaveat, judge_action};
 use crate::text::Prose;
@@ -54,7 +53,7 @@ fn summarize(state: &State, names: &Names, action: &Action) -> ActionSummary {
         None => (name_of(&action.proposed.by), action.proposed.at),
     };
     let ActionVerdict { status, caveat, .. } = judge_action(state, action);
-    let outcome_note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    let outcome_note = state.outcome_note(action.id);
     ActionSummary {
         id: action.id,
         title: short_title(state, action.id.into(), &action.text),

@@ -11,7 +11,7 @@ use ledger::model::command::{
     ActionCommand, Command, EvidenceCommand, Expectation, HypothesisCommand, NewPrediction,
     RetractionCommand, SystemCommand,
 };
-use ledger::model::event::{Direction, Effect, Measurement, Score};
+use ledger::model::event::{ActionEvent, Direction, Effect, Measurement, Score};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::rules::{Unmeasured, Verdict, verdict_of};
 use ledger::view::action::{ActionPage, action_page};
@@ -198,10 +198,9 @@ fn expected_effect_cannot_be_added_after_the_action() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), done(None, "", fixture.now));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
-    let late = Command::Action(ActionCommand::Expect { action: A1, effect: effect(Direction::Up) });
-    let refusal =
-        fixture.try_execute(&person("max"), &late).expect_err("the action is already done");
-    assert_eq!(refusal.kind, RefusalKind::Conflict);
+    let late = ActionEvent::EffectExpected { action: A1, effect: Box::new(effect(Direction::Up)) };
+    fixture.append(&"max".into(), &[late.into()]);
+    assert_eq!((&fixture.state.actions[&A1].expects, fixture.state.problems.len()), (&None, 1));
 }
 
 #[test]

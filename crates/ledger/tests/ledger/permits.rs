@@ -534,10 +534,6 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             "nnnyyyyyyy",
         ),
         (
-            Command::Action(ActionCommand::Expect { action: ActionId(1), effect: effect() }),
-            "nnnyyyyyyy",
-        ),
-        (
             Command::Action(ActionCommand::Decide {
                 action: ActionId(1),
                 approve: true,

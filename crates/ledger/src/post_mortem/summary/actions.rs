@@ -2,7 +2,7 @@
 
 use super::causes::tag_unconfirmed;
 use crate::model::authoring::SectionKey;
-use crate::model::event::{Attribute, Part, Profile};
+use crate::model::event::{Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Action, State};
 use crate::post_mortem::format::cite;
@@ -89,7 +89,7 @@ pub(in crate::post_mortem) fn list_attempt_details(
     if profile != Profile::Internal {
         return Vec::new();
     }
-    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote).map(single_line);
+    let note = state.outcome_note(action.id).map(single_line);
     let details: Vec<_> = note.into_iter().chain(action.command.lines().map(code_span)).collect();
     if details.is_empty() || leaves_attempts_to_timeline(state) { details } else { Vec::new() }
 }
@@ -148,7 +148,7 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
 
 /// The management version has no timeline, so its rows tell the time and the values.
 fn describe_action(state: &State, action: &Action, profile: Profile) -> Statement {
-    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    let note = state.outcome_note(action.id);
     let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
     let verdict = judge_action(state, action);
     let mut remarks = Vec::new();

@@ -1,10 +1,10 @@
 //! Decides who is to perform an action. The state does not say which other members are agents, so
 //! the engine refuses those.
 
-use crate::decide::Context;
+use crate::decide::{Context, Decision};
 use crate::id::{ActionId, ActorId};
 use crate::model::actor::ActorKind;
-use crate::model::event::{Attribute, Event, Role};
+use crate::model::event::{ActionEvent, Role};
 use crate::model::refusal::Refusal;
 
 /// `None` leaves the action unassigned. Returns no event if nothing would change.
@@ -12,13 +12,12 @@ pub(crate) fn assign(
     context: &Context<'_>,
     id: ActionId,
     person: Option<&ActorId>,
-) -> Result<Vec<Event>, Refusal> {
+) -> Result<Decision, Refusal> {
     context.require_item(id)?;
     let action = context.action(id)?;
     if action.done.is_some() {
         return Err(context.conflict(format!("{id} is already done"), "Add another action."));
     }
-    let item = Some(id.into());
     let is_unchanged = if let Some(person) = person {
         if matches!(action.decided, Some((_, false, _))) {
             let next_step = "Ask the coordinator to approve it first.";
@@ -30,14 +29,12 @@ pub(crate) fn assign(
         current
             .is_some_and(|current| current.person == *person && (current.is_taken() || !is_taking))
     } else {
-        context.state.attribute(item, Attribute::Assignee).is_none()
+        action.assignment.is_none()
     };
     if is_unchanged {
-        return Ok(Vec::new());
+        return Ok(Decision::default());
     }
-    let attribute = Attribute::Assignee;
-    let value = person.map(|person| person.0.clone()).unwrap_or_default();
-    Ok(vec![Event::AttributeSet { item, attribute, value, cites: Vec::new() }])
+    Ok(ActionEvent::Assigned { action: id, to: person.cloned() }.into())
 }
 
 fn check_can_perform(context: &Context<'_>, person: &ActorId) -> Result<(), Refusal> {

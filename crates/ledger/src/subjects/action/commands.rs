@@ -1,11 +1,11 @@
 //! The commands about actions on the affected system, and their effects.
 
-use super::assignee;
+use super::{OUTCOME_NOTE, assignee};
 use crate::access::authorization::{Rule, describe_edit};
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{ActionId, ActorId, EvidenceId};
-use crate::model::event::{ActionEvent, Attribute, Effect, Event, Measurement, StatedOutcome};
+use crate::model::event::{ActionEvent, Effect, Event, Measurement, StatedOutcome};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Action, Done, EvidenceKind, Progress, State};
 use crate::rules::stale::{check_action, list_action_invalidations};
@@ -25,8 +25,6 @@ pub enum ActionCommand {
         /// The expected effect. Can be added until the action is done.
         effect: Option<Effect>,
     },
-    /// Sets the expected effect. Use [`Self::ChooseMetric`] if the action may already be done.
-    Expect { action: ActionId, effect: Effect },
     /// Approves or declines an action.
     Decide {
         action: ActionId,
@@ -53,7 +51,7 @@ pub enum ActionCommand {
     /// Records the metric before and after an action. The server computes the values; no endpoint
     /// accepts them from a client.
     Measure { action: ActionId, before: Measurement, after: Measurement },
-    /// Like [`Self::Expect`], but also accepts a completed action that has no measurement.
+    /// Sets the expected effect. If the action is done, its metric counts as chosen afterwards.
     ChooseMetric { action: ActionId, effect: Effect },
     /// Names the person who is to perform an action. Whoever names themselves takes it.
     Assign { action: ActionId, assignee: Option<ActorId> },
@@ -76,17 +74,16 @@ impl ActionCommand {
             | Self::Correct { .. }
             | Self::Confirm { .. }
             | Self::ReportOutcome { .. } => Rule::Judge,
-            Self::Propose { .. }
-            | Self::Expect { .. }
-            | Self::ChooseMetric { .. }
-            | Self::Measure { .. } => Rule::Contribute,
+            Self::Propose { .. } | Self::ChooseMetric { .. } | Self::Measure { .. } => {
+                Rule::Contribute
+            }
         }
     }
 
     pub(crate) fn describe(&self) -> String {
         match self {
             Self::Propose { .. } => "proposing an action".to_owned(),
-            Self::Expect { action, .. } | Self::ChooseMetric { action, .. } => {
+            Self::ChooseMetric { action, .. } => {
                 format!("setting the expected effect of {action}")
             }
             Self::Decide { action, approve: true, .. } => format!("approving {action}"),
@@ -110,7 +107,7 @@ impl ActionCommand {
             | Self::ChooseMetric { .. }
             | Self::Assign { .. }
             | Self::ReportOutcome { .. } => true,
-            Self::Propose { .. } | Self::Expect { .. } | Self::Decide { .. } => false,
+            Self::Propose { .. } | Self::Decide { .. } => false,
         }
     }
 }
@@ -120,7 +117,6 @@ pub(crate) fn decide(context: &Context<'_>, command: &ActionCommand) -> Result<D
         ActionCommand::Propose { text, how, effect } => {
             propose(context, text, how, effect.as_ref())
         }
-        ActionCommand::Expect { action, effect } => expect(context, *action, effect),
         ActionCommand::ChooseMetric { action, effect } => choose_metric(context, *action, effect),
         ActionCommand::Decide { action, approve, why } => {
             approve_or_decline(context, *action, *approve, why)
@@ -134,7 +130,7 @@ pub(crate) fn decide(context: &Context<'_>, command: &ActionCommand) -> Result<D
             measure(context, *action, before, after)
         }
         ActionCommand::Assign { action, assignee } => {
-            assignee::assign(context, *action, assignee.as_ref()).map(Decision::from)
+            assignee::assign(context, *action, assignee.as_ref())
         }
         ActionCommand::ReportOutcome { action, outcome, note } => {
             report_outcome(context, *action, *outcome, note.as_deref())
@@ -156,14 +152,23 @@ fn report_outcome(
     outcome: Option<StatedOutcome>,
     note: Option<&str>,
 ) -> Result<Decision, Refusal> {
-    let item = Some(id.into());
-    let name = outcome.map_or("", StatedOutcome::as_str);
-    let mut decision = field::set(context, item, Attribute::Outcome, name)?;
+    let action = context.action(id)?;
     if outcome.is_some() {
         context.done(id)?;
     }
+    let mut decision = Decision::default();
+    if context.state.stated_outcome(id) != outcome {
+        decision.events.push(ActionEvent::OutcomeStated { action: id, outcome }.into());
+    }
     if let Some(note) = note {
-        decision.events.extend(field::set(context, item, Attribute::OutcomeNote, note)?.events);
+        let text = context.field_text(OUTCOME_NOTE, note, MAX_SENTENCE_CHARS)?;
+        let cites = context.resolve_citations(&text)?;
+        let current = action.outcome_note.as_ref();
+        if !current
+            .map_or(text.is_empty(), |current| current.text == text && current.cites == cites)
+        {
+            decision.events.push(ActionEvent::OutcomeNoted { action: id, text, cites }.into());
+        }
     }
     Ok(decision)
 }
@@ -182,16 +187,6 @@ fn propose(
     Ok(decision)
 }
 
-/// The expected effect must be set before the action is done, to prevent cherry-picking a metric.
-fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<Decision, Refusal> {
-    let existing = context.action(action)?;
-    if let Some(done) = &existing.done {
-        let why = format!("{action} was done on {} UTC", done.at.day_time());
-        return Err(context.conflict(why, "Describe its effect in a finding, with evidence."));
-    }
-    Ok(expectation_event(context, action, effect)?.into())
-}
-
 /// Sets an action's metric. A measured action keeps its metric, so that nobody can replace an
 /// unwelcome result. Its windows may still change, and a metric that Inquest chose may be replaced.
 /// Either change marks the metric as chosen afterwards.
@@ -202,7 +197,7 @@ fn choose_metric(
 ) -> Result<Decision, Refusal> {
     let existing = context.action(action)?;
     if existing.done.is_none() {
-        return expect(context, action, effect);
+        return Ok(expectation_event(context, action, effect)?.into());
     }
     let metric = |it: &Effect| {
         (it.source.clone(), it.direction, it.ask.text().split_whitespace().collect::<String>())
