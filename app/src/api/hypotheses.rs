@@ -2,7 +2,6 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
-#[cfg(feature = "ssr")]
 use super::answer::Answer;
 use super::codec::Text;
 use api::error::ApiError;
@@ -10,13 +9,15 @@ use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
-use ledger::model::event::{Attribute, Observed, Rating, Relation};
+use ledger::model::event::{Observed, Rating, Relation};
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::hypothesis_review::HypothesisReviews;
 use ledger::view::hypothesis_table::HypothesisTable;
 use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
+#[cfg(feature = "ssr")]
+use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
@@ -266,6 +267,36 @@ pub async fn edit_item(
     execute(slug, command_id, commands).await
 }
 
+/// What [`annotate_item`] says about an item.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Annotation {
+    Dispute,
+    Withdrawn,
+    ContributingFactor,
+    SupersededBy,
+    AbsorbedBy,
+    UnlinkedFinding,
+    MergedInto,
+    FurtherOnset,
+}
+
+#[cfg(feature = "ssr")]
+impl Annotation {
+    fn label(self) -> &'static str {
+        match self {
+            Self::Dispute => "dispute",
+            Self::Withdrawn => "withdrawal",
+            Self::ContributingFactor => "contribution",
+            Self::SupersededBy => "replacement",
+            Self::AbsorbedBy => "merge",
+            Self::UnlinkedFinding => "unlinked finding",
+            Self::MergedInto => "original entry",
+            Self::FurtherOnset => "further onset",
+        }
+    }
+}
+
 /// Disputes or withdraws a question, changes the role or the findings of a hypothesis, or merges or
 /// unmarks a timeline entry. An empty `value` undoes a role, a merge or a mark.
 #[server(prefix = "/rpc", endpoint = "annotate-item")]
@@ -273,52 +304,56 @@ pub async fn annotate_item(
     slug: Slug,
     command_id: CommandId,
     item: AnyId,
-    attribute: Attribute,
+    attribute: Annotation,
     #[server(default)] value: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, parse_annotation(item, attribute, value)?).await
 }
 
 #[cfg(feature = "ssr")]
-fn parse_annotation(item: AnyId, attribute: Attribute, value: String) -> Result<Command, ApiError> {
+fn parse_annotation(
+    item: AnyId,
+    attribute: Annotation,
+    value: String,
+) -> Result<Command, ApiError> {
     use ledger::model::command::{HypothesisChange, Original, QuestionCommand, TimelineCommand};
     use ledger::model::refusal::Refusal;
 
     Ok(match (item, attribute) {
-        (AnyId::QuestionId(id), Attribute::Dispute) => {
+        (AnyId::QuestionId(id), Annotation::Dispute) => {
             Command::Question(QuestionCommand::Dispute { question: id, why: value })
         }
-        (AnyId::QuestionId(id), Attribute::Withdrawn) => {
+        (AnyId::QuestionId(id), Annotation::Withdrawn) => {
             Command::Question(QuestionCommand::Withdraw { question: id, why: value })
         }
-        (AnyId::HypothesisId(id), Attribute::Dispute) => Command::Hypothesis(
+        (AnyId::HypothesisId(id), Annotation::Dispute) => Command::Hypothesis(
             HypothesisCommand::Change(id, HypothesisChange::Reopen { why: value }),
         ),
-        (AnyId::HypothesisId(id), Attribute::ContributingFactor) => Command::Hypothesis(
+        (AnyId::HypothesisId(id), Annotation::ContributingFactor) => Command::Hypothesis(
             HypothesisCommand::Change(id, HypothesisChange::MarkContributing { how: value }),
         ),
-        (AnyId::HypothesisId(id), Attribute::SupersededBy) => {
+        (AnyId::HypothesisId(id), Annotation::SupersededBy) => {
             Command::Hypothesis(HypothesisCommand::Change(
                 id,
                 HypothesisChange::Supersede { successor: parse_id(&value)? },
             ))
         }
-        (AnyId::HypothesisId(id), Attribute::AbsorbedBy) => Command::Hypothesis(
+        (AnyId::HypothesisId(id), Annotation::AbsorbedBy) => Command::Hypothesis(
             HypothesisCommand::Change(id, HypothesisChange::Merge { survivor: parse_id(&value)? }),
         ),
-        (AnyId::HypothesisId(id), Attribute::UnlinkedFinding) => {
+        (AnyId::HypothesisId(id), Annotation::UnlinkedFinding) => {
             let finding =
                 parse_id(&value)?.ok_or_else(|| invalid("unlink the finding", "none is chosen"))?;
             Command::Hypothesis(HypothesisCommand::Change(id, HypothesisChange::Unlink(finding)))
         }
-        (AnyId::MomentId(moment), Attribute::MergedInto) => {
+        (AnyId::MomentId(moment), Annotation::MergedInto) => {
             let original = match value.trim().parse() {
                 Ok(action) => Some(Original::Action(action)),
                 Err(_) => parse_id(&value)?.map(Original::Entry),
             };
             Command::Timeline(TimelineCommand::Merge { moment, original })
         }
-        (AnyId::MomentId(moment), Attribute::FurtherOnset) => {
+        (AnyId::MomentId(moment), Annotation::FurtherOnset) => {
             let is_marked = !value.trim().is_empty();
             Command::Timeline(TimelineCommand::MarkFurtherOnset { moment, is_marked })
         }
