@@ -78,10 +78,6 @@ impl Stored {
         Self { item: Some(item.into()), ..self }
     }
 
-    pub(crate) fn on_optional(self, item: Option<AnyId>) -> Self {
-        Self { item, ..self }
-    }
-
     pub(crate) fn citing(self, cites: &[Cite]) -> Self {
         Self { cites: cites.to_vec(), ..self }
     }
@@ -130,11 +126,6 @@ impl Stored {
 
     pub(crate) fn read_with<T>(&self, read: impl FnOnce(&str) -> Option<T>) -> Option<T> {
         self.require(read(&self.optional_text()?))
-    }
-
-    /// Leaves out the words that cannot be read.
-    pub(crate) fn words<T: FromStr>(&self) -> Vec<T> {
-        self.text().split_whitespace().filter_map(|word| self.require(word.parse().ok())).collect()
     }
 
     /// Reads a structured value of either version, or the name of a variant that has no fields.

@@ -2,9 +2,9 @@
 
 use crate::attribute::Stored;
 use crate::subjects::{self, Form, SUBJECTS};
-use crate::unconverted;
+
 use evidence::query::QuerySpec;
-use ledger::model::event::{ActionEvent, Event, EvidenceEvent, HypothesisEvent};
+use ledger::model::event::{ActionEvent, Event, EvidenceEvent, HypothesisEvent, ItemEvent};
 use ledger::model::system_event::SystemEvent;
 use serde::Serialize;
 use serde::de::Error;
@@ -92,7 +92,7 @@ pub fn decode_event(kind: &str, body: Value) -> serde_json::Result<Decoded> {
     let event = SUBJECTS
         .iter()
         .find_map(|subject| (subject.decode)(&stored))
-        .map_or_else(|| unconverted::decode(&stored), Ok)?;
+        .unwrap_or(Event::Item(ItemEvent::Misplaced {}));
     Ok(Decoded { event, is_damaged: stored.is_damaged() })
 }
 

@@ -6,7 +6,6 @@
 //! | Module | Contents |
 //! |---|---|
 //! | `attribute` | The body of `attribute.set`, and the forms of its value |
-//! | `unconverted` | The attributes that have no typed event |
 //! | `steps` | The forms of a hypothesis's steps |
 //! | `subjects` | The kinds and attributes in which each subject's events are stored |
 //! | `kinds` | Kinds, versions and the JSON of bodies |
@@ -21,7 +20,6 @@ mod record;
 pub mod redaction;
 mod steps;
 mod subjects;
-mod unconverted;
 
 pub use chain::{Chain, ChainError, Head, verify};
 pub use kinds::{Decoded, Encoded, LedgerEvent, decode_event};

@@ -87,8 +87,5 @@ pub(crate) fn encode(event: &Event) -> Form {
         Event::Note(event) => note::encode(event),
         Event::Report(event) => report::encode(event),
         Event::Item(event) => item::encode(event),
-        Event::AttributeSet { .. } => {
-            crate::unconverted::encode(event).map_or(Form::Kind(""), Form::from)
-        }
     }
 }

@@ -11,7 +11,7 @@ use ledger_format::redaction::redact;
 use ledger_format::{Encoded, GENESIS, LedgerEvent, Record, decode_event};
 use rusqlite::Connection;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -39,6 +39,11 @@ struct StoredEvent {
 }
 
 impl StoredEvent {
+    fn of_attribute(body: Value, version: u16) -> Self {
+        let kind = "attribute.set".to_owned();
+        Self { place: String::new(), kind, version, body, is_redacted: false }
+    }
+
     fn is_of_system(&self) -> bool {
         SystemEvent::list_kinds().any(|(kind, _)| kind == self.kind)
     }
@@ -267,6 +272,31 @@ fn a_value_that_an_earlier_redaction_damaged_is_still_read() {
         body["value"] = serde_json::from_str(&damaged).ok()?;
         decode_event(&event.kind, body).err().map(|error| format!("it is unreadable: {error}"))
     });
+}
+
+#[test]
+fn a_number_that_is_part_of_a_time_does_not_block_a_redaction() {
+    for (item, attribute, value) in [
+        (json!("E-1"), "capture_time", "2026-03-01T10:00:00Z"),
+        (json!("T-1"), "reported_start", "1772026000000000"),
+        (Value::Null, "impact_periods", "2026-03-01T10:00:00Z/2026-03-01T11:00:00Z"),
+    ] {
+        let body = json!({ "item": item, "attribute": attribute, "value": value, "cites": [] });
+        assert_eq!(redact(&StoredEvent::of_attribute(body, 1).to_record(), "2026"), Ok(None));
+    }
+}
+
+#[test]
+fn a_name_in_the_maps_of_the_leads_is_redacted() {
+    let value =
+        json!({ "gaps": { "Acme": "No answer." }, "leads": [{ "cluster": { "acme": "a" } }] });
+    let body =
+        json!({ "item": null, "attribute": "first_pass_leads", "value": value, "cites": [] });
+    let record = StoredEvent::of_attribute(body, 2).to_record();
+    for name in ["Acme", "acme"] {
+        let redacted = redact(&record, name).expect("no refusal").expect("a change");
+        assert!(!String::from_utf8_lossy(&redacted.body.expect("a body")).contains(name));
+    }
 }
 
 #[test]

@@ -20,7 +20,6 @@ use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 pub(crate) mod check;
-pub(crate) mod field;
 pub(crate) mod marked_cause;
 
 pub use marked_cause::{has_dormant_ruling, object_to_answer};

@@ -14,7 +14,7 @@
 //! | [`access`] | Who may do what |
 //! | [`proof`] | The part of the evidence that is shown beneath a claim |
 //! | [`rules`] | What follows from the state, such as the status of a hypothesis, an alert or an action |
-//! | `stored_attributes` | The reading of what was recorded without fields |
+//! | `earlier_records` | The reading of what was recorded without fields |
 //! | [`replay`] | The fold of events into the present state or a past one |
 //! | [`decide`] | The validation that turns a command into events |
 //! | [`subjects`] | The events, commands and state of each subject, such as findings or actions |
@@ -24,13 +24,13 @@
 
 pub mod access;
 pub mod decide;
+mod earlier_records;
 pub mod id;
 pub mod model;
 pub mod post_mortem;
 pub mod proof;
 pub mod replay;
 pub mod rules;
-mod stored_attributes;
 pub mod subjects;
 pub mod text;
 pub mod timeline;

@@ -34,14 +34,12 @@ macro_rules! dispatch_events {
             pub(crate) fn apply(&self, state: &mut State, stamp: &Stamp) -> Result<Touched, String> {
                 match self {
                     $(Self::$subject(event) => $module::apply(state, stamp, event),)*
-                    Self::AttributeSet { .. } => crate::replay::apply::attribute::apply(state, stamp, self),
                 }
             }
 
             pub fn synopsis(&self) -> Synopsis<'_> {
                 match self {
                     $(Self::$subject(event) => event.synopsis(),)*
-                    Self::AttributeSet { item, attribute, value, cites } => attribute.synopsis(*item, value, cites),
                 }
             }
 
@@ -49,7 +47,6 @@ macro_rules! dispatch_events {
             pub(crate) fn describe(&self, wording: &Wording<'_>) -> Option<Row> {
                 match self {
                     $(Self::$subject(event) => event.describe(wording),)*
-                    Self::AttributeSet { .. } => None,
                 }
             }
         }

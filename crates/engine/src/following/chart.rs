@@ -12,9 +12,7 @@ use crate::requests::ids;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::event::{
-    Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState,
-};
+use ledger::model::event::{CitationKind, Cite, Effect, EntryType, Event, IncidentState};
 use ledger::model::state::{LifecycleChange, Stamp, State};
 use ledger::rules::alert::AFTERMATH_SECS;
 use ledger::rules::episodes::Episode;
@@ -56,7 +54,7 @@ impl AlertFollower {
             matches!(entry.change, LifecycleChange::Status(status) if status != IncidentState::Investigating)
         });
         let stamps = changes.iter().map(|change| &change.known).chain(recoveries);
-        let choice = state.authored_attribute(None, Attribute::ImpactPeriods);
+        let choice = state.timeline.period_choice.as_ref();
         let stamps = stamps.chain(choice.map(|choice| &choice.stamp));
         let stamps = stamps.chain(endings.map(|entry| &entry.stamp)).filter(|stamp| is_new(stamp));
         let seq = stamps.map(|stamp| stamp.seq).max()?;

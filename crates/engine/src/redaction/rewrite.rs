@@ -6,8 +6,8 @@ use super::derived::Reach;
 use crate::alerts::Leads;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::{
-    ActionEvent, Attribute, CitationKind, Cite, Event, EvidenceEvent, FindingEvent,
-    HypothesisEvent, Measurement, TimelineEvent,
+    ActionEvent, CitationKind, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent,
+    Measurement, ReportEvent, TimelineEvent,
 };
 use ledger::model::redacted::REDACTED;
 use ledger::proof::ProofView;
@@ -51,7 +51,7 @@ impl<'a> Rewriter<'a> {
             return self.secret.redact(record);
         };
         // This event holds no user text, and a chance match in its digest would lose the version.
-        if matches!(event, Event::AttributeSet { attribute: Attribute::StoredVersion, .. }) {
+        if matches!(event, Event::Report(ReportEvent::VersionStored { .. })) {
             return Ok(None);
         }
         let mut changed = self.secret.redact(record)?;
@@ -158,10 +158,13 @@ impl<'a> Rewriter<'a> {
             Event::Evidence(EvidenceEvent::ProofChosen { owner, view }) => {
                 self.erase_view(*owner, view.as_ref()?, record)
             }
-            Event::AttributeSet {
-                attribute: Attribute::ReportSection | Attribute::ReportSuggestion,
-                ..
-            } => record.edit_body(|body| self.erase_series_names(body)),
+            // A damaged text reads as its removal, but may still have figures.
+            Event::Report(
+                ReportEvent::SectionEdited { .. }
+                | ReportEvent::SectionRestored { .. }
+                | ReportEvent::Suggested { .. }
+                | ReportEvent::SuggestionSettled { .. },
+            ) => record.edit_body(|body| self.erase_series_names(body)),
             _ => None,
         }
     }

@@ -10,7 +10,7 @@ use charts::LedSpan;
 use evidence::query::QuerySpec;
 use evidence::reading::Cell;
 use ledger::id::{ActionId, ActorId, LedgerId, StreamKey, TimelineEntryId};
-use ledger::model::event::{BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind};
+use ledger::model::event::{BlobRef, Material, Occurred, Precision, TimelineEntryKind};
 use ledger::model::linked_runs::PlaybookCheck;
 use ledger::model::state::{Action, Answered, Done, Progress, Run, Stamp, TimelineEntry};
 use ledger::subjects::evidence::EvidenceDetails;
@@ -665,17 +665,15 @@ async fn many_changes_hide_no_action_and_are_counted() {
     let mut fixture = Fixture::new();
     let (of, _) = add_even_leadership(&mut fixture).await;
     for number in 1..=25 {
+        let occurred = Occurred::point(START.plus_secs(60), Precision::Minute);
         let entry = TimelineEntry {
-            id: TimelineEntryId(number),
-            occurred: Occurred::point(START.plus_secs(60), Precision::Minute),
-            text: "Deployed.".to_owned(),
-            cites: Vec::new(),
-            stream: None,
             kind: TimelineEntryKind::Change,
-            told: Provenance::default(),
-            recorded: stamp(START),
-            earlier: Vec::new(),
-            corrected: None,
+            ..TimelineEntry::new(
+                TimelineEntryId(number),
+                occurred,
+                "Deployed.".to_owned(),
+                stamp(START),
+            )
         };
         fixture.state.moments.insert(entry.id, Arc::new(entry));
     }

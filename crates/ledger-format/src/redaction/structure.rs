@@ -46,10 +46,11 @@ fn parse_structured_text(body: &mut Value) -> Option<()> {
     (parsed.is_object() || parsed.is_array()).then(|| *value = parsed)
 }
 
-/// Whether it is spelled as the names of fields and variants are.
+/// Whether it is spelled as the names of fields and variants are, or as numbers and times are.
 pub(super) fn may_be_structure(text: &str) -> bool {
-    text.starts_with(|letter: char| letter.is_ascii_lowercase())
-        && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-'))
+    let is_name = text.starts_with(|letter: char| letter.is_ascii_lowercase())
+        && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-'));
+    is_name || text.bytes().all(|byte| byte.is_ascii_digit() || b"-:./ TZ".contains(&byte))
 }
 
 /// From the worst to the best.

@@ -70,13 +70,14 @@ fn decode_of_entry(stored: &Stored, entry: TimelineEntryId) -> Option<AlertEvent
     })
 }
 
-/// The leads are opaque here, so any name in them may be that of a field.
+/// The leads are opaque here, so any name in them may be that of a field. Only the keys of two maps
+/// are known to be names of sources and labels.
 fn has_redacted_name(value: &Value) -> bool {
     match value {
         Value::Array(items) => items.iter().any(has_redacted_name),
-        Value::Object(fields) => {
-            fields.iter().any(|(name, field)| has_redaction_mark(name) || has_redacted_name(field))
-        }
+        Value::Object(fields) => (fields.iter())
+            .filter(|(name, _)| !matches!(name.as_str(), "gaps" | "cluster"))
+            .any(|(name, field)| has_redaction_mark(name) || has_redacted_name(field)),
         _ => false,
     }
 }

@@ -12,6 +12,8 @@ pub(super) fn encode(event: &ItemEvent) -> Form {
         ItemEvent::CommentMade { .. } => Form::Kind("comment.made"),
         ItemEvent::TextEdited { .. } => Form::Kind("text.edited"),
         ItemEvent::Titled { item, title } => Stored::from_text(Name::Title, title).on(*item).into(),
+        // The incident itself has no such title, so this is read back as the same event.
+        ItemEvent::Misplaced {} => Stored::cleared(Name::Title).into(),
     }
 }
 

@@ -4,10 +4,8 @@
 //! variant, so those never change their names or meaning. Events store observations and decisions, never
 //! derived data.
 
-use crate::id::AnyId;
 use serde::{Deserialize, Serialize};
 
-mod attribute;
 mod document;
 mod occurred;
 mod parts;
@@ -26,15 +24,14 @@ pub use crate::subjects::report::ReportEvent;
 pub use crate::subjects::retraction::RetractionEvent;
 pub use crate::subjects::team::TeamEvent;
 pub use crate::subjects::timeline::TimelineEvent;
-pub use attribute::{Attribute, EntryType, Pin, StatedOutcome};
 pub use document::{Part, Profile, RewrittenEvent, heading};
 pub use occurred::{
-    Milestone, Occurred, Precision, Provenance, TimelineEntryKind, format_time_range,
+    EntryType, Milestone, Occurred, Precision, Provenance, TimelineEntryKind, format_time_range,
 };
 pub use parts::{
     AffirmedClaim, Amendment, BlobRef, CitationKind, Cite, Direction, Effect, IncidentState,
-    Material, Measurement, Observed, PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation,
-    Replayed, Role, Score,
+    Material, Measurement, Observed, Pin, PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation,
+    Replayed, Role, Score, StatedOutcome,
 };
 pub use source_mode::SourceMode;
 
@@ -55,12 +52,4 @@ pub enum Event {
     Note(NoteEvent),
     Report(ReportEvent),
     Item(ItemEvent),
-    AttributeSet {
-        /// `None` for the incident itself.
-        item: Option<AnyId>,
-        attribute: Attribute,
-        /// An empty string clears the field.
-        value: String,
-        cites: Vec<Cite>,
-    },
 }

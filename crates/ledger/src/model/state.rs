@@ -14,7 +14,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-mod attribute;
 mod field_writes;
 mod lifecycle;
 
@@ -30,14 +29,12 @@ pub use crate::subjects::hypothesis::prediction::{Prediction, PredictionScore};
 pub use crate::subjects::hypothesis::{Hypothesis, HypothesisFacts, Refuter, RefuterTest};
 pub use crate::subjects::incident::{Incident, Redaction, Settings};
 pub use crate::subjects::item::Comment;
-pub use crate::subjects::note::{NoteFacts, Paragraph, Pass, PassEnded, Version};
+pub use crate::subjects::note::{Paragraph, Pass, PassEnded, Version};
 pub use crate::subjects::question::{Answer, Question};
 pub use crate::subjects::report::{FollowUp, Published, ReportFacts};
 pub use crate::subjects::retraction::{Affirmation, Retraction};
 pub use crate::subjects::team::{Member, Stream, Team};
 pub use crate::subjects::timeline::{TimelineEntry, TimelineFacts};
-pub use attribute::Attributes;
-pub(crate) use attribute::{is_web_url, parse_key_figure};
 pub use field_writes::{FieldWrite, FieldWrites};
 pub use lifecycle::{LifecycleChange, LifecycleEntry};
 
@@ -102,12 +99,6 @@ pub struct State {
     pub problems: Vec<Problem>,
     /// Number of events this build cannot decode. If nonzero, the incident is read-only.
     pub unreadable: u64,
-    /// Optional fields of the incident.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub attributes: Attributes,
-    /// Optional fields of items.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub item_attributes: BTreeMap<AnyId, Attributes>,
     /// Previous texts of hypotheses and actions, each with the edit that replaced it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub edits: BTreeMap<AnyId, Vec<(Stamp, String)>>,
@@ -148,8 +139,6 @@ pub struct State {
     pub action_facts: Arc<ActionFacts>,
     #[serde(default, skip_serializing_if = "is_default")]
     pub hypothesis_facts: Arc<HypothesisFacts>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub note: Arc<NoteFacts>,
     #[serde(default, skip_serializing_if = "is_default")]
     pub report: Arc<ReportFacts>,
     #[serde(default, skip_serializing_if = "is_default")]

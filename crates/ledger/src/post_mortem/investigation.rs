@@ -3,7 +3,7 @@
 use super::Block;
 use super::format::{cite, format_time, join_ids, stream_name};
 use super::sections::{prose, table};
-use crate::model::event::{Attribute, Score};
+use crate::model::event::Score;
 use crate::model::state::{Action, Hypothesis, Refuter, State};
 use crate::rules::action_status::judge_action;
 use crate::rules::{
@@ -178,7 +178,7 @@ fn describe_effect(state: &State, action: &Action) -> String {
             text.push_str(&format!("\nMetric: {}", code_span(&mask(effect.ask.text()))));
         }
     }
-    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    let note = state.outcome_note(action.id);
     text.extend(note.map(|note| format!("\n{}", single_line(note))));
     text
 }

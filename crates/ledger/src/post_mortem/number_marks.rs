@@ -6,8 +6,7 @@ use super::report::Report;
 use super::{Doubt, DoubtfulNumber, NumberMark, NumberPoints, Place};
 use crate::id::AnyId;
 use crate::model::command::ReportField;
-use crate::model::event::Attribute;
-use crate::model::state::{Attributes, AuthoredText, Hypothesis, State};
+use crate::model::state::{AuthoredText, Hypothesis, State};
 use crate::text::figure::find_figures;
 use crate::text::{Prose, skip_cited_lines};
 use std::borrow::Cow;
@@ -183,8 +182,4 @@ fn find_end(text: &str, number: &DoubtfulNumber) -> Option<usize> {
     let rest = text.get(number.offset..)?.strip_prefix(number.text.as_str())?;
     let rest = rest.trim_start_matches(|letter: char| letter.is_alphanumeric() || letter == '-');
     Some(text.len() - rest.len())
-}
-
-fn find(attributes: &mut Attributes, wanted: Attribute) -> Option<&mut Arc<AuthoredText>> {
-    attributes.iter_mut().find(|(name, _)| *name == wanted).map(|(_, value)| value)
 }

@@ -4,18 +4,13 @@
 //! dangling reference, a duplicate ID) is reported as a [`Problem`]. Problem messages are part of
 //! the serialized state, so their wording is fixed.
 
-use crate::model::event::{
-    ActionEvent, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent, IncidentEvent,
-    ItemEvent, NoteEvent, Part, QuestionEvent, ReportEvent, RetractionEvent, TeamEvent,
-    TimelineEvent,
-};
+use crate::model::event::{Cite, Event, NoteEvent, Part, ReportEvent};
 use crate::model::state::{AuthoredText, Incident, Problem, Stamp, State};
 use crate::subjects::action::remember_quoted_verdict;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
 
-pub(crate) mod attribute;
 mod lifecycle;
 pub(crate) mod links;
 mod touched;

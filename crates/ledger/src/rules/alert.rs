@@ -22,9 +22,10 @@ use crate::id::{EvidenceId, TimelineEntryId};
 use crate::model::event::{
     Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind, TimelineEvent,
 };
-use crate::model::state::{State, is_web_url};
+use crate::model::state::State;
 use crate::rules::episodes::Lane;
 use crate::subjects::alert::AlertEvent;
+use crate::subjects::incident::is_web_url;
 use crate::text::{escape_markdown, printable};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};

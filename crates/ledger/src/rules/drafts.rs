@@ -6,7 +6,7 @@
 
 use crate::id::AnyId;
 use crate::model::command::ReportField;
-use crate::model::event::{Attribute, Cite};
+use crate::model::event::Cite;
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::rules::action_status::{ActionStatus, judge_action, pending_actions};
 use crate::rules::retraction_impact::RetractionImpact;
@@ -140,10 +140,8 @@ pub(crate) fn find_quoted_verdict_name<'a>(
     action: &Action,
 ) -> Option<&'a str> {
     let (_, ending) = text.rsplit_once(&format!("Done: {} ", quote_action(action)))?;
-    let (_, verdict) = (state.attributes.iter()).find(|(name, quoted)| {
-        *name == Attribute::QuotedVerdict && ending.starts_with(&quoted.text)
-    })?;
-    verdict.text.trim_end_matches('.').split(" (").next()
+    let mut verdicts = state.action_facts.quoted_verdicts.iter();
+    verdicts.find(|quoted| ending.starts_with(*quoted))?.trim_end_matches('.').split(" (").next()
 }
 
 /// The next step after an action that has no verdict yet.
@@ -152,9 +150,8 @@ pub(crate) fn ask_whether_helped(action: &Action) -> String {
 }
 
 fn remove_quoted_verdict<'a>(state: &State, text: &'a str) -> &'a str {
-    let verdicts = state.attributes.iter().filter(|(name, _)| *name == Attribute::QuotedVerdict);
-    let mut starts =
-        verdicts.filter_map(|(_, verdict)| text.strip_suffix(&format!(" {}", verdict.text)));
+    let verdicts = state.action_facts.quoted_verdicts.iter();
+    let mut starts = verdicts.filter_map(|verdict| text.strip_suffix(&format!(" {verdict}")));
     starts.find(|start| start.ends_with(").") && !state.predates_editor()).unwrap_or(text)
 }
 
@@ -226,7 +223,7 @@ fn cite_support(state: &State, hypothesis: &Hypothesis) -> String {
 /// `None` if the draft cites something retracted, or if the hypothesis was reworded after it.
 fn find_suggested_conclusion(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     let id = AnyId::from(hypothesis.id);
-    let draft = state.authored_attribute(Some(id), Attribute::DraftConclusion)?;
+    let draft = hypothesis.draft_conclusion.as_ref()?;
     let mut edits = state.edits.get(&id).into_iter().flatten();
     let is_current = edits.all(|(stamp, _)| stamp.seq < draft.stamp.seq)
         && citations(&draft.text).into_iter().all(|(cited, _)| !state.is_retracted(cited));
@@ -323,7 +320,7 @@ fn draft_status(
     }
     parts.extend(find_latest_done(state).map(|(action, done)| Draft {
         text: format!("Done: {} {}.", quote_action(action), describe_verdict(state, action)),
-        seq: find_outcome_seq(state, action, done),
+        seq: find_outcome_seq(action, done),
     }));
     parts.into_iter().reduce(Draft::join)
 }
@@ -345,7 +342,7 @@ fn describe_explanation(
         let named = status.cites.iter().find(|cite| matches!(cite.id, AnyId::HypothesisId(_)));
         if named.is_some() && status.cites.iter().all(|cite| cite.id != id) {
             seq = state.seq;
-        } else if let Some(edit) = state.authored_attribute(Some(id), Attribute::Steps)
+        } else if let Some(edit) = &hypothesis.steps
             && is_copy_of_finding(state, hypothesis)
         {
             seq = seq.max(edit.stamp.seq);
@@ -409,7 +406,7 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
         };
         if is_about_action {
             // Only an outcome makes a text that was written after the action obsolete.
-            return Draft { text, seq: find_outcome_seq(state, action, done) };
+            return Draft { text, seq: find_outcome_seq(action, done) };
         }
         // After a recovery, a new root cause needs no further action.
         if verdict.status == ActionStatus::Improved && done.recorded.seq > written.stamp.seq {
@@ -447,10 +444,9 @@ fn find_latest_done(state: &State) -> Option<(&Action, &Done)> {
 }
 
 /// The last event that said what became of an action.
-fn find_outcome_seq(state: &State, action: &Action, done: &Done) -> u64 {
-    let reported = state.authored_attribute(Some(action.id.into()), Attribute::Outcome);
+fn find_outcome_seq(action: &Action, done: &Done) -> u64 {
     let measured = action.measured.as_ref().map_or(done.recorded.seq, |(stamp, ..)| stamp.seq);
-    reported.map_or(measured, |outcome| outcome.stamp.seq.max(measured))
+    action.outcome.as_ref().map_or(measured, |outcome| outcome.stamp.seq.max(measured))
 }
 
 /// The passages that a draft with these citations quotes from the record.

@@ -221,7 +221,7 @@ fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
 mod tests {
     use super::*;
     use crate::id::TimelineEntryId;
-    use crate::model::event::{CitationKind, Precision, Provenance};
+    use crate::model::event::{CitationKind, Precision};
     use crate::model::state::{Evidence, Stamp};
     use evidence::query::Query;
     use evidence::reading::{Data, Headline, Reading, Summary};
@@ -283,20 +283,12 @@ mod tests {
         (from, until): (i64, Option<i64>),
     ) {
         let id = TimelineEntryId::next(&state.moments);
+        let occurred =
+            Occurred { until: until.map(at), ..Occurred::point(at(from), Precision::Second) };
         let entry = TimelineEntry {
-            id,
-            occurred: Occurred {
-                until: until.map(at),
-                ..Occurred::point(at(from), Precision::Second)
-            },
-            text: format!("Line {line}"),
             cites: vec![Cite { id: evidence.into(), line: Some(line), how: CitationKind::RestsOn }],
-            stream: None,
             kind: TimelineEntryKind::Alert,
-            told: Provenance::default(),
-            recorded: stamp(),
-            earlier: Vec::new(),
-            corrected: None,
+            ..TimelineEntry::new(id, occurred, format!("Line {line}"), stamp())
         };
         state.moments.insert(id, Arc::new(entry));
     }

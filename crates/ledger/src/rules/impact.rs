@@ -13,8 +13,8 @@
 use super::{find_relapse, milestone_times};
 use crate::id::TimelineEntryId;
 use crate::model::event::{
-    Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance,
-    TimelineEntryKind, TimelineEvent,
+    Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+    TimelineEvent,
 };
 use crate::model::state::{State, TimelineEntry};
 use crate::rules::alert::MIN_SCAN_SECS;
@@ -25,8 +25,6 @@ use evidence::time::{Micros, Window};
 pub(crate) const MAX_ALERT_DELAY_SECS: i64 = 600;
 /// More periods than this would fill half a page of a report, which therefore only counts them.
 pub(crate) const MAX_LISTED_PERIODS: usize = 12;
-/// The value of [`Attribute::FurtherOnset`].
-pub(crate) const FURTHER_ONSET: &str = "true";
 /// What people see as the name of a further onset.
 pub(crate) const FURTHER_ONSET_LABEL: &str = "Impact began again";
 
@@ -105,12 +103,10 @@ fn list_times(state: &State, is_wanted: impl Fn(&TimelineEntry) -> bool) -> Vec<
 /// was resumed after its recovery.
 pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
     let recorded = list_timeline_periods(state);
-    let chosen = state.list_chosen_periods();
-    // A redaction can make the choice unreadable.
-    let choice = state.find_current_answer(Attribute::ImpactPeriods).filter(|_| !chosen.is_empty());
-    let Some(choice) = choice else { return recorded };
+    let Some(choice) = state.find_period_choice() else { return recorded };
     let later = recorded.into_iter().filter(|period| choice.stamp.at < period.began);
-    chosen
+    choice
+        .periods
         .iter()
         .map(|period| ImpactPeriod::new(period.start, Some(period.end)))
         .chain(later)
@@ -230,16 +226,11 @@ pub(crate) fn add_further_onset(
             kind,
             told: provenance,
         }),
-        set_on_entry(entry, Attribute::EntryType, EntryType::Impact.as_str()),
+        TimelineEvent::TypeSet { moment: entry, entry_type: Some(EntryType::Impact) }.into(),
         mark_further_onset(entry, true),
     ]
 }
 
 pub(crate) fn mark_further_onset(entry: TimelineEntryId, is_marked: bool) -> Event {
-    set_on_entry(entry, Attribute::FurtherOnset, if is_marked { FURTHER_ONSET } else { "" })
-}
-
-fn set_on_entry(entry: TimelineEntryId, attribute: Attribute, value: &str) -> Event {
-    let (item, value) = (Some(entry.into()), value.to_owned());
-    Event::AttributeSet { item, attribute, value, cites: Vec::new() }
+    TimelineEvent::FurtherOnsetMarked { moment: entry, is_marked }.into()
 }

@@ -3,15 +3,12 @@
 //! Both answers lapse when the investigation is resumed, and resolving asks for them again.
 
 use crate::id::ActionId;
-use crate::model::event::Attribute;
-use crate::model::state::{AuthoredText, State};
+use crate::model::state::{Stamp, State};
 use crate::rules::find_relapse;
+use crate::subjects::timeline::PeriodChoice;
 use evidence::time::{Micros, Window, parse_timestamp};
 
-/// The value of [`Attribute::Fixes`] which says that no recorded action fixed the incident.
-pub(crate) const NO_FIX: &str = "none";
-
-/// One word of [`Attribute::ImpactPeriods`]: two RFC 3339 times around a slash.
+/// Two RFC 3339 times around a slash.
 pub fn encode_period(period: Window) -> String {
     format!("{}/{}", period.start.rfc3339(), period.end.rfc3339())
 }
@@ -24,40 +21,35 @@ pub fn parse_period(word: &str) -> Option<Window> {
 }
 
 /// Whether each period has a length, and they follow one another.
-pub(crate) fn are_in_order(periods: &[Window]) -> bool {
+pub fn are_in_order(periods: &[Window]) -> bool {
     periods.iter().all(|period| period.start < period.end)
         && periods.is_sorted_by(|earlier, later| earlier.end <= later.start)
-}
-
-fn parse_periods(value: &str) -> Option<Vec<Window>> {
-    let periods: Vec<_> = value.split_whitespace().map(parse_period).collect::<Option<_>>()?;
-    are_in_order(&periods).then_some(periods)
-}
-
-fn parse_fixes(value: &str) -> Option<Vec<ActionId>> {
-    if value == NO_FIX {
-        return Some(Vec::new());
-    }
-    value.split_whitespace().map(|id| id.parse().ok()).collect()
 }
 
 impl State {
     /// `None` until a person answers, and again once every action that they named is retracted.
     pub fn find_named_fixes(&self) -> Option<Vec<ActionId>> {
-        let named = parse_fixes(&self.find_current_answer(Attribute::Fixes)?.text)?;
+        let named = self.find_answered_fixes()?;
         let stands = named.is_empty() || named.iter().any(|id| !self.is_retracted(*id));
-        stands.then_some(named)
+        stands.then(|| named.to_vec())
+    }
+
+    /// Like [`Self::find_named_fixes`], even if all of them are retracted.
+    pub(crate) fn find_answered_fixes(&self) -> Option<&[ActionId]> {
+        let fixes = self.action_facts.fixes.as_ref()?;
+        (!self.has_lapsed(&fixes.stamp)).then_some(&fixes.actions)
     }
 
     /// Oldest first. Empty until a person chooses some.
     pub fn list_chosen_periods(&self) -> Vec<Window> {
-        let answer = self.find_current_answer(Attribute::ImpactPeriods);
-        answer.and_then(|answer| parse_periods(&answer.text)).unwrap_or_default()
+        self.find_period_choice().map(|choice| choice.periods.clone()).unwrap_or_default()
     }
 
-    pub(crate) fn find_current_answer(&self, attribute: Attribute) -> Option<&AuthoredText> {
-        self.authored_attribute(None, attribute).filter(|answer| {
-            find_relapse(self).is_none_or(|relapse| relapse.resumed.stamp.seq < answer.stamp.seq)
-        })
+    pub(crate) fn find_period_choice(&self) -> Option<&PeriodChoice> {
+        self.timeline.period_choice.as_ref().filter(|choice| !self.has_lapsed(&choice.stamp))
+    }
+
+    fn has_lapsed(&self, answered: &Stamp) -> bool {
+        find_relapse(self).is_some_and(|relapse| answered.seq <= relapse.resumed.stamp.seq)
     }
 }

@@ -16,7 +16,6 @@ use std::sync::Arc;
 
 pub mod commands;
 pub mod transfers;
-pub(crate) mod unconverted;
 
 const DISMISSED_LEAD: &str = "dismissed lead";
 const RESTORED_LEAD: &str = "restored lead";

@@ -29,7 +29,6 @@ pub(crate) mod proposals;
 pub(crate) mod reopening;
 pub(crate) mod revision;
 pub(crate) mod steps;
-pub(crate) mod unconverted;
 
 // What people call the fields that both a refusal and the history name.
 const STEPS: &str = "list of steps";

@@ -3,7 +3,7 @@
 use crate::id::{ActorId, BlobId};
 use crate::model::drill::DrillRecord;
 use crate::model::event::{Cite, IncidentState, RewrittenEvent, SourceMode};
-use crate::model::state::{AuthoredText, LifecycleChange, Stamp, State, is_default, is_web_url};
+use crate::model::state::{AuthoredText, LifecycleChange, Stamp, State, is_default};
 use crate::model::synopsis::Synopsis;
 use crate::model::wording::{Row, Wording, field_row, row};
 use crate::replay::apply::{Touched, incident_mut, sign_text};
@@ -361,4 +361,9 @@ fn backdate_status(state: &mut State, at: Micros) -> Result<Touched, String> {
     latest.ok_or("the status has never changed")?.at = at;
     incident_mut(state)?.state_since = at;
     Ok(Touched::HEADER | Touched::TIMELINE)
+}
+
+pub(crate) fn is_web_url(text: &str) -> bool {
+    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+    rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_whitespace))
 }

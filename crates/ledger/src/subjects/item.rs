@@ -38,6 +38,8 @@ pub enum ItemEvent {
         item: AnyId,
         title: String,
     },
+    /// A fact for an item that cannot have it. Only an imported ledger can hold one.
+    Misplaced {},
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +75,7 @@ impl ItemEvent {
             Self::Titled { item, title } => {
                 Synopsis::of(*item).searching(title).editing(TITLE, title)
             }
+            Self::Misplaced {} => Synopsis::default(),
         }
     }
 
@@ -81,6 +84,7 @@ impl ItemEvent {
             Self::CommentMade { on, text } => item_row(*on, "commented on", text),
             Self::TextEdited { item, text, .. } => item_row(*item, "edited", text),
             Self::Titled { item, title } => field_row(Some(*item), TITLE, title),
+            Self::Misplaced {} => None,
         }
     }
 }
@@ -115,6 +119,7 @@ pub(crate) fn apply(
                 .push(Arc::new(Comment { stamp: stamp.clone(), text: text.clone() }));
             Ok(Touched::DOCUMENT | Touched::NOTE)
         }
+        ItemEvent::Misplaced {} => Ok(Touched::NOTHING),
     }
 }
 

@@ -98,11 +98,6 @@ pub struct Version {
     pub cites: Vec<Cite>,
 }
 
-/// What is known about the note as a whole.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct NoteFacts {}
-
 impl NoteEvent {
     pub(crate) fn synopsis(&self) -> Synopsis<'_> {
         match self {

@@ -15,8 +15,7 @@ use std::sync::Arc;
 
 pub mod commands;
 pub(crate) mod editor;
-mod fields;
-pub(crate) mod unconverted;
+pub(crate) mod fields;
 
 pub use fields::ReportField;
 

@@ -1,20 +1,22 @@
 //! Timeline entries and milestones.
 
 use crate::id::{AnyId, StreamKey, TimelineEntryId};
-use crate::model::event::{
-    Attribute, Cite, EntryType, Milestone, Occurred, Provenance, TimelineEntryKind,
-};
-use crate::model::state::{Stamp, State};
+use crate::model::event::{Cite, EntryType, Milestone, Occurred, Provenance, TimelineEntryKind};
+use crate::model::state::{Stamp, State, is_default};
 use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording, item_row, row};
+use crate::model::wording::{Row, Wording, field_row, item_row, row};
 use crate::replay::apply::links::{link_all, unlink_all};
 use crate::replay::apply::{Touched, ensure_new, get_mut};
+use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 pub mod commands;
 pub(crate) mod duplicates;
 pub(crate) mod onset;
+
+const ENTRY_TYPE: &str = "entry type";
+const PERIODS: &str = "list of periods of impact";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum TimelineEvent {
@@ -54,6 +56,29 @@ pub enum TimelineEvent {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         also: bool,
     },
+    TypeSet {
+        moment: TimelineEntryId,
+        entry_type: Option<EntryType>,
+    },
+    /// An agent gives the entry the type Recovery with the next event.
+    AgentRecoveryAnnounced {
+        moment: TimelineEntryId,
+    },
+    Merged {
+        moment: TimelineEntryId,
+        /// The entry or action that it duplicates. `None` shows it again.
+        original: Option<AnyId>,
+    },
+    /// Says whether the entry starts another [period of impact](crate::rules::ImpactPeriod).
+    FurtherOnsetMarked {
+        moment: TimelineEntryId,
+        is_marked: bool,
+    },
+    /// A person chose the periods of impact.
+    PeriodsChosen {
+        /// Oldest first. An empty list leaves them to the entries.
+        periods: Vec<Window>,
+    },
 }
 
 /// A timeline entry.
@@ -76,36 +101,80 @@ pub struct TimelineEntry {
     /// The latest correction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub corrected: Option<Stamp>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub entry_type: Option<EntryType>,
+    /// The sequence number of the latest [`TimelineEvent::AgentRecoveryAnnounced`].
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub announced_at_seq: Option<u64>,
+    /// Whether an agent gave it the type Recovery. Such an entry confirms no recovery.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_typed_by_agent: bool,
+    /// The entry or action that it was merged into.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub original: Option<AnyId>,
+    /// [`State::is_further_onset`] tells whether the mark counts.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_onset_mark: bool,
+}
+
+impl TimelineEntry {
+    /// A plain entry that cites nothing.
+    pub fn new(id: TimelineEntryId, occurred: Occurred, text: String, recorded: Stamp) -> Self {
+        Self {
+            id,
+            occurred,
+            text,
+            cites: Vec::new(),
+            stream: None,
+            kind: TimelineEntryKind::Moment,
+            told: Provenance::default(),
+            recorded,
+            earlier: Vec::new(),
+            corrected: None,
+            entry_type: None,
+            announced_at_seq: None,
+            is_typed_by_agent: false,
+            original: None,
+            has_onset_mark: false,
+        }
+    }
 }
 
 /// What is known about the timeline as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct TimelineFacts {}
+pub struct TimelineFacts {
+    /// The latest choice. [`State::list_chosen_periods`] tells whether it still holds.
+    #[serde(skip_serializing_if = "is_default")]
+    pub period_choice: Option<PeriodChoice>,
+}
+
+/// The periods of impact that a person chose.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PeriodChoice {
+    /// Oldest first, and never empty.
+    pub periods: Vec<Window>,
+    pub stamp: Stamp,
+}
 
 impl State {
-    pub fn merged_into(&self, id: TimelineEntryId) -> Option<TimelineEntryId> {
-        self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
-    }
-
     /// The entry or action that an entry was merged into.
     pub fn find_original(&self, id: TimelineEntryId) -> Option<AnyId> {
-        self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
+        self.moments.get(&id)?.original
     }
 
     /// The timeline entries, without those that were merged.
     pub fn timeline_entries(&self) -> impl Iterator<Item = &TimelineEntry> {
-        let entries = self.moments.values().map(AsRef::as_ref);
-        entries.filter(|entry: &&TimelineEntry| self.find_original(entry.id).is_none())
+        self.moments.values().map(Arc::as_ref).filter(|entry| entry.original.is_none())
     }
 
     pub fn entry_type(&self, id: TimelineEntryId) -> Option<EntryType> {
-        EntryType::parse(self.attribute(Some(id.into()), Attribute::EntryType)?)
+        self.moments.get(&id)?.entry_type
     }
 
     /// Whether the entry starts a period of impact other than the first.
     pub fn is_further_onset(&self, id: TimelineEntryId) -> bool {
-        self.attribute(Some(id.into()), Attribute::FurtherOnset).is_some()
+        self.moments.get(&id).is_some_and(|entry| entry.has_onset_mark)
             && self.milestones.get(&Milestone::Onset) != Some(&id)
     }
 
@@ -131,6 +200,20 @@ impl TimelineEvent {
             Self::MilestoneNamed { milestone, .. } => Synopsis::default()
                 .replacing_unquoted("entry")
                 .held_by(format!("the milestone {milestone:?}")),
+            Self::TypeSet { moment, entry_type } => {
+                Synopsis::of(*moment).editing(ENTRY_TYPE, entry_type.map_or("", EntryType::as_str))
+            }
+            Self::AgentRecoveryAnnounced { moment } => {
+                Synopsis::of(*moment).setting("recovery by an agent's word", true)
+            }
+            Self::Merged { moment, original } => Synopsis::of(*moment)
+                .editing("original entry", original.map(|id| id.to_string()).unwrap_or_default()),
+            Self::FurtherOnsetMarked { moment, is_marked } => {
+                Synopsis::of(*moment).editing("further onset", if *is_marked { "true" } else { "" })
+            }
+            Self::PeriodsChosen { periods } => {
+                Synopsis::default().editing_unquoted(PERIODS, !periods.is_empty())
+            }
         }
     }
 
@@ -143,6 +226,28 @@ impl TimelineEvent {
             }
             Self::MilestoneNamed { milestone, moment: None, .. } => {
                 row(None, "no longer named", milestone.as_str())
+            }
+            Self::TypeSet { moment, entry_type } => field_row(
+                Some((*moment).into()),
+                ENTRY_TYPE,
+                entry_type.map_or("", EntryType::as_str),
+            ),
+            Self::AgentRecoveryAnnounced { .. } => None,
+            Self::Merged { moment, original: Some(original) } => {
+                item_row(*moment, "merged into", &original.to_string())
+            }
+            Self::Merged { moment, original: None } => {
+                item_row(*moment, "original entry cleared", "")
+            }
+            Self::FurtherOnsetMarked { moment, is_marked: true } => {
+                item_row(*moment, "marked as a further onset", "")
+            }
+            Self::FurtherOnsetMarked { moment, is_marked: false } => {
+                item_row(*moment, "further onset cleared", "")
+            }
+            Self::PeriodsChosen { periods } if periods.is_empty() => field_row(None, PERIODS, ""),
+            Self::PeriodsChosen { periods } => {
+                row(None, "periods of impact chosen", &format!("{} in all", periods.len()))
             }
         }
     }
@@ -165,16 +270,11 @@ pub(crate) fn apply(
         } => {
             ensure_new(&state.moments, entry)?;
             let added = TimelineEntry {
-                id: *entry,
-                occurred: *occurred,
-                text: text.clone(),
                 cites: cites.clone(),
                 stream: stream.clone(),
                 kind: *kind,
                 told: provenance.clone(),
-                recorded: stamp.clone(),
-                earlier: Vec::new(),
-                corrected: None,
+                ..TimelineEntry::new(*entry, *occurred, text.clone(), stamp.clone())
             };
             state.moments.insert(*entry, Arc::new(added));
             link_all(state, (*entry).into(), cites);
@@ -211,6 +311,29 @@ pub(crate) fn apply(
                 state.milestones.remove(milestone);
             }
         },
+        TimelineEvent::TypeSet { moment, entry_type } => {
+            let entry = get_mut(&mut state.moments, moment)?;
+            entry.entry_type = *entry_type;
+            entry.is_typed_by_agent =
+                entry.announced_at_seq.is_some_and(|seq| seq.saturating_add(1) == stamp.seq);
+            return Ok(Touched::ALL);
+        }
+        TimelineEvent::AgentRecoveryAnnounced { moment } => {
+            get_mut(&mut state.moments, moment)?.announced_at_seq = Some(stamp.seq);
+        }
+        TimelineEvent::Merged { moment, original } => {
+            get_mut(&mut state.moments, moment)?.original = *original;
+            return Ok(Touched::ALL);
+        }
+        TimelineEvent::FurtherOnsetMarked { moment, is_marked } => {
+            get_mut(&mut state.moments, moment)?.has_onset_mark = *is_marked;
+            return Ok(Touched::ALL);
+        }
+        TimelineEvent::PeriodsChosen { periods } => {
+            Arc::make_mut(&mut state.timeline).period_choice = (!periods.is_empty())
+                .then(|| PeriodChoice { periods: periods.clone(), stamp: stamp.clone() });
+            return Ok(Touched::ALL);
+        }
     }
     Ok(Touched::TIMELINE)
 }

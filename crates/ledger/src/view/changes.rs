@@ -129,9 +129,6 @@ fn describe(context: &ViewContext<'_>, content: &Content) -> Option<Row> {
         Content::Event(Event::Evidence(event)) => {
             describe_run(context, event).or_else(|| event.describe(&wording))
         }
-        Content::Event(event @ Event::AttributeSet { .. }) => {
-            super::attribute_changes::describe(context, event)
-        }
         Content::Event(event) => event.describe(&wording),
         Content::Redacted => row(None, "redacted", ""),
         Content::Unreadable { kind, .. } => row(None, "cannot be read here", kind),

@@ -39,7 +39,7 @@ mod tests {
     use super::*;
     use evidence::time::Micros;
     use ledger::id::{EvidenceId, TimelineEntryId};
-    use ledger::model::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
+    use ledger::model::event::{CitationKind, Cite, Precision, TimelineEntryKind};
 
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {
@@ -52,17 +52,11 @@ mod tests {
     }
 
     fn build_entry(occurred: Occurred) -> TimelineEntry {
+        let text = "Alert QueueFull firing".to_owned();
+        let recorded = Stamp { seq: 1, at: Micros(0), by: "max".into() };
         TimelineEntry {
-            id: TimelineEntryId(1),
-            occurred,
-            text: "Alert QueueFull firing".to_owned(),
-            cites: Vec::new(),
-            stream: None,
             kind: TimelineEntryKind::Alert,
-            told: Provenance::default(),
-            recorded: Stamp { seq: 1, at: Micros(0), by: "max".into() },
-            earlier: Vec::new(),
-            corrected: None,
+            ..TimelineEntry::new(TimelineEntryId(1), occurred, text, recorded)
         }
     }
 

@@ -229,6 +229,56 @@ impl Precision {
     }
 }
 
+/// The category of a timeline entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EntryType {
+    Impact,
+    Change,
+    Alert,
+    Investigation,
+    Mitigation,
+    Recovery,
+}
+
+impl EntryType {
+    pub const ALL: [Self; 6] = [
+        Self::Impact,
+        Self::Change,
+        Self::Alert,
+        Self::Investigation,
+        Self::Mitigation,
+        Self::Recovery,
+    ];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Impact => "impact",
+            Self::Change => "change",
+            Self::Alert => "alert",
+            Self::Investigation => "investigation",
+            Self::Mitigation => "mitigation",
+            Self::Recovery => "recovery",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Impact => "Impact",
+            Self::Change => "Change",
+            Self::Alert => "Alert",
+            Self::Investigation => "Investigation",
+            Self::Mitigation => "Mitigation",
+            Self::Recovery => "Recovery",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|entry_type| entry_type.as_str() == name)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

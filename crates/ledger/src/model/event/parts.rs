@@ -273,3 +273,45 @@ pub enum Rating {
     /// Excluded from all totals, unlike `Neutral`.
     NotApplicable,
 }
+
+/// The effect of an action according to a person, without a measurement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StatedOutcome {
+    Improved,
+    NoEffect,
+    Worse,
+}
+
+impl StatedOutcome {
+    pub const ALL: [Self; 3] = [Self::Improved, Self::NoEffect, Self::Worse];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Improved => "improved",
+            Self::NoEffect => "no_effect",
+            Self::Worse => "worse",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Improved => "Improved",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|outcome| outcome.as_str() == name)
+    }
+}
+
+/// A chart or image on the overview.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Pin {
+    pub evidence: EvidenceId,
+    /// Names a derived chart, such as leadership. Empty for the evidence's own chart or image.
+    pub view: String,
+}

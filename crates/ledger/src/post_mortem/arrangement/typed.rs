@@ -4,7 +4,7 @@ use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::authoring::{FigureSlot, Layout, SectionEdits, SectionKey};
 use crate::model::event::Profile;
-use crate::model::state::{State, parse_key_figure};
+use crate::model::state::State;
 use crate::post_mortem::placed_figures::{describe_as_figure, request_figure, share_time_axes};
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{
@@ -13,6 +13,7 @@ use crate::post_mortem::report::{
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::{Block, is_image};
 use crate::rules::{HypothesisState, state_of};
+use crate::subjects::report::fields::parse_key_figure;
 use crate::text::document::{Footnotes, convert_document};
 use crate::text::figure::{Figure, FoundFigure, find_figures};
 use crate::text::{Prose, citations, escape_markdown};

@@ -2,7 +2,6 @@
 //!
 //! These are open points too. They are sentences, unlike a [`Lint`](super::Lint).
 
-use crate::model::event::Attribute;
 use crate::model::state::State;
 use crate::post_mortem::summary::{
     describe_late_trigger, find_unanswered_resolution, format_minute, has_lost_summary,
@@ -54,7 +53,7 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
 
 /// Whoever chose the periods could not know of a later alert.
 fn describe_uncounted_alert(state: &State) -> Option<String> {
-    let chosen_at = state.find_current_answer(Attribute::ImpactPeriods)?.stamp.at;
+    let chosen_at = state.find_period_choice()?.stamp.at;
     let counted_until = list_impact_periods(state).last()?.ended?.max(chosen_at);
     let alerts = state
         .timeline_entries()

@@ -5,7 +5,7 @@
 //! recovery with an entry on the timeline.
 
 use super::{Episode, History, Lane, Lanes, RuleStatus};
-use crate::model::event::{Attribute, EntryType, Milestone};
+use crate::model::event::{EntryType, Milestone};
 use crate::model::state::{State, TimelineEntry};
 use crate::rules::alert::Span;
 use evidence::time::Micros;
@@ -180,20 +180,11 @@ impl State {
     /// The entry that marks the resolution has the same type, but says nothing about the metric.
     pub(super) fn list_confirmations(&self) -> impl Iterator<Item = &TimelineEntry> {
         self.timeline_entries().filter(|entry| {
-            self.entry_type(entry.id) == Some(EntryType::Recovery)
+            entry.entry_type == Some(EntryType::Recovery)
                 && self.milestones.get(&Milestone::Resolved) != Some(&entry.id)
                 && !self.is_retracted(entry.id)
-                && !self.is_agents_recovery(entry)
+                && !entry.is_typed_by_agent
         })
-    }
-
-    /// A mark holds only for the type that was set directly after it.
-    fn is_agents_recovery(&self, entry: &TimelineEntry) -> bool {
-        let find_seq = |attribute| {
-            self.authored_attribute(Some(entry.id.into()), attribute).map(|value| value.stamp.seq)
-        };
-        find_seq(Attribute::AgentRecovery)
-            .is_some_and(|mark| find_seq(Attribute::EntryType) == Some(mark + 1))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Decides commands for the incident's details and status.
 
-use super::{CALL_LINK, NEXT_STEP, visibility};
+use super::{CALL_LINK, NEXT_STEP, is_web_url, visibility};
 use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use crate::decide::{Context, Decision};
 use crate::model::command::NewIncident;
@@ -8,7 +8,7 @@ use crate::model::event::{
     Event, IncidentEvent, IncidentState, NoteEvent, Part, ReportEvent, Role, TeamEvent,
 };
 use crate::model::refusal::Refusal;
-use crate::model::state::is_web_url;
+
 use crate::rules::action_status::describe_pending_actions;
 use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;

@@ -1,13 +1,15 @@
-//! Decides the answers that [`crate::rules::resolution`] reads.
+//! Decides the answers that [`crate::rules::resolution`] reads. An answer that has lapsed is recorded
+//! again, even with the same value.
 
 use crate::decide::check::MAX_PARAGRAPH_CHARS;
 use crate::decide::{Context, Decision};
 use crate::id::ActionId;
 use crate::model::command::ResolutionCommand;
-use crate::model::event::{Attribute, Event};
+use crate::model::event::{ActionEvent, TimelineEvent};
 use crate::model::refusal::Refusal;
 use crate::rules::incident_start;
-use crate::rules::resolution::{NO_FIX, are_in_order, encode_period};
+use crate::rules::resolution::{are_in_order, encode_period};
+use crate::subjects::action::{FIXES, format_fixes};
 use evidence::time::Window;
 
 /// Bounds the size of one event. More than a thousand periods fit.
@@ -26,19 +28,20 @@ pub(crate) fn decide(
 }
 
 fn name_fixes(context: &Context<'_>, fixes: &[ActionId]) -> Result<Decision, Refusal> {
-    let names: Vec<_> = fixes.iter().map(ActionId::to_string).collect();
-    let value = if names.is_empty() { NO_FIX.to_owned() } else { names.join(" ") };
-    let value = context.optional_text("the list of fixes", &value, MAX_PARAGRAPH_CHARS)?;
+    context.field_text(FIXES, &format_fixes(Some(fixes)), MAX_PARAGRAPH_CHARS)?;
     for &id in fixes {
         context.done(id)?;
         context.require_active(id)?;
     }
-    Ok(record(context, Attribute::Fixes, value))
+    if context.state.find_answered_fixes() == Some(fixes) {
+        return Ok(Decision::default());
+    }
+    Ok(ActionEvent::FixesNamed { fixes: Some(fixes.to_vec()) }.into())
 }
 
 fn choose_periods(context: &Context<'_>, periods: &[Window]) -> Result<Decision, Refusal> {
-    let value = periods.iter().copied().map(encode_period).collect::<Vec<_>>().join(" ");
-    let value = context.optional_text("the list of periods", &value, MAX_PERIOD_LIST_CHARS)?;
+    let text = periods.iter().copied().map(encode_period).collect::<Vec<_>>().join(" ");
+    context.optional_text("the list of periods", &text, MAX_PERIOD_LIST_CHARS)?;
     if !are_in_order(periods) {
         let hint = "Give each as START/END in RFC 3339 format, oldest first and without overlap.";
         return Err(context.invalid("the periods of impact are not valid", hint));
@@ -51,14 +54,8 @@ fn choose_periods(context: &Context<'_>, periods: &[Window]) -> Result<Decision,
         let why = "a period of impact begins more than a year before the onset";
         return Err(context.invalid(why, "Leave it out."));
     }
-    Ok(record(context, Attribute::ImpactPeriods, value))
-}
-
-/// An answer that has lapsed is recorded again, even with the same value.
-fn record(context: &Context<'_>, attribute: Attribute, value: String) -> Decision {
-    let current = context.state.find_current_answer(attribute);
-    if current.map_or("", |answer| answer.text.as_str()) == value {
-        return Decision::default();
+    if context.state.list_chosen_periods() == periods {
+        return Ok(Decision::default());
     }
-    Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }.into()
+    Ok(TimelineEvent::PeriodsChosen { periods: periods.to_vec() }.into())
 }

@@ -7,7 +7,7 @@ use crate::decide::{Context, Decision};
 use crate::model::command::Command;
 use crate::model::event::{Part, Profile};
 use crate::model::refusal::Refusal;
-use crate::model::state::{AuthoredText, State, parse_key_figure};
+use crate::model::state::{AuthoredText, State};
 use crate::model::synopsis::Synopsis;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -142,4 +142,10 @@ fn are_key_figures(text: &str) -> bool {
     let lines = text.lines().filter(|line| !line.trim().is_empty());
     let figures: Option<Vec<_>> = lines.map(parse_key_figure).collect();
     figures.is_some_and(|figures| figures.len() <= MAX_KEY_FIGURES)
+}
+
+pub(crate) fn parse_key_figure(line: &str) -> Option<(&str, &str)> {
+    let (value, label) = line.split_once('|')?;
+    Some((value.trim(), label.trim()))
+        .filter(|(value, label)| !value.is_empty() && !label.is_empty())
 }

@@ -4,16 +4,15 @@ use super::onset::{Candidate, name_onsets};
 use super::{duplicates, onset};
 use crate::access::authorization::{Rule, describe_edit};
 use crate::decide::check::MAX_SENTENCE_CHARS;
-use crate::decide::{Context, Decision, field};
+use crate::decide::{Context, Decision};
 use crate::id::{ActionId, TimelineEntryId};
 use crate::model::actor::ActorKind;
 use crate::model::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry};
 use crate::model::event::{
-    Attribute, CitationKind, Cite, EntryType, Event, Milestone, Precision, TimelineEvent,
+    CitationKind, Cite, EntryType, Event, Milestone, Precision, TimelineEvent,
 };
 use crate::model::refusal::Refusal;
 use crate::rules::find_similar;
-use crate::rules::impact::FURTHER_ONSET;
 use crate::text::one_line;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,7 +114,8 @@ pub(crate) fn decide(
             duplicates::merge(context, *entry, *original).map(Decision::from)
         }
         TimelineCommand::MarkFurtherOnset { moment: entry, is_marked: true } => {
-            field::set(context, Some((*entry).into()), Attribute::FurtherOnset, FURTHER_ONSET)
+            context.require_item(*entry)?;
+            Ok(Vec::from_iter(onset::change_mark(context.state, *entry, true)).into())
         }
         TimelineCommand::MarkFurtherOnset { moment: entry, is_marked: false } => {
             context.require_item(*entry)?;
@@ -224,16 +224,16 @@ fn set_type(
     id: TimelineEntryId,
     entry_type: Option<EntryType>,
 ) -> Result<Decision, Refusal> {
-    let item = Some(id.into());
-    let name = entry_type.map_or("", EntryType::as_str);
-    let mut decision = field::set(context, item, Attribute::EntryType, name)?;
-    let becomes_recovery = entry_type == Some(EntryType::Recovery) && !decision.events.is_empty();
-    if becomes_recovery && context.permit.actor().nature == ActorKind::Agent {
-        let (attribute, value) = (Attribute::AgentRecovery, true.to_string());
-        decision
-            .events
-            .insert(0, Event::AttributeSet { item, attribute, value, cites: Vec::new() });
+    context.require_item(id)?;
+    let mut decision = Decision::default();
+    if context.state.entry_type(id) == entry_type {
+        return Ok(decision);
     }
+    if entry_type == Some(EntryType::Recovery) && context.permit.actor().nature == ActorKind::Agent
+    {
+        decision.events.push(TimelineEvent::AgentRecoveryAnnounced { moment: id }.into());
+    }
+    decision.events.push(TimelineEvent::TypeSet { moment: id, entry_type }.into());
     Ok(decision)
 }
 

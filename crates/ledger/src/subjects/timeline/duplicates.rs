@@ -1,9 +1,9 @@
 //! Decides the merging of duplicate timeline entries.
 
-use crate::decide::{Context, field};
-use crate::id::TimelineEntryId;
+use crate::decide::Context;
+use crate::id::{AnyId, TimelineEntryId};
 use crate::model::command::Original;
-use crate::model::event::{Attribute, Cite, Event, ReportEvent, TimelineEntryKind, TimelineEvent};
+use crate::model::event::{Cite, Event, ReportEvent, TimelineEntryKind, TimelineEvent};
 use crate::model::refusal::Refusal;
 use crate::model::state::TimelineEntry;
 use crate::rules::impact::mark_further_onset;
@@ -16,17 +16,18 @@ pub(crate) fn merge(
     original: Option<Original>,
 ) -> Result<Vec<Event>, Refusal> {
     let state = context.state;
-    let mark = |value: &str| {
-        field::set(context, Some(id.into()), Attribute::MergedInto, value)
-            .map(|marked| marked.events)
+    context.require_item(id)?;
+    let mark = |original: Option<AnyId>| {
+        let event = Event::from(TimelineEvent::Merged { moment: id, original });
+        Vec::from_iter((state.find_original(id) != original).then_some(event))
     };
-    let Some(original) = original else { return mark("") };
+    let Some(original) = original else { return Ok(mark(None)) };
     let duplicate = active_entry(context, id)?;
     let original = match original {
         Original::Entry(entry) => active_entry(context, entry)?,
         Original::Action(action) => {
             context.done(action)?;
-            return mark(&action.to_string());
+            return Ok(mark(Some(action.into())));
         }
     };
     // Requiring a visible original also rules out cycles.
@@ -38,7 +39,7 @@ pub(crate) fn merge(
         let why = "an entry cannot be merged into itself";
         return Err(context.invalid(why, "Choose another entry."));
     }
-    let mut events = mark(&original.id.to_string())?;
+    let mut events = mark(Some(original.id.into()));
     let mut cites = original.cites.clone();
     let is_new = |cite: &&Cite| !original.cites.contains(cite);
     cites

@@ -9,7 +9,7 @@
 
 use crate::decide::Decision;
 use crate::id::TimelineEntryId;
-use crate::model::event::{Attribute, Event, Milestone, Occurred, Precision, TimelineEvent};
+use crate::model::event::{Event, Milestone, Occurred, Precision, TimelineEvent};
 use crate::model::state::State;
 use crate::rules::impact::{
     FURTHER_ONSET_LABEL, MAX_ALERT_DELAY_SECS, Onset, add_further_onset, list_onsets,
@@ -49,7 +49,7 @@ pub(crate) fn name_onsets(
 
 /// Makes an entry no longer an onset, be it the first or a further one.
 pub(crate) fn withdraw(state: &State, entry: TimelineEntryId) -> Vec<Event> {
-    let mut events: Vec<_> = unmark(state, entry).into_iter().collect();
+    let mut events: Vec<_> = change_mark(state, entry, false).into_iter().collect();
     if state.milestones.get(&Milestone::Onset) == Some(&entry) {
         let milestone = Milestone::Onset;
         events.push(Event::Timeline(TimelineEvent::MilestoneNamed {
@@ -61,9 +61,10 @@ pub(crate) fn withdraw(state: &State, entry: TimelineEntryId) -> Vec<Event> {
     events
 }
 
-fn unmark(state: &State, entry: TimelineEntryId) -> Option<Event> {
-    let is_marked = state.attribute(Some(entry.into()), Attribute::FurtherOnset).is_some();
-    is_marked.then(|| mark_further_onset(entry, false))
+/// `None` if nothing would change.
+pub(super) fn change_mark(state: &State, id: TimelineEntryId, is_marked: bool) -> Option<Event> {
+    let was_marked = state.moments.get(&id).is_some_and(|entry| entry.has_onset_mark);
+    (was_marked != is_marked).then(|| mark_further_onset(id, is_marked))
 }
 
 struct Naming<'a> {
@@ -102,7 +103,7 @@ impl Naming<'_> {
         if new.is_further {
             decision.events.push(mark_further_onset(entry.id, true));
         } else {
-            decision.events.extend(unmark(self.state, entry.id));
+            decision.events.extend(change_mark(self.state, entry.id, false));
             let (milestone, timeline_entry) = (Milestone::Onset, Some(entry.id));
             decision.events.push(Event::Timeline(TimelineEvent::MilestoneNamed {
                 milestone,
