@@ -25,19 +25,9 @@ pub(crate) struct Kind {
     pub version: u16,
 }
 
-impl Kind {
-    const fn new(name: &'static str, variant: &'static str) -> Self {
-        Self { name, variant, version: 1 }
-    }
-
-    const fn up_to(self, version: u16) -> Self {
-        Self { version, ..self }
-    }
-}
-
 /// How one event is stored.
 pub(crate) enum Form {
-    /// Its fields are the body of this kind, which must be among its subject's `KINDS`.
+    /// Its fields are the body of this kind.
     Kind(&'static str),
     Attribute(Stored),
 }
@@ -47,6 +37,34 @@ impl From<Stored> for Form {
         Self::Attribute(stored)
     }
 }
+
+/// Defines a subject's `encode` and `KINDS` from one list, so that every kind that is written can be read.
+///
+/// Each line of `kinds` has a variant, its kind and, unless that is 1, the latest version of the kind.
+/// `attributes` has an arm of a `match` for each variant that is stored as `attribute.set`.
+macro_rules! stored_forms {
+    (
+        $event:ident
+        kinds { $($variant:ident => $name:literal $(up to $latest:literal)?,)* }
+        $(attributes { $($arms:tt)* })?
+    ) => {
+        pub(super) const KINDS: &[super::Kind] = &[$(super::Kind {
+            name: $name,
+            variant: stringify!($variant),
+            version: stored_forms!(@version $($latest)?),
+        }),*];
+
+        pub(super) fn encode(event: &$event) -> super::Form {
+            match event {
+                $($event::$variant { .. } => super::Form::Kind($name),)*
+                $($($arms)*)?
+            }
+        }
+    };
+    (@version) => { 1 };
+    (@version $latest:literal) => { $latest };
+}
+use stored_forms;
 
 pub(crate) struct Subject {
     /// Its variant of [`Event`].

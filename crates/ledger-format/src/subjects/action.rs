@@ -1,6 +1,6 @@
 //! The stored form of the events about actions on the affected system.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::id::{ActionId, ActorId, AnyId};
 use ledger::model::event::{ActionEvent, Event};
@@ -9,27 +9,19 @@ use std::sync::Arc;
 /// The value of `fixes` which says that no recorded action fixed the incident.
 const NO_FIX: &str = "none";
 
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("action.proposed", "Proposed"),
-    Kind::new("action.expects", "EffectExpected").up_to(2),
-    Kind::new("action.decided", "Decided"),
-    Kind::new("action.done", "Done"),
-    Kind::new("action.corrected", "Corrected"),
-    Kind::new("action.confirmed", "Confirmed"),
-    Kind::new("effect.measured", "EffectMeasured"),
-    Kind::new("action.metric_chosen", "MetricChosen").up_to(2),
-];
-
-pub(super) fn encode(event: &ActionEvent) -> Form {
-    match event {
-        ActionEvent::Proposed { .. } => Form::Kind("action.proposed"),
-        ActionEvent::EffectExpected { .. } => Form::Kind("action.expects"),
-        ActionEvent::Decided { .. } => Form::Kind("action.decided"),
-        ActionEvent::Done { .. } => Form::Kind("action.done"),
-        ActionEvent::Corrected { .. } => Form::Kind("action.corrected"),
-        ActionEvent::Confirmed { .. } => Form::Kind("action.confirmed"),
-        ActionEvent::EffectMeasured { .. } => Form::Kind("effect.measured"),
-        ActionEvent::MetricChosen { .. } => Form::Kind("action.metric_chosen"),
+stored_forms! {
+    ActionEvent
+    kinds {
+        Proposed => "action.proposed",
+        EffectExpected => "action.expects" up to 2,
+        Decided => "action.decided",
+        Done => "action.done",
+        Corrected => "action.corrected",
+        Confirmed => "action.confirmed",
+        EffectMeasured => "effect.measured",
+        MetricChosen => "action.metric_chosen" up to 2,
+    }
+    attributes {
         ActionEvent::Assigned { action, to } => {
             let person = to.as_ref().map(|person| &person.0);
             Stored::from_optional_text(Name::Assignee, person).on(*action).into()

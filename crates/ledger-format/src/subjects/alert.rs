@@ -1,6 +1,6 @@
 //! The stored form of the events about alerts.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use evidence::time::Micros;
 use ledger::id::{AnyId, TimelineEntryId};
@@ -13,11 +13,72 @@ use ledger::subjects::alert::AlertEvent;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-pub(super) const KINDS: &[Kind] = &[];
-
 #[derive(Serialize, Deserialize)]
 struct RememberedScope {
     scope: Option<Box<Scope>>,
+}
+
+stored_forms! {
+    AlertEvent
+    kinds {}
+    attributes {
+        AlertEvent::Recorded { alert } => {
+            Stored::from_optional_json(Name::Alert, alert.as_ref()).into()
+        }
+        AlertEvent::FirstLookChanged { status } => {
+            Stored::from_json(Name::FirstPass, status).into()
+        }
+        AlertEvent::LeadsRecorded { leads } => {
+            Stored::from_optional_json(Name::FirstPassLeads, leads.as_ref()).into()
+        }
+        AlertEvent::LeadDismissed { key } => Stored::from_text(Name::DismissedLead, key).into(),
+        AlertEvent::LeadRestored { key } => Stored::from_text(Name::RestoredLead, key).into(),
+        AlertEvent::Transferred { transfers } => {
+            Stored::from_json(Name::Transfers, transfers).into()
+        }
+        AlertEvent::GapsChanged { gaps } => Stored::from_json(Name::AlertGaps, gaps).into(),
+        AlertEvent::LookedBack { lookback } => {
+            Stored::from_optional_json(Name::Lookback, lookback.as_ref()).into()
+        }
+        AlertEvent::LevelSet { level } => {
+            Stored::from_optional_json(Name::Level, level.as_ref()).into()
+        }
+        AlertEvent::ScopeSet { scope } => {
+            Stored::from_optional_json(Name::Scope, scope.as_ref()).into()
+        }
+        AlertEvent::ScopeRemembered { scope } => {
+            Stored::from_json(Name::RememberedScope, &RememberedScope { scope: scope.clone() })
+                .into()
+        }
+        AlertEvent::DelegationsEnded { ends: Some(ends) } => {
+            Stored::from_optional_json(Name::DelegationEnds, (!ends.is_empty()).then_some(ends))
+                .into()
+        }
+        AlertEvent::DelegationsEnded { ends: None } => {
+            Stored::from_text(Name::DelegationEnds, REDACTED).into()
+        }
+        AlertEvent::StartReported { entry, start } => {
+            Stored::from_optional_text(Name::ReportedStart, start.map(|start| start.0))
+                .on(*entry)
+                .into()
+        }
+        AlertEvent::EndExplained { entry, reason } => {
+            Stored::from_text(Name::EndReason, reason).on(*entry).into()
+        }
+        AlertEvent::RuleRecorded { entry, rule } => {
+            Stored::from_optional_json(Name::AlertRule, rule.as_ref()).on(*entry).into()
+        }
+        AlertEvent::HistoryRecorded { entry, history } => {
+            Stored::from_optional_json(Name::Episodes, history.as_ref()).on(*entry).into()
+        }
+        AlertEvent::HistoryChanged { entry, change } => {
+            Stored::from_optional_json(Name::EpisodeChange, change.as_ref()).on(*entry).into()
+        }
+        AlertEvent::SetAside { entry, choice } => {
+            let choice = choice.as_ref().map(SetAside::to_value);
+            Stored::from_optional_text(Name::SetAside, choice).on(*entry).into()
+        }
+    }
 }
 
 pub(super) fn decode(stored: &Stored) -> Option<Event> {
@@ -96,54 +157,6 @@ fn read_delegation_ends(stored: &Stored) -> Option<DelegationEnds> {
         return Some(DelegationEnds::new());
     }
     stored.require(stored.json().filter(|_| !has_redaction_mark(&stored.text())))
-}
-
-pub(super) fn encode(event: &AlertEvent) -> Form {
-    let stored = match event {
-        AlertEvent::Recorded { alert } => Stored::from_optional_json(Name::Alert, alert.as_ref()),
-        AlertEvent::FirstLookChanged { status } => Stored::from_json(Name::FirstPass, status),
-        AlertEvent::LeadsRecorded { leads } => {
-            Stored::from_optional_json(Name::FirstPassLeads, leads.as_ref())
-        }
-        AlertEvent::LeadDismissed { key } => Stored::from_text(Name::DismissedLead, key),
-        AlertEvent::LeadRestored { key } => Stored::from_text(Name::RestoredLead, key),
-        AlertEvent::Transferred { transfers } => Stored::from_json(Name::Transfers, transfers),
-        AlertEvent::GapsChanged { gaps } => Stored::from_json(Name::AlertGaps, gaps),
-        AlertEvent::LookedBack { lookback } => {
-            Stored::from_optional_json(Name::Lookback, lookback.as_ref())
-        }
-        AlertEvent::LevelSet { level } => Stored::from_optional_json(Name::Level, level.as_ref()),
-        AlertEvent::ScopeSet { scope } => Stored::from_optional_json(Name::Scope, scope.as_ref()),
-        AlertEvent::ScopeRemembered { scope } => {
-            Stored::from_json(Name::RememberedScope, &RememberedScope { scope: scope.clone() })
-        }
-        AlertEvent::DelegationsEnded { ends: Some(ends) } => {
-            Stored::from_optional_json(Name::DelegationEnds, (!ends.is_empty()).then_some(ends))
-        }
-        AlertEvent::DelegationsEnded { ends: None } => {
-            Stored::from_text(Name::DelegationEnds, REDACTED)
-        }
-        AlertEvent::StartReported { entry, start } => {
-            Stored::from_optional_text(Name::ReportedStart, start.map(|start| start.0)).on(*entry)
-        }
-        AlertEvent::EndExplained { entry, reason } => {
-            Stored::from_text(Name::EndReason, reason).on(*entry)
-        }
-        AlertEvent::RuleRecorded { entry, rule } => {
-            Stored::from_optional_json(Name::AlertRule, rule.as_ref()).on(*entry)
-        }
-        AlertEvent::HistoryRecorded { entry, history } => {
-            Stored::from_optional_json(Name::Episodes, history.as_ref()).on(*entry)
-        }
-        AlertEvent::HistoryChanged { entry, change } => {
-            Stored::from_optional_json(Name::EpisodeChange, change.as_ref()).on(*entry)
-        }
-        AlertEvent::SetAside { entry, choice } => {
-            let choice = choice.as_ref().map(SetAside::to_value);
-            Stored::from_optional_text(Name::SetAside, choice).on(*entry)
-        }
-    };
-    stored.into()
 }
 
 #[cfg(test)]

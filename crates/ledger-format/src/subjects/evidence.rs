@@ -1,31 +1,12 @@
 //! The stored form of the events about query runs and other evidence.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::redacted::REDACTED;
 use serde::{Deserialize, Serialize};
-
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("query.asked", "QueryAsked").up_to(2),
-    Kind::new("query.answered", "QueryAnswered"),
-    Kind::new("query.ended", "QueryEnded"),
-    Kind::new("query.not_sent", "QueryNotSent").up_to(2),
-    Kind::new("evidence.added", "Added"),
-    Kind::new("absence.excused", "AbsenceExcused"),
-    Kind::new("watch.pinned", "WatchPinned"),
-    Kind::new("watch.read", "WatchRead"),
-    Kind::new("watch.ended", "WatchEnded"),
-    Kind::new("query.linked", "QueryLinked"),
-    Kind::new("result.diagnosed", "ResultDiagnosed").up_to(2),
-    Kind::new("chart.pinned", "ChartPinned"),
-    Kind::new("trap.raised", "TrapRaised"),
-    Kind::new("trap.saved", "TrapSaved"),
-    Kind::new("trap.shared", "TrapShared"),
-    Kind::new("trap.muted", "TrapMuted"),
-];
 
 #[derive(Serialize, Deserialize)]
 struct Original {
@@ -37,24 +18,27 @@ struct FileView {
     name: String,
 }
 
-pub(super) fn encode(event: &EvidenceEvent) -> Form {
-    match event {
-        EvidenceEvent::QueryAsked { .. } => Form::Kind("query.asked"),
-        EvidenceEvent::QueryAnswered { .. } => Form::Kind("query.answered"),
-        EvidenceEvent::QueryEnded { .. } => Form::Kind("query.ended"),
-        EvidenceEvent::QueryNotSent { .. } => Form::Kind("query.not_sent"),
-        EvidenceEvent::Added { .. } => Form::Kind("evidence.added"),
-        EvidenceEvent::AbsenceExcused { .. } => Form::Kind("absence.excused"),
-        EvidenceEvent::WatchPinned { .. } => Form::Kind("watch.pinned"),
-        EvidenceEvent::WatchRead { .. } => Form::Kind("watch.read"),
-        EvidenceEvent::WatchEnded { .. } => Form::Kind("watch.ended"),
-        EvidenceEvent::QueryLinked { .. } => Form::Kind("query.linked"),
-        EvidenceEvent::ResultDiagnosed(..) => Form::Kind("result.diagnosed"),
-        EvidenceEvent::ChartPinned { .. } => Form::Kind("chart.pinned"),
-        EvidenceEvent::TrapRaised(..) => Form::Kind("trap.raised"),
-        EvidenceEvent::TrapSaved(..) => Form::Kind("trap.saved"),
-        EvidenceEvent::TrapShared { .. } => Form::Kind("trap.shared"),
-        EvidenceEvent::TrapMuted { .. } => Form::Kind("trap.muted"),
+stored_forms! {
+    EvidenceEvent
+    kinds {
+        QueryAsked => "query.asked" up to 2,
+        QueryAnswered => "query.answered",
+        QueryEnded => "query.ended",
+        QueryNotSent => "query.not_sent" up to 2,
+        Added => "evidence.added",
+        AbsenceExcused => "absence.excused",
+        WatchPinned => "watch.pinned",
+        WatchRead => "watch.read",
+        WatchEnded => "watch.ended",
+        QueryLinked => "query.linked",
+        ResultDiagnosed => "result.diagnosed" up to 2,
+        ChartPinned => "chart.pinned",
+        TrapRaised => "trap.raised",
+        TrapSaved => "trap.saved",
+        TrapShared => "trap.shared",
+        TrapMuted => "trap.muted",
+    }
+    attributes {
         EvidenceEvent::FileKindSet { evidence, kind } => {
             Stored::from_text(Name::FileKind, kind).on(*evidence).into()
         }

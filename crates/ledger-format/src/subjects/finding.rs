@@ -1,25 +1,20 @@
 //! The stored form of the events about findings and their fixes.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::id::AnyId;
 use ledger::model::event::{Event, FindingEvent};
 
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("finding.recorded", "Recorded"),
-    Kind::new("finding.completed", "Completed"),
-    Kind::new("finding.amended", "Amended"),
-    Kind::new("finding.mended", "Fixed"),
-    Kind::new("mend.checked", "FixChecked"),
-];
-
-pub(super) fn encode(event: &FindingEvent) -> Form {
-    match event {
-        FindingEvent::Recorded { .. } => Form::Kind("finding.recorded"),
-        FindingEvent::Completed { .. } => Form::Kind("finding.completed"),
-        FindingEvent::Amended { .. } => Form::Kind("finding.amended"),
-        FindingEvent::Fixed { .. } => Form::Kind("finding.mended"),
-        FindingEvent::FixChecked { .. } => Form::Kind("mend.checked"),
+stored_forms! {
+    FindingEvent
+    kinds {
+        Recorded => "finding.recorded",
+        Completed => "finding.completed",
+        Amended => "finding.amended",
+        Fixed => "finding.mended",
+        FixChecked => "mend.checked",
+    }
+    attributes {
         FindingEvent::ImpactMarked { finding, describes_impact } => {
             Stored::from_flag(Name::DescribesImpact, *describes_impact).on(*finding).into()
         }

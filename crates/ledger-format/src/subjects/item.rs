@@ -1,16 +1,16 @@
 //! The stored form of the events about what any item can have.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::model::event::{Event, ItemEvent};
 
-pub(super) const KINDS: &[Kind] =
-    &[Kind::new("comment.made", "CommentMade"), Kind::new("text.edited", "TextEdited")];
-
-pub(super) fn encode(event: &ItemEvent) -> Form {
-    match event {
-        ItemEvent::CommentMade { .. } => Form::Kind("comment.made"),
-        ItemEvent::TextEdited { .. } => Form::Kind("text.edited"),
+stored_forms! {
+    ItemEvent
+    kinds {
+        CommentMade => "comment.made",
+        TextEdited => "text.edited",
+    }
+    attributes {
         ItemEvent::Titled { item, title } => Stored::from_text(Name::Title, title).on(*item).into(),
         // The incident itself has no such title, so this is read back as the same event.
         ItemEvent::Misplaced {} => Stored::cleared(Name::Title).into(),

@@ -1,27 +1,21 @@
 //! The stored form of the events about questions and their answers.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::id::AnyId;
 use ledger::model::event::{Event, QuestionEvent};
 
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("question.asked", "Asked"),
-    Kind::new("question.seen", "Seen"),
-    Kind::new("question.taken", "Taken"),
-    Kind::new("question.reassigned", "Reassigned"),
-    Kind::new("question.answered", "Answered"),
-    Kind::new("question.closed", "Closed"),
-];
-
-pub(super) fn encode(event: &QuestionEvent) -> Form {
-    match event {
-        QuestionEvent::Asked { .. } => Form::Kind("question.asked"),
-        QuestionEvent::Seen { .. } => Form::Kind("question.seen"),
-        QuestionEvent::Taken { .. } => Form::Kind("question.taken"),
-        QuestionEvent::Reassigned { .. } => Form::Kind("question.reassigned"),
-        QuestionEvent::Answered { .. } => Form::Kind("question.answered"),
-        QuestionEvent::Closed { .. } => Form::Kind("question.closed"),
+stored_forms! {
+    QuestionEvent
+    kinds {
+        Asked => "question.asked",
+        Seen => "question.seen",
+        Taken => "question.taken",
+        Reassigned => "question.reassigned",
+        Answered => "question.answered",
+        Closed => "question.closed",
+    }
+    attributes {
         QuestionEvent::Withdrawn { question } => {
             Stored::from_text(Name::Withdrawn, "yes").on(*question).into()
         }

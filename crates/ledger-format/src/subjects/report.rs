@@ -1,6 +1,6 @@
 //! The stored form of the events about the post-mortem and its follow-ups.
 
-use super::{Form, Kind};
+use super::{Form, stored_forms};
 use crate::attribute::{Name, Stored};
 use ledger::id::{ActorId, AnyId};
 use ledger::model::authoring::SectionEdits;
@@ -10,17 +10,6 @@ use ledger::subjects::report::ReportField;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("thing.pinned", "ItemPinned"),
-    Kind::new("part.written", "PartWritten"),
-    Kind::new("follow_up.recorded", "FollowUpRecorded"),
-    Kind::new("follow_up.assigned", "FollowUpAssigned"),
-    Kind::new("follow_up.closed", "FollowUpClosed"),
-    Kind::new("alias.set", "AliasSet"),
-    Kind::new("post_mortem.published", "Published"),
-    Kind::new("post_mortem.signed", "Signed"),
-];
 
 #[derive(Serialize, Deserialize)]
 struct ReviewRequest {
@@ -38,16 +27,19 @@ enum Keyed<T> {
     Damaged(String),
 }
 
-pub(super) fn encode(event: &ReportEvent) -> Form {
-    match event {
-        ReportEvent::ItemPinned { .. } => Form::Kind("thing.pinned"),
-        ReportEvent::PartWritten { .. } => Form::Kind("part.written"),
-        ReportEvent::FollowUpRecorded { .. } => Form::Kind("follow_up.recorded"),
-        ReportEvent::FollowUpAssigned { .. } => Form::Kind("follow_up.assigned"),
-        ReportEvent::FollowUpClosed { .. } => Form::Kind("follow_up.closed"),
-        ReportEvent::AliasSet { .. } => Form::Kind("alias.set"),
-        ReportEvent::Published { .. } => Form::Kind("post_mortem.published"),
-        ReportEvent::Signed { .. } => Form::Kind("post_mortem.signed"),
+stored_forms! {
+    ReportEvent
+    kinds {
+        ItemPinned => "thing.pinned",
+        PartWritten => "part.written",
+        FollowUpRecorded => "follow_up.recorded",
+        FollowUpAssigned => "follow_up.assigned",
+        FollowUpClosed => "follow_up.closed",
+        AliasSet => "alias.set",
+        Published => "post_mortem.published",
+        Signed => "post_mortem.signed",
+    }
+    attributes {
         ReportEvent::FollowUpPrioritized { follow_up, priority } => {
             Stored::from_text(Name::Priority, priority).on(*follow_up).into()
         }

@@ -1,36 +1,29 @@
 //! The stored form of the events about who takes part.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::access::stream_requests::StreamRequest;
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::event::{Event, TeamEvent};
 use serde::{Deserialize, Serialize};
 
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("member.joined", "MemberJoined"),
-    Kind::new("command.handed_over", "CommandHandedOver"),
-    Kind::new("solo.ended", "SoloEnded"),
-    Kind::new("stream.opened", "StreamOpened"),
-    Kind::new("stream.owned", "StreamOwned"),
-    Kind::new("role.assigned", "RoleAssigned"),
-    Kind::new("solo.started", "SoloStarted"),
-];
-
 #[derive(Serialize, Deserialize)]
 struct SoloStart {
     replaced: Option<ActorId>,
 }
 
-pub(super) fn encode(event: &TeamEvent) -> Form {
-    match event {
-        TeamEvent::MemberJoined { .. } => Form::Kind("member.joined"),
-        TeamEvent::CommandHandedOver { .. } => Form::Kind("command.handed_over"),
-        TeamEvent::SoloEnded { .. } => Form::Kind("solo.ended"),
-        TeamEvent::StreamOpened { .. } => Form::Kind("stream.opened"),
-        TeamEvent::StreamOwned { .. } => Form::Kind("stream.owned"),
-        TeamEvent::RoleAssigned { .. } => Form::Kind("role.assigned"),
-        TeamEvent::SoloStarted { .. } => Form::Kind("solo.started"),
+stored_forms! {
+    TeamEvent
+    kinds {
+        MemberJoined => "member.joined",
+        CommandHandedOver => "command.handed_over",
+        SoloEnded => "solo.ended",
+        StreamOpened => "stream.opened",
+        StreamOwned => "stream.owned",
+        RoleAssigned => "role.assigned",
+        SoloStarted => "solo.started",
+    }
+    attributes {
         TeamEvent::SoloStartedByQuery { replaced } => {
             Stored::from_json(Name::SoloStart, &SoloStart { replaced: replaced.clone() }).into()
         }

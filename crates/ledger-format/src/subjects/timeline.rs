@@ -1,22 +1,19 @@
 //! The stored form of the events about timeline entries and milestones.
 
-use super::{Form, Kind};
+use super::stored_forms;
 use crate::attribute::{Name, Stored};
 use ledger::id::AnyId;
 use ledger::model::event::{Event, TimelineEvent};
 use ledger::rules::resolution::{are_in_order, encode_period, parse_period};
 
-pub(super) const KINDS: &[Kind] = &[
-    Kind::new("moment.added", "Added"),
-    Kind::new("moment.corrected", "Corrected"),
-    Kind::new("milestone.named", "MilestoneNamed"),
-];
-
-pub(super) fn encode(event: &TimelineEvent) -> Form {
-    match event {
-        TimelineEvent::Added { .. } => Form::Kind("moment.added"),
-        TimelineEvent::Corrected { .. } => Form::Kind("moment.corrected"),
-        TimelineEvent::MilestoneNamed { .. } => Form::Kind("milestone.named"),
+stored_forms! {
+    TimelineEvent
+    kinds {
+        Added => "moment.added",
+        Corrected => "moment.corrected",
+        MilestoneNamed => "milestone.named",
+    }
+    attributes {
         TimelineEvent::TypeSet { moment, entry_type } => {
             Stored::from_optional_json(Name::EntryType, entry_type.as_ref()).on(*moment).into()
         }
