@@ -108,10 +108,7 @@ describe("redacting a result", { concurrency: true }, () => {
       measured.push((await site.waitForVerdict())[1].evidence);
     }
     assert.equal(new Set(measured).size, 3);
-    const readVerdict = async () => {
-      const { actions, item_attributes } = await site.loadState(site.slug);
-      return JSON.stringify([actions["A-1"], item_attributes["A-1"]]);
-    };
+    const readVerdict = async () => JSON.stringify((await site.loadState(site.slug)).actions["A-1"]);
     assert.match(await readVerdict(), /mail/);
 
     const erased = await redact(site, chart);

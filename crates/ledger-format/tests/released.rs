@@ -255,6 +255,18 @@ fn encoding_what_was_decoded_gives_what_the_latest_release_stored() {
 }
 
 #[test]
+fn the_flag_of_an_early_timeline_entry_is_read_as_its_kind() {
+    let is_plain =
+        |event: &&StoredEvent| event.kind == "moment.added" && event.body["kind"].is_null();
+    let mut body = EVENTS.iter().find(is_plain).expect("an entry").body.clone();
+    body["change"] = true.into();
+    assert_eq!(
+        Event::decode("moment.added", body).expect("an event").encode().body["kind"],
+        "change"
+    );
+}
+
+#[test]
 fn no_redaction_damages_a_value() {
     assert_no_faults_with_words(|event, word| {
         let redacted = redact(&event.to_record(), word).ok()??;
@@ -278,7 +290,7 @@ fn a_value_that_an_earlier_redaction_damaged_is_still_read() {
 fn a_number_that_is_part_of_a_time_does_not_block_a_redaction() {
     for (item, attribute, value) in [
         (json!("E-1"), "capture_time", "2026-03-01T10:00:00Z"),
-        (json!("T-1"), "reported_start", "1772026000000000"),
+        (json!("M-1"), "reported_start", "1772026000000000"),
         (Value::Null, "impact_periods", "2026-03-01T10:00:00Z/2026-03-01T11:00:00Z"),
     ] {
         let body = json!({ "item": item, "attribute": attribute, "value": value, "cites": [] });

@@ -18,6 +18,7 @@ use ledger::view::inbox::list_messages;
 use ledger::view::overview::build_overview;
 use ledger::view::question_status::find_status;
 use ledger::view::work::list_work;
+use serde_json::json;
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);
@@ -154,7 +155,14 @@ fn a_merge_moves_tests_findings_and_steps_and_undoing_it_returns_them() {
 
     merge(&mut fixture, H2, None);
     assert_eq!(list_rows(&fixture), [H1, H2, H3]);
-    assert_eq!(fixture.state.hypotheses, before.hypotheses);
+    for (id, earlier) in &before.hypotheses {
+        // The survivor's steps are written again, so they have a later stamp.
+        let [mut restored, mut earlier] = [json!(fixture.state.hypotheses[id]), json!(earlier)];
+        restored["steps"].take();
+        earlier["steps"].take();
+        assert_eq!(restored, earlier);
+        assert_eq!(fixture.state.steps(*id), before.steps(*id));
+    }
     assert_eq!(fixture.state.questions, before.questions);
     assert_eq!(fixture.state.cited_by, before.cited_by);
     assert_eq!(list_support(&fixture, H1), [shared]);

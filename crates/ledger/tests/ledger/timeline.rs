@@ -16,7 +16,6 @@ use ledger::model::event::{
     TimelineEvent,
 };
 use ledger::model::refusal::RefusalKind;
-use ledger::model::state::TimelineEntry;
 use ledger::replay::apply::{Content, Entry, apply};
 use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
 use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
@@ -566,15 +565,6 @@ fn changes_have_their_own_lane_and_label() {
     };
     assert_eq!(lanes(Lanes::Stream), ["changes", "no stream"]);
     assert_eq!(lanes(Lanes::Broker), ["broker A", "broker A"]);
-    // Older records have a `change` flag instead of `kind`.
-    let mut written =
-        serde_json::to_value(&fixture.state.moments[&TimelineEntryId(1)]).expect("a moment");
-    written.as_object_mut().expect("fields").remove("kind");
-    written["change"] = true.into();
-    assert_eq!(
-        serde_json::from_value::<TimelineEntry>(written).expect("an earlier one").kind,
-        TimelineEntryKind::Change
-    );
     let list = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred);
     let drawing = svg(
         &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
