@@ -53,3 +53,17 @@ test("a responder merges a related incident, its member follows, and one alert m
   await card.getByText("An alert was moved there from this incident.").waitFor();
   assert.deepEqual([...ben.complaints, ...ada.complaints], []);
 });
+
+test("a page stays live after an alert whose start is too far ahead for a browser's integers", async (context) => {
+  const [site, browser] = await Promise.all([startRelatedSite(context, "", { firstLook: false }), launchBrowser()]);
+  context.after(() => browser.close());
+  const early = { ...buildAlert("Errors"), startsAt: "9999-01-01T00:00:00Z" };
+  const slug = await site.open("errors", early);
+  assert.match(await (await site.server.ben.get(`/i/${slug}/state`)).text(), /"reported_start":253370764800000000\b/);
+  const { page, complaints } = await site.server.open(browser, site.server.ben, `/i/${slug}/timeline`);
+
+  await site.notify("errors", early, buildAlert("Timeouts"));
+
+  await page.locator("li.entry", { hasText: "Timeouts" }).waitFor();
+  assert.deepEqual(complaints, []);
+});

@@ -24,7 +24,17 @@ use serde::{Deserialize, Serialize};
     Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
 )]
 #[serde(transparent)]
-pub struct Micros(pub i64);
+pub struct Micros(
+    #[cfg_attr(target_arch = "wasm32", serde(deserialize_with = "read_rounded"))] pub i64,
+);
+
+/// A browser's JSON parser rounds a time after the year 2255, which a sender or a person may give.
+/// Read as an integer, it would make the whole reply unreadable.
+#[cfg(target_arch = "wasm32")]
+#[expect(clippy::cast_possible_truncation, reason = "the number was written as an integer")]
+fn read_rounded<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<i64, D::Error> {
+    f64::deserialize(deserializer).map(|micros| micros as i64)
+}
 
 impl Micros {
     /// Whole seconds since 1970.

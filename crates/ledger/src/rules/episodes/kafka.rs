@@ -21,6 +21,7 @@ const MAX_FAULTS: usize = 50;
 #[serde(default)]
 pub struct KafkaHistory {
     /// Changes with the label filter and the incident's start, on which the faults depend.
+    #[serde(deserialize_with = "read_key")]
     pub key: u64,
     /// The last step that was read. `None` unless the cluster is followed.
     pub through: Option<Micros>,
@@ -28,6 +29,11 @@ pub struct KafkaHistory {
     pub has_failed: bool,
     /// Oldest first.
     pub faults: Vec<KafkaFault>,
+}
+
+/// A browser's JSON parser rounds a number above 2^53 to a float. Only the server compares keys.
+fn read_key<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    Ok(serde_json::Number::deserialize(deserializer)?.as_u64().unwrap_or(u64::MAX))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -168,5 +174,17 @@ impl Lane {
                 self.alert_state = AlertState::Cleared;
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_is_read_exactly_and_also_as_a_browser_rounds_it() {
+        let read = |text| serde_json::from_str::<KafkaHistory>(text).unwrap();
+        assert_eq!(read(r#"{"key":12000000000000000001}"#).key, 12_000_000_000_000_000_001);
+        assert!(!read(r#"{"key":1.2e19}"#).is_empty());
     }
 }
