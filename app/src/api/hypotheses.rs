@@ -2,6 +2,7 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+#[cfg(feature = "ssr")]
 use super::answer::Answer;
 use super::codec::Text;
 use api::error::ApiError;
@@ -16,7 +17,6 @@ use ledger::view::hypothesis_review::HypothesisReviews;
 use ledger::view::hypothesis_table::HypothesisTable;
 use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
-#[cfg(feature = "ssr")]
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 

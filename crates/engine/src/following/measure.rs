@@ -213,7 +213,11 @@ impl AlertFollower {
             let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
             assessment.count_revision(earlier.as_ref());
             vec![
-                Event::Action(ActionEvent::EffectMeasured { action: id, before, after }),
+                Event::Action(ActionEvent::EffectMeasured {
+                    action: id,
+                    before: Box::new(before),
+                    after: Box::new(after),
+                }),
                 assessment.to_event(id),
             ]
         };

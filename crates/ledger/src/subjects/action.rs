@@ -61,8 +61,8 @@ pub enum ActionEvent {
     },
     EffectMeasured {
         action: ActionId,
-        before: Measurement,
-        after: Measurement,
+        before: Box<Measurement>,
+        after: Box<Measurement>,
     },
     /// The metric for an action was chosen after the action was done.
     MetricChosen {
@@ -397,7 +397,7 @@ pub(crate) fn apply(
         }
         ActionEvent::EffectMeasured { action, before, after } => {
             let measured = get_mut(&mut state.actions, action)?;
-            measured.measured = Some((stamp.clone(), before.clone(), after.clone()));
+            measured.measured = Some((stamp.clone(), (**before).clone(), (**after).clone()));
             measured.assessment = None;
             link(state, before.evidence.into(), (*action).into());
             link(state, after.evidence.into(), (*action).into());

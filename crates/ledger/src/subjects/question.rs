@@ -99,9 +99,6 @@ pub struct Question {
     /// The latest dispute of a test.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dispute: Option<Arc<AuthoredText>>,
-    /// The hypothesis from which a merge took this test.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub written_for: Option<HypothesisId>,
 }
 
 impl Question {
@@ -223,7 +220,6 @@ pub(crate) fn apply(
                 closed: None,
                 withdrawn: None,
                 dispute: None,
-                written_for: None,
             };
             state.questions.insert(*question, Arc::new(asked));
             Ok(Touched::QUESTIONS)

@@ -68,8 +68,8 @@ pub fn events(shift: u32) -> Vec<Event> {
     let at = Micros::from_secs(1_789_046_280 + i64::from(shift));
     let effect = Event::Action(ActionEvent::EffectMeasured {
         action: ActionId(1 + shift),
-        before: measured(e1, ["11400", "11635", "11870"]),
-        after: measured(e3, ["33100", "33100", "36300"]),
+        before: Box::new(measured(e1, ["11400", "11635", "11870"])),
+        after: Box::new(measured(e3, ["33100", "33100", "36300"])),
     });
     let mut events = vec![
         Event::Incident(IncidentEvent::Opened {

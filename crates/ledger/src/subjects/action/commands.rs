@@ -342,7 +342,8 @@ fn measure(
     {
         check_window(context, existing, measured.evidence, window, name)?;
     }
-    Ok(ActionEvent::EffectMeasured { action, before: before.clone(), after: after.clone() }.into())
+    let [before, after] = [before, after].map(|measurement| Box::new(measurement.clone()));
+    Ok(ActionEvent::EffectMeasured { action, before, after }.into())
 }
 
 /// Until an action has a final measurement, it also accepts an early reading, or the windows at
