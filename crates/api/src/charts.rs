@@ -144,7 +144,7 @@ pub struct LeadershipDashboard {
     pub times: Vec<Micros>,
 }
 
-/// What the Leadership page shows. As JSON, it has every field of a [`LeadershipScreen`].
+/// What the Leadership page shows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LeadershipDisplay {
     pub dashboard: LeadershipDashboard,

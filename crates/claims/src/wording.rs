@@ -167,7 +167,7 @@ pub struct Wording {
 }
 
 impl Wording {
-    /// `before` and `after` are the rest of the sentence, with a [`PLACEHOLDER`] for each number.
+    /// `before` and `after` are the rest of the sentence, with a `PLACEHOLDER` for each number.
     pub fn read(before: &str, after: &str) -> Self {
         let (own_before, own_after) = (find_own_start(before), find_own_end(after));
         let mut words = Vec::new();

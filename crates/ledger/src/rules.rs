@@ -245,7 +245,7 @@ pub(crate) fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
         || !ruling_findings(state, hypothesis.id).is_empty()
 }
 
-/// Whether any hypothesis other than `id` [was tested](was_tested).
+/// Whether any hypothesis other than `id` was tested.
 pub fn has_tested_rival(state: &State, id: HypothesisId) -> bool {
     state.hypotheses.values().any(|other| other.id != id && was_tested(state, other))
 }

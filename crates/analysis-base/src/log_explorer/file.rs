@@ -42,7 +42,7 @@ pub struct FileRequest {
     pub window: Option<Window>,
     pub onset: Option<Micros>,
     /// The entry that the task refers to, from
-    /// [`find_entry`](file_readers::files::viewer::find_entry).
+    /// [`find_entry`](file_readers::files::viewer::FileLayout::find_entry).
     pub anchor: Option<LogLine>,
 }
 

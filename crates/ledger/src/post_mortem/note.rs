@@ -9,7 +9,7 @@ use crate::model::actor::Names;
 use crate::model::state::{Paragraph, State};
 use crate::text::escape_markdown;
 
-/// Like [`running_note`], and names the suppliers of evidence who are in `names`.
+/// The running note as a document. It names the suppliers of evidence who are in `names`.
 pub fn running_note_with_names(state: &State, names: &Names) -> Option<Document> {
     let title = state.incident.as_ref()?.title.clone();
     let note = section("note", "Running note", list_paragraphs(state, &Names::default()));

@@ -241,7 +241,7 @@ fn build_page(
     }
 }
 
-/// Like [`brief_page`], for somebody who reads it at `now`.
+/// The page of a brief, for somebody who reads it at `now`.
 pub fn brief_page_as_of(
     state: &State,
     names: &Names,

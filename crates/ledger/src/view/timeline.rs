@@ -169,7 +169,7 @@ pub fn timeline_page(
     TimelinePage { drawing, ..page_of(state, &items, params) }
 }
 
-/// Like [`draw_window`], with the onset, short titles and entry types of an incident.
+/// Draws a window of the timeline, with the onset, short titles and entry types of an incident.
 pub fn draw_incident(
     state: &State,
     items: &[Item],
@@ -194,7 +194,7 @@ fn draw_linked(
     Some((window, svg_for(state, &layout(items, window, params.axis, width), items, &links)))
 }
 
-/// Like [`draw_window`], but without links, for exports.
+/// Draws the timeline without links, for exports.
 pub fn draw_standalone(
     state: &State,
     names: &Names,
@@ -239,7 +239,7 @@ fn window_url_prefix(slug: &Slug, params: TimelineParams) -> String {
     format!("{all}{}", if all.contains('?') { "&" } else { "?" })
 }
 
-/// Builds the page without its drawing, for callers that use [`draw_window`] themselves.
+/// Builds the page without its drawing, for callers that draw the timeline themselves.
 pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> TimelinePage {
     let Some(all) = extent(items, params.axis) else {
         return TimelinePage { turns: milestone_times(state).to_vec(), ..TimelinePage::default() };
