@@ -5,7 +5,7 @@ use crate::id::{AnyId, EvidenceId, FindingId, ParagraphId, QuestionId, StreamKey
 use crate::model::event::{CitationKind, Cite};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{
-    Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream,
+    AuthoredText, Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream,
 };
 use crate::text::{citations, is_ambiguous};
 use evidence::reading::Outcome;
@@ -269,4 +269,9 @@ fn nearest(state: &State, id: AnyId) -> Option<AnyId> {
         AnyId::ContradictionId(id) => id.nearest(&state.contradictions).map(Into::into),
         AnyId::FollowUpId(id) => id.nearest(&state.follow_ups).map(Into::into),
     }
+}
+
+/// Whether a field already has this text with these citations. An empty text equals a missing one.
+pub(crate) fn is_unchanged(current: Option<&AuthoredText>, text: &str, cites: &[Cite]) -> bool {
+    current.map_or(text.is_empty(), |current| current.text == text && current.cites == cites)
 }

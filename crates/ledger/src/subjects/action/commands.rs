@@ -2,7 +2,9 @@
 
 use super::{OUTCOME_NOTE, assignee};
 use crate::access::authorization::{Rule, describe_edit};
-use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use crate::decide::check::{
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+};
 use crate::decide::{Context, Decision};
 use crate::id::{ActionId, ActorId, EvidenceId};
 use crate::model::event::{ActionEvent, Effect, Event, Measurement, StatedOutcome};
@@ -163,10 +165,7 @@ fn report_outcome(
     if let Some(note) = note {
         let text = context.field_text(OUTCOME_NOTE, note, MAX_SENTENCE_CHARS)?;
         let cites = context.resolve_citations(&text)?;
-        let current = action.outcome_note.as_ref();
-        if !current
-            .map_or(text.is_empty(), |current| current.text == text && current.cites == cites)
-        {
+        if !is_unchanged(action.outcome_note.as_deref(), &text, &cites) {
             decision.events.push(ActionEvent::OutcomeNoted { action: id, text, cites }.into());
         }
     }

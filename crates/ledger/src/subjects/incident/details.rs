@@ -1,14 +1,15 @@
 //! Decides commands for the incident's details and status.
 
 use super::{CALL_LINK, NEXT_STEP, is_web_url, visibility};
-use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use crate::decide::check::{
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+};
 use crate::decide::{Context, Decision};
 use crate::model::command::NewIncident;
 use crate::model::event::{
     Event, IncidentEvent, IncidentState, NoteEvent, Part, ReportEvent, Role, TeamEvent,
 };
 use crate::model::refusal::Refusal;
-
 use crate::rules::action_status::describe_pending_actions;
 use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;
@@ -122,8 +123,7 @@ pub(crate) fn edit_details(
 pub(crate) fn set_next_step(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.field_text(NEXT_STEP, text, MAX_SENTENCE_CHARS)?;
     let cites = context.resolve_citations(&text)?;
-    let current = context.state.next_step();
-    if current.map_or(text.is_empty(), |current| current.text == text && current.cites == cites) {
+    if is_unchanged(context.state.next_step(), &text, &cites) {
         return Ok(Decision::default());
     }
     Ok(IncidentEvent::NextStepSet { text, cites }.into())

@@ -2,7 +2,9 @@
 
 use super::{PRIORITY, editor, fields};
 use crate::access::authorization::{EDITING_INCIDENT, Rule, describe_edit};
-use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use crate::decide::check::{
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+};
 use crate::decide::{Context, Decision};
 use crate::id::{AnyId, FollowUpId};
 use crate::model::authoring::{ReportEdit, SuggestedChange};
@@ -171,10 +173,7 @@ pub(crate) fn decide(context: &Context<'_>, command: &ReportCommand) -> Result<D
 fn write(context: &Context<'_>, part: Part, text: &str) -> Result<Decision, Refusal> {
     let text = context.optional_text("the section text", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
-    let before = context.state.parts.get(&part);
-    let same =
-        before.map_or(text.is_empty(), |before| before.text == text && before.cites == cites);
-    if same {
+    if is_unchanged(context.state.parts.get(&part).map(AsRef::as_ref), &text, &cites) {
         Ok(Decision::default())
     } else {
         Ok(ReportEvent::PartWritten { part, text, cites }.into())

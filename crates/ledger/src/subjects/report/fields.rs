@@ -2,7 +2,9 @@
 
 use super::ReportEvent;
 use super::commands::ReportCommand;
-use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use crate::decide::check::{
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+};
 use crate::decide::{Context, Decision};
 use crate::model::command::Command;
 use crate::model::event::{Part, Profile};
@@ -131,8 +133,7 @@ pub(super) fn write(
     }
     let can_cite = matches!(field, ReportField::RootCause | ReportField::Resolution);
     let cites = if can_cite { context.resolve_citations(&text)? } else { Vec::new() };
-    let current = context.state.report_field(field);
-    if current.map_or(text.is_empty(), |current| current.text == text && current.cites == cites) {
+    if is_unchanged(context.state.report_field(field), &text, &cites) {
         return Ok(Decision::default());
     }
     Ok(ReportEvent::FieldWritten { field, text, cites }.into())
