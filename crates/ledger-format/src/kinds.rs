@@ -2,7 +2,6 @@
 
 use crate::attribute::Stored;
 use crate::subjects::{self, Form, SUBJECTS};
-
 use evidence::query::QuerySpec;
 use ledger::model::event::{ActionEvent, Event, EvidenceEvent, HypothesisEvent, ItemEvent};
 use ledger::model::system_event::SystemEvent;

@@ -12,7 +12,7 @@ use copies::{CopyFinder, ends_with_escape};
 use ledger::model::redacted::REDACTED;
 use serde_json::Value;
 use std::ops::Range;
-use structure::{Legibility, Reading, find_attribute, may_be_structure};
+use structure::{Legibility, Reading, find_attribute, may_be_name, may_be_time};
 
 /// The fields of the post-mortem's outline, sections and suggestions that hold nobody's words.
 const REPORT_STRUCTURE: [&str; 7] =
@@ -58,7 +58,8 @@ impl Replacement {
 
     /// A changed tag cannot be read. A field with a changed name is ignored, unlike the key of a map.
     fn changes_structure(&self, record: &Record, body: &Value) -> bool {
-        if !may_be_structure(&self.old) {
+        let may_be_structure = may_be_name(&self.old) || !self.is_name && may_be_time(&self.old);
+        if !may_be_structure {
             return false;
         }
         let mut tried = body.clone();

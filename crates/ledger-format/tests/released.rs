@@ -299,6 +299,15 @@ fn a_number_that_is_part_of_a_time_does_not_block_a_redaction() {
 }
 
 #[test]
+fn a_number_is_redacted_where_it_is_a_key_in_a_damaged_value() {
+    let value = json!({ "[redacted]": { "4711": "a" } });
+    let body = json!({ "item": null, "attribute": "alert", "value": value, "cites": [] });
+    let redacted = redact(&StoredEvent::of_attribute(body, 2).to_record(), "4711");
+    let body = redacted.expect("no refusal").expect("a change").body.expect("a body");
+    assert!(!String::from_utf8_lossy(&body).contains("4711"));
+}
+
+#[test]
 fn a_name_in_the_maps_of_the_leads_is_redacted() {
     let value =
         json!({ "gaps": { "Acme": "No answer." }, "leads": [{ "cluster": { "acme": "a" } }] });

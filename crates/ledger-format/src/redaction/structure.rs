@@ -46,11 +46,15 @@ fn parse_structured_text(body: &mut Value) -> Option<()> {
     (parsed.is_object() || parsed.is_array()).then(|| *value = parsed)
 }
 
-/// Whether it is spelled as the names of fields and variants are, or as numbers and times are.
-pub(super) fn may_be_structure(text: &str) -> bool {
-    let is_name = text.starts_with(|letter: char| letter.is_ascii_lowercase())
-        && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-'));
-    is_name || text.bytes().all(|byte| byte.is_ascii_digit() || b"-:./ TZ".contains(&byte))
+/// Whether it is spelled as the names of fields and variants are.
+pub(super) fn may_be_name(text: &str) -> bool {
+    text.starts_with(|letter: char| letter.is_ascii_lowercase())
+        && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-'))
+}
+
+/// Whether it is spelled as a number, a time or a list of periods is.
+pub(super) fn may_be_time(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit() || b"-:./ TZ".contains(&byte))
 }
 
 /// From the worst to the best.
