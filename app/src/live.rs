@@ -4,10 +4,12 @@
 //! Duplicate events are dropped, a gap refetches the state, and a lost connection resumes after the
 //! last applied event. On the server [`Live::room`] stays empty.
 
+mod deferred;
 mod past;
 mod replica;
 mod subscription;
 
+pub use deferred::Deferred;
 pub use past::{Log, Move, Past};
 
 use crate::views::Views;
@@ -46,7 +48,7 @@ pub struct Live {
 #[derive(Clone)]
 pub struct LoadedIncident {
     pub slug: Slug,
-    pub state: State,
+    pub state: Deferred<State>,
     pub names: Names,
     pub(crate) views: &'static Views,
     replica: &'static Replica,

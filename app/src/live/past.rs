@@ -3,7 +3,7 @@
 //! The displayed time changes only once its state is ready, so the two always match.
 
 use super::subscription::{fetch_text, page_build};
-use super::{Live, LoadedIncident};
+use super::{Deferred, Live, LoadedIncident};
 use crate::api::codec::from_json;
 use crate::ui::reactive::spawn_local;
 use evidence::time::Micros;
@@ -22,7 +22,8 @@ pub struct Past {
     pub log: RwSignal<Log>,
     /// `None` until the log has loaded; pages show the server's rendering meanwhile.
     pub(super) incident: RwSignal<Option<Arc<LoadedIncident>>>,
-    history: StoredValue<ReplayLog>,
+    /// `None` until the first event of the log has arrived.
+    history: StoredValue<Option<Deferred<ReplayLog>>>,
     /// Whether the log has been requested and must be kept current.
     is_requested: StoredValue<bool>,
     /// A move requested before the log had loaded.
@@ -63,7 +64,7 @@ impl Past {
             at: RwSignal::new(None),
             log: RwSignal::new(Log::Asleep),
             incident: RwSignal::new(None),
-            history: StoredValue::new(ReplayLog::default()),
+            history: StoredValue::new(None),
             is_requested: StoredValue::new(false),
             pending_move: StoredValue::new(None),
         }
@@ -81,15 +82,30 @@ impl Past {
         }
         self.incident.set(None);
         self.log.set(Log::Asleep);
-        self.history.set_value(ReplayLog::default());
+        self.history.set_value(None);
         self.is_requested.set_value(false);
         self.pending_move.set_value(None);
     }
 
     /// Appends a live event. Returns false if earlier events are missing.
     pub(super) fn push(self, entry: Entry) -> bool {
-        self.log.with_untracked(|log| *log != Log::Here)
-            || self.history.try_update_value(|history| history.push(entry)) == Some(true)
+        self.log.with_untracked(|log| *log != Log::Here) || self.append(entry)
+    }
+
+    fn append(self, entry: Entry) -> bool {
+        let append = |history: &mut Option<Deferred<ReplayLog>>| {
+            history.get_or_insert_with(|| Deferred::new(ReplayLog::default())).push(entry)
+        };
+        self.history.try_update_value(append) == Some(true)
+    }
+
+    /// `None` while the log is empty.
+    fn with_history<T>(self, read: impl FnOnce(&ReplayLog) -> T) -> Option<T> {
+        self.history.with_value(|history| history.as_deref().map(read))
+    }
+
+    fn last_seq(self) -> u64 {
+        self.with_history(ReplayLog::seq).unwrap_or(0)
     }
 }
 
@@ -120,7 +136,7 @@ impl Live {
     pub(super) fn move_in_log(self, to: Move) {
         let past = self.past;
         let at = past.at.get_untracked();
-        let target = past.history.with_value(|history| {
+        let target = past.with_history(|history| {
             let current = at.unwrap_or(Micros(i64::MAX));
             let (first, last) = history.span()?;
             Some(match to {
@@ -134,7 +150,7 @@ impl Live {
                 Move::Now => None,
             })
         });
-        match target {
+        match target.flatten() {
             Some(Some(time)) => self.show_as_of(time),
             Some(None) => self.travel(Move::Now),
             None => {}
@@ -163,7 +179,7 @@ impl Live {
         }
         let names =
             self.room.with(|incident| incident.as_ref().map(|incident| incident.names.clone()))?;
-        Some(self.past.history.with_value(|history| {
+        self.past.with_history(|history| {
             let first = history.seq_at(from);
             let last = to.map_or_else(|| history.seq(), |to| history.seq_at(to)).max(first);
             changes(
@@ -173,7 +189,7 @@ impl Live {
                 &names,
                 viewer,
             )
-        }))
+        })
     }
 
     pub(super) fn refresh_log(self) {
@@ -189,7 +205,7 @@ impl Live {
             return;
         }
         past.is_requested.set_value(true);
-        past.log.set(Log::Coming { have: past.history.with_value(ReplayLog::seq), of: 0 });
+        past.log.set(Log::Coming { have: past.last_seq(), of: 0 });
         spawn_local(async move {
             loop {
                 // The request needs the redaction count.
@@ -206,7 +222,7 @@ impl Live {
                     past.log.set(Log::Asleep);
                     return;
                 };
-                let have = past.history.with_value(ReplayLog::seq);
+                let have = past.last_seq();
                 if have >= of {
                     break;
                 }
@@ -221,11 +237,9 @@ impl Live {
                 match response {
                     // Accepting any other chunk could loop forever.
                     Ok(entries) if entries.first().is_some_and(|first| first.seq == have + 1) => {
-                        past.history.update_value(|history| {
-                            for entry in entries {
-                                history.push(entry);
-                            }
-                        })
+                        for entry in entries {
+                            past.append(entry);
+                        }
                     }
                     Err(Some(410)) => {
                         past.log.set(Log::Failed);
@@ -247,13 +261,13 @@ impl Live {
     }
 
     fn show_as_of(self, at: Micros) {
-        let state = self.past.history.with_value(|history| history.as_of(at));
+        let state = self.past.with_history(|history| history.as_of(at)).unwrap_or_default();
         let Some(now) = self.room.get_untracked() else { return };
         let (slug, names) = (now.slug.clone(), now.names.clone());
         let changes = vec![(self.subscription.next_change(), Touched::ALL)];
         self.past.incident.set(Some(Arc::new(LoadedIncident {
             slug,
-            state,
+            state: Deferred::new(state),
             names,
             changes,
             ..*now

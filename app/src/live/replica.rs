@@ -1,7 +1,7 @@
 //! Decodes the state and its events, and applies them. This code loads with the state.
 
 use super::subscription::mark_connected;
-use super::{Live, LoadedIncident, Log, Move};
+use super::{Deferred, Live, LoadedIncident, Log, Move};
 use crate::api::codec::from_json;
 use crate::ui::markdown;
 use crate::views::VIEWS;
@@ -65,6 +65,7 @@ fn receive_state(live: Live, slug: Slug, json: &str) -> bool {
         live.past.log.set(Log::Asleep);
     }
     let changes = vec![(subscription.next_change(), Touched::ALL)];
+    let state = Deferred::new(state);
     let incident = LoadedIncident { slug, state, names, views: &VIEWS, replica: &REPLICA, changes };
     live.room.set(Some(Arc::new(incident)));
     live.waiting.update_value(Vec::clear);
