@@ -53,6 +53,8 @@ test("an incident from the page can take a question at once", async (t) => {
   await page.getByLabel("Title").fill("First");
   await page.getByRole("button", { name: "Create incident" }).click();
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "Ask a question" }).click();
+  await page.getByRole("dialog").waitFor();
+  await hydrated(page);
   await page.getByRole("dialog").getByRole("textbox").first().fill("When did the errors start?");
   await page.keyboard.press("Control+Enter");
   await page.getByRole("dialog").waitFor({ state: "detached" });
