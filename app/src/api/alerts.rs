@@ -275,7 +275,7 @@ pub async fn load_alert_screen(
 #[cfg(feature = "ssr")]
 pub(super) async fn adapt_to_viewer(
     backend: &dyn api::services::Services,
-    session: &api::backend::Session,
+    session: &api::caller::Session,
     slug: &Slug,
     earlier: Option<&ledger::model::state::State>,
     mut screen: AlertScreen,
@@ -309,7 +309,7 @@ fn draw_shared(
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_alert_screen(
     alerts: &dyn api::alerts::Alerts,
-    session: &api::backend::Session,
+    session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,
@@ -331,7 +331,7 @@ pub(super) async fn draw_alert_screen(
 #[cfg(feature = "ssr")]
 pub(super) async fn read_present(
     alerts: &dyn api::alerts::Alerts,
-    session: &api::backend::Session,
+    session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,

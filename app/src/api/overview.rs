@@ -102,7 +102,7 @@ pub(crate) async fn load_overview_screen(
 #[cfg(feature = "ssr")]
 async fn load_alert(
     backend: &dyn api::services::Services,
-    session: &api::backend::Session,
+    session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,

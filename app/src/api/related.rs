@@ -50,7 +50,7 @@ async fn confirm(slug: &Slug, text: &str) -> Result<CommandResult, ApiError> {
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_related(
     backend: &dyn api::services::Services,
-    session: &api::backend::Session,
+    session: &api::caller::Session,
     slug: &Slug,
     at: Option<Micros>,
 ) -> Result<RelatedScreen, ApiError> {

@@ -1,7 +1,8 @@
 //! Server-side helpers for server functions: request context, form field parsing and cookies.
 
-use api::backend::{Session, find_cookie, find_user_agent};
+use api::backend::{find_cookie, find_user_agent};
 use api::batch::Batch;
+use api::caller::Session;
 use api::error::ApiError;
 use api::services::Services;
 use axum::http::HeaderValue;

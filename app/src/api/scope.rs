@@ -15,7 +15,7 @@ use {
     super::request::{invalid, request_context},
     crate::markup::fragments::AlertScreen,
     crate::markup::scope::{draw_lines, fill_form},
-    api::backend::Session,
+    api::caller::Session,
     api::scope::{Elsewhere, NextScan},
     api::services::Services,
     ledger::model::state::State,

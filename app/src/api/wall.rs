@@ -9,7 +9,7 @@ use crate::markup::wall::Screen;
 #[cfg(feature = "ssr")]
 use api::alerts::{AlertReport, Alerts};
 #[cfg(feature = "ssr")]
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;

@@ -1,6 +1,6 @@
 //! The steps of recording and measuring an action that the pages and the REST API share.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::services::Services;
 use evidence::time::Micros;

@@ -1,7 +1,7 @@
 //! The operations that manage members, accounts, tokens, sources and stored incidents.
 
 use crate::audit::{AuditFilter, AuditPage};
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::{
     Account, AccountChange, AlertTokenInfo, Colleague, InvitationPreview, IssuedAlertToken,

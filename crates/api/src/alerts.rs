@@ -7,7 +7,7 @@ pub use past::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 pub use present::{Firing, MetricSeries, Outage, Present};
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::changes::{ServicesView, Windows};
 #[cfg(feature = "backend")]
 use crate::error::ApiError;

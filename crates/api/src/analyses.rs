@@ -1,7 +1,7 @@
 //! What every analysis shares: its description, its inputs and its result.
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
 use crate::kafka_readings::FollowedPage;

@@ -1,4 +1,4 @@
-//! The caller of a [service](crate::services), and the incident as that caller sees it.
+//! The headers of a request, and the incident as its caller sees it.
 
 use crate::records::{Frame, Me};
 use http::{HeaderMap, header};
@@ -6,24 +6,6 @@ use ledger::id::Slug;
 use ledger::model::actor::{AuthMethod, Names};
 use ledger::model::state::State;
 use std::sync::Arc;
-
-/// The caller, as authenticated by the session layer. Never trust identity claimed in a request.
-#[derive(Clone, Debug)]
-pub struct Session {
-    /// `None` if not signed in.
-    pub me: Option<Me>,
-    /// The only incident that a guest may access.
-    pub only: Option<Slug>,
-    /// The name of the time zone shown next to UTC.
-    pub zone: Option<String>,
-}
-
-impl Session {
-    /// The caller, if signed in with an account rather than as a guest.
-    pub fn account(&self) -> Option<&Me> {
-        self.me.as_ref().filter(|me| matches!(me.actor.via, AuthMethod::Account { .. }))
-    }
-}
 
 pub fn find_cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let all = headers.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());

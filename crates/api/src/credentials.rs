@@ -1,7 +1,7 @@
 //! Agent credentials: an account's lasting secret for its own agent, valid in every incident.
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
 #[cfg(feature = "backend")]

@@ -14,7 +14,7 @@ pub use result::{
 };
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
 #[cfg(feature = "backend")]

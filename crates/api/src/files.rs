@@ -4,7 +4,7 @@ use evidence::reading::Table;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
 #[cfg(feature = "backend")]

@@ -3,7 +3,7 @@
 //!
 //! | Modules | Purpose |
 //! |---|---|
-//! | `services`, `backend` | The service traits, and their caller |
+//! | `services`, `caller`, `backend` | The service traits, and their caller |
 //! | `error`, `records` | The error type, and general requests and responses |
 //! | `batch`, `meaning`, `actions` | Building the commands of a request |
 //! | `plan`, `metrics`, `tools`, `restrictions` | Preparing a query, and restricted sources |
@@ -28,6 +28,8 @@ pub mod backend;
 #[cfg(feature = "backend")]
 pub mod batch;
 pub mod calculations;
+#[cfg(feature = "backend")]
+pub mod caller;
 pub mod changes;
 pub mod charts;
 pub mod consumer_groups;

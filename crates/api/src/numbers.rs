@@ -1,7 +1,7 @@
 //! The measurements in a text, each checked against the evidence that the text cites.
 
 #[cfg(feature = "backend")]
-use crate::backend::Session;
+use crate::caller::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
 use evidence::time::Micros;

@@ -6,7 +6,7 @@ use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use {
-    crate::{backend::Session, error::ApiError},
+    crate::{caller::Session, error::ApiError},
     ledger::id::TimelineEntryId,
 };
 

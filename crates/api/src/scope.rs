@@ -6,7 +6,7 @@ use ledger::rules::scope::{Member, Scope};
 use std::collections::BTreeSet;
 #[cfg(feature = "backend")]
 use {
-    crate::{backend::Session, error::ApiError},
+    crate::{caller::Session, error::ApiError},
     ledger::{id::Slug, model::state::State, rules::scope::ScopeChange},
 };
 

@@ -5,10 +5,10 @@
 //! it a seat for this request.
 
 use crate::problem::{Problem, ProblemCode};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, TokenScope};
-use engine::{Bearer, Caller, CredentialCaller, Engine, Seat};
+use engine::{Bearer, CredentialHolder, Engine, Seat, TokenHolder};
 use evidence::time::Micros;
 use ledger::access::agents::SeatRole;
 use ledger::id::{Slug, StreamKey};
@@ -76,7 +76,7 @@ impl Client {
     }
 
     /// Its engine and session read every incident that the owner may see.
-    pub fn credential(&self) -> Option<&CredentialCaller> {
+    pub fn credential(&self) -> Option<&CredentialHolder> {
         match &self.bearer {
             Bearer::Credential(caller) => Some(caller),
             Bearer::Token(_) => None,
@@ -91,7 +91,6 @@ impl Client {
         self.seat.as_ref()
     }
 
-    /// Enforces the client's scope and query budget. Make all calls on this handle.
     pub fn engine(&self) -> &Engine {
         match (&self.seat, &self.bearer) {
             (Some(seat), _) => &seat.engine,
@@ -174,13 +173,13 @@ impl Client {
     }
 
     /// Refuses all but a personal token.
-    pub(crate) fn require_person(&self) -> Result<&Caller, Problem> {
+    pub(crate) fn require_person(&self) -> Result<&TokenHolder, Problem> {
         Engine::reject_alert_token(&self.secret)?;
         self.require_alert_sender()
     }
 
     /// Refuses all but a personal token and an alert token. Both act as their owner.
-    pub(crate) fn require_alert_sender(&self) -> Result<&Caller, Problem> {
+    pub(crate) fn require_alert_sender(&self) -> Result<&TokenHolder, Problem> {
         match &self.bearer {
             Bearer::Token(caller) if caller.token.scope == TokenScope::Personal => Ok(caller),
             _ => Err(Problem::new(

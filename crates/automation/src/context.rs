@@ -3,8 +3,8 @@
 use crate::client::Client;
 use crate::paging::Pager;
 use crate::problem::Problem;
-use api::backend::Session;
 use api::batch::Batch;
+use api::caller::Session;
 use api::error::ApiError;
 use api::services::{Commands, Services};
 use engine::Engine;

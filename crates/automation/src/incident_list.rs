@@ -9,7 +9,7 @@ use crate::problem::Problem;
 use crate::schema::{InputSchema, NamedSchema, Object, decode};
 use api::records::{Hit, IncidentSummary};
 use api::services::{Listing, Search};
-use engine::CredentialCaller;
+use engine::CredentialHolder;
 use ledger::id::Slug;
 use ledger::view::chip::ItemStatus;
 use serde::{Deserialize, Serialize};
@@ -115,7 +115,7 @@ fn describe_match(hit: &Hit) -> IncidentMatch {
 }
 
 /// The incidents in which a credential could work, newest first.
-pub(crate) async fn list_unclosed(caller: &CredentialCaller) -> Result<Vec<Slug>, Problem> {
+pub(crate) async fn list_unclosed(caller: &CredentialHolder) -> Result<Vec<Slug>, Problem> {
     let summaries = caller.engine.summarize_incidents(&caller.session).await?;
     let rows = summaries.into_iter().map(|summary| summary.row);
     Ok(rows.filter(|row| row.closed.is_none()).map(|row| row.slug).collect())
@@ -123,7 +123,7 @@ pub(crate) async fn list_unclosed(caller: &CredentialCaller) -> Result<Vec<Slug>
 
 /// Whether a call without `incident` can only mean this one: no other is open, and the agent has
 /// worked in no other. A conversation can be resumed long after its incident was closed.
-pub(crate) async fn is_default(caller: &CredentialCaller, slug: &Slug) -> Result<bool, Problem> {
+pub(crate) async fn is_default(caller: &CredentialHolder, slug: &Slug) -> Result<bool, Problem> {
     let is_only_open = matches!(list_unclosed(caller).await?.as_slice(), [only] if only == slug);
     Ok(is_only_open && caller.engine.has_joined_only(&caller.credential.agent, slug).await?)
 }

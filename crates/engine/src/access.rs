@@ -20,7 +20,7 @@ use crate::access::auth::name_agent;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::records::{Me, SourceDescription};
 use evidence::import::paste::KnownSource;
@@ -38,13 +38,13 @@ pub fn command_line_session() -> Session {
     let id = crate::requests::ids::SYSTEM.into();
     let actor = Actor { id, nature: ActorKind::Person, via: AuthMethod::CommandLine };
     let name = Name { name: "Command line".to_owned(), by_link: false, agent: false };
-    Session { me: Some(Me { actor, name }), only: None, zone: None }
+    Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None }
 }
 
 impl Engine {
     /// Resolves a session token. A missing, expired or revoked token gives an anonymous session.
     pub async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
-        let anonymous = Session { me: None, only: None, zone: None };
+        let anonymous = Session { me: None, only: None, zone: None, limits: Limits::None };
         let Some(token) = token else { return Ok(anonymous) };
         let Some(visitor) = self.auth.session(token, self.clock.now()).await.map_err(failed)?
         else {
@@ -54,6 +54,7 @@ impl Engine {
             me: Some(Me { actor: visitor.actor, name: visitor.name }),
             only: visitor.only,
             zone: None,
+            limits: Limits::None,
         })
     }
 
@@ -73,7 +74,7 @@ impl Engine {
         let person = person.ok_or_else(|| unusable("no account has this name"))?;
         match self.identify_account(&person.actor).await {
             Err(ApiError::SignIn) => Err(unusable("the account is disabled")),
-            me => Ok(Session { me: Some(me?), only: None, zone: None }),
+            me => Ok(Session { me: Some(me?), only: None, zone: None, limits: Limits::None }),
         }
     }
 
@@ -109,7 +110,7 @@ impl Engine {
         if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
             return Err(ApiError::Missing);
         }
-        let may_read = match self.credential() {
+        let may_read = match session.limits.credential() {
             Some(credential) => find_seat(&state, &credential.agent, &credential.owner).is_some(),
             None => may(&state, &me.actor, Act::ReadIncident).is_ok(),
         };
@@ -123,7 +124,7 @@ impl Engine {
         operation: &str,
     ) -> Result<&'a Me, ApiError> {
         let me = signed_in(session)?;
-        self.reject_token(operation)?;
+        session.limits.reject_token(operation)?;
         match me.actor.via {
             AuthMethod::Account { .. } | AuthMethod::CommandLine => Ok(me),
             _ => Err(forbid(operation, "this needs an account", "Sign in with an account.")),
@@ -137,10 +138,10 @@ impl Engine {
         session: &Session,
         slug: &Slug,
         token: Option<&str>,
-    ) -> Result<(LedgerId, Actor), ApiError> {
+    ) -> Result<(LedgerId, Caller), ApiError> {
         let Some(token) = token else {
             let (ledger, ..) = self.authorize_read(session, slug).await?;
-            return Ok((ledger, signed_in(session)?.actor.clone()));
+            return Ok((ledger, session.caller()?));
         };
         Self::reject_alert_token(token)?;
         let upload = self
@@ -151,19 +152,23 @@ impl Engine {
             .ok_or(ApiError::SignIn)?;
         let ledger = self.ledger_at(slug).await?;
         let state = self.state(&ledger).await?;
-        if upload.ledger != ledger || !self.is_in_audience(&upload.actor, &Audience::of(&state)) {
+        let uploader = Caller::without_token(upload.actor);
+        if upload.ledger != ledger || !self.is_in_audience(&uploader, &Audience::of(&state)) {
             return Err(ApiError::Missing);
         }
         // A token cannot outlast its issuer's permission to write.
-        if let Some(owner) = state.find_agent_owner(&upload.actor.id)
-            && matches!(find_seat(&state, &upload.actor.id, &owner), None | Some(SeatRole::Reader))
+        if let Some(owner) = state.find_agent_owner(&uploader.actor.id)
+            && matches!(
+                find_seat(&state, &uploader.actor.id, &owner),
+                None | Some(SeatRole::Reader)
+            )
         {
             return Err(ApiError::SignIn);
         }
-        let assigned = state.assigned_roles.get(&upload.actor.id).copied();
+        let assigned = state.assigned_roles.get(&uploader.actor.id).copied();
         match assigned {
             Some(None | Some(Role::Reader)) => Err(ApiError::SignIn),
-            _ => Ok((ledger, upload.actor)),
+            _ => Ok((ledger, uploader)),
         }
     }
 

@@ -37,7 +37,7 @@ use crate::{Engine, failed};
 use api::alerts::{
     AlertChart, AlertDrawing, AlertReport, Alerts, DrawAlert, KnownFix, PastAlerts, Present,
 };
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::import::paste::{Context, read_alert};
@@ -99,7 +99,7 @@ impl Alerts for Engine {
         }
         alert.deadline = Some(now.plus_secs(MAX_FIRST_LOOK_SECS));
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-        let first_look = FirstLook::new(Self(self.0.clone(), None), ledger, opener, firing);
+        let first_look = FirstLook::new(self.clone(), ledger, opener, firing);
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
         self.tasks().spawn("first_look", first_look.start(alert)).await.map_err(failed)?
     }
@@ -163,7 +163,7 @@ impl Alerts for Engine {
     ) -> Result<Option<Present>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let viewer = signed_in(session)?.actor.id.clone();
-        Self(self.0.clone(), None).follower().read_alert_present(ledger, state, viewer).await
+        self.follower().read_alert_present(ledger, state, viewer).await
     }
 
     async fn share_alert_drawing(

@@ -14,13 +14,12 @@ mod source;
 pub(crate) use cache::ResultCache;
 pub(crate) use context::{IncidentContext, ParsedBlobs, create_parsed_blobs};
 
-use crate::Engine;
-use crate::Registry;
 use crate::parsing::{hold_memory, require_reads};
 use crate::requests::actors::signed_in;
+use crate::{Engine, Registry};
 use analysis_base::framework::registry::{Analysis, RegistrationError};
 use api::analyses::{Analyses, AnalysisResult, Descriptor, Params, QueryRequest};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
@@ -72,9 +71,9 @@ impl Analyses for Engine {
         request: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (actor, stream) = (&signed_in(session)?.actor, request.stream.clone());
-        let state = Box::pin(self.settle_requested_scope(actor, &ledger, state, &request)).await?;
-        let source = self.open_source(actor, (&ledger, &state), command_id, &stream).await?;
+        let (caller, stream) = (&session.caller()?, request.stream.clone());
+        let state = Box::pin(self.settle_requested_scope(caller, &ledger, state, &request)).await?;
+        let source = self.open_source(caller, (&ledger, &state), command_id, &stream).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
         let source = source.in_zone_of(session).for_filtered_analysis(name, &request.matchers);
         analysis.run_queries(&source, request).await

@@ -13,7 +13,7 @@ pub use action::AuditAction;
 use crate::Engine;
 use crate::requests::actors::signed_in;
 use crate::tasks::spawn_untracked;
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
@@ -27,6 +27,19 @@ use uuid::Uuid;
 pub(crate) const RETENTION_ACTOR: &str = "inquest:retention";
 /// Anybody can cause a failed sign-in, so those entries expire.
 const FAILURE_RETENTION_SECS: i64 = 90 * 86_400;
+
+/// Who wrote events, as the audit log names them.
+#[derive(Clone, Copy)]
+pub(crate) struct Author<'a> {
+    pub id: &'a ActorId,
+    pub limits: &'a Limits,
+}
+
+impl<'a> Author<'a> {
+    pub fn of(caller: &'a Caller) -> Self {
+        Self { id: &caller.actor.id, limits: &caller.limits }
+    }
+}
 
 #[derive(Clone, Debug)]
 #[must_use]
@@ -61,6 +74,11 @@ impl Entry {
 
     fn anonymous(action: AuditAction) -> Self {
         Self { action, actor: None, target: None, ledger: None, token: None, detail: String::new() }
+    }
+
+    /// Names the API token or agent credential with which the actor called.
+    pub fn through(self, limits: &Limits) -> Self {
+        Self { token: limits.id().map(str::to_owned), ..self }
     }
 
     /// Names the affected account, guest or agent.
@@ -112,10 +130,9 @@ async fn store_entry(people: &People, now: Micros, entry: &Entry) -> Result<(), 
 }
 
 impl Engine {
-    /// Stores an entry with the API token or agent credential of this request. See [`record`].
+    /// Stores an entry. See [`record`].
     pub async fn audit(&self, entry: Entry) {
-        let token = self.1.as_ref().map(|binding| binding.id().to_owned());
-        record(&self.auth.people, self.clock.now(), Entry { token, ..entry }).await;
+        record(&self.auth.people, self.clock.now(), entry).await;
     }
 
     /// Records a download that the caller has authorized. See [`Entry::detail`].
@@ -126,15 +143,23 @@ impl Engine {
         detail: &str,
     ) -> Result<(), ApiError> {
         let entry = Entry::new(AuditAction::Exported, &signed_in(session)?.actor.id);
-        self.audit(entry.incident(&self.ledger_at(slug).await?).detail(detail)).await;
+        self.audit(
+            entry.through(&session.limits).incident(&self.ledger_at(slug).await?).detail(detail),
+        )
+        .await;
         Ok(())
     }
 
     /// Records the newly appended events that change access or remove content.
-    pub(crate) async fn audit_events(&self, actor: &ActorId, ledger: &LedgerId, events: &[Event]) {
+    pub(crate) async fn audit_events(
+        &self,
+        author: Author<'_>,
+        ledger: &LedgerId,
+        events: &[Event],
+    ) {
         for event in events {
-            if let Some(entry) = describe_event(actor, event) {
-                self.audit(entry.incident(ledger)).await;
+            if let Some(entry) = describe_event(author.id, event) {
+                self.audit(entry.through(author.limits).incident(ledger)).await;
             }
         }
     }

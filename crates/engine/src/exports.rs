@@ -22,7 +22,7 @@ pub use render::ExportFormat;
 use crate::Engine;
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::require_reads;
-use api::backend::Session;
+use api::caller::Session;
 use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;

@@ -50,10 +50,10 @@ mod traps;
 
 pub use access::alert_tokens::AlertSender;
 pub use access::command_line_session;
-pub use access::seats::{Bearer, CredentialCaller, Seat};
+pub use access::seats::{Bearer, CredentialHolder, Seat};
 pub use access::stream_moves::StreamMove;
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
-pub use access::tokens::{Caller, is_budget_exhausted};
+pub use access::tokens::{TokenHolder, is_budget_exhausted};
 pub use alerts::related::{AlertRoute, RoutedIncident};
 pub use analyses::registry::Registry;
 pub use commands::execute::Executed;
@@ -76,8 +76,7 @@ use crate::exports::drawing::ChartRenderer;
 use crate::tasks::Tasks;
 use api::credentials::CredentialInfo;
 use api::error::ApiError;
-use api::records::DemoPerson;
-use api::records::{ResultView, TokenInfo};
+use api::records::{DemoPerson, ResultView, TokenInfo};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use sources::Sources;
@@ -89,14 +88,7 @@ use store::coordination::{Coordination, Lease};
 
 /// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
-pub struct Engine(Arc<Inner>, Option<Binding>);
-
-/// The secret whose limits an [`Engine`] handle enforces.
-#[derive(Clone)]
-enum Binding {
-    Token(Arc<TokenInfo>),
-    Credential(Arc<CredentialInfo>),
-}
+pub struct Engine(Arc<Inner>);
 
 /// The dependencies and settings of an [`Engine`].
 pub struct Parts {
@@ -160,22 +152,6 @@ struct Inner {
     analyses: RwLock<Registry>,
     analysis_results: analyses::ResultCache,
     parsed_blobs: analyses::ParsedBlobs,
-}
-
-impl Binding {
-    fn id(&self) -> &str {
-        match self {
-            Self::Token(token) => &token.id,
-            Self::Credential(credential) => &credential.id,
-        }
-    }
-
-    fn expires(&self) -> Micros {
-        match self {
-            Self::Token(token) => token.expires,
-            Self::Credential(credential) => credential.expires,
-        }
-    }
 }
 
 impl std::ops::Deref for Engine {
@@ -254,32 +230,11 @@ impl Engine {
             analysis_results: analyses::ResultCache::default(),
             parsed_blobs: analyses::create_parsed_blobs(),
         });
-        Self(inner, None)
+        Self(inner)
     }
 
     fn tasks(&self) -> &Tasks {
         &self.0.tasks
-    }
-
-    /// The API token that this handle is bound to. See [`Caller`].
-    fn token(&self) -> Option<&TokenInfo> {
-        match self.1.as_ref()? {
-            Binding::Token(token) => Some(token),
-            Binding::Credential(_) => None,
-        }
-    }
-
-    /// The agent credential that this handle is bound to. See [`CredentialCaller`].
-    fn credential(&self) -> Option<&CredentialInfo> {
-        match self.1.as_ref()? {
-            Binding::Credential(credential) => Some(credential),
-            Binding::Token(_) => None,
-        }
-    }
-
-    /// Whether this handle is bound to a token or a credential.
-    fn is_bound(&self) -> bool {
-        self.1.is_some()
     }
 
     /// Sets the users that visitors may act as in demo mode. Only the first call has an effect.

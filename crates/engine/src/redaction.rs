@@ -20,13 +20,14 @@ mod versions;
 pub(crate) use caches::AppliedRedactions;
 pub(crate) use purge::PurgeStatus;
 
+use crate::audit::Author;
 use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
 use crate::exports::versions::find_content;
 use crate::parsing::{is_redacted, raw_of, read_failed, track_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope, describe_unsearched};
 use api::services::Redactions;
@@ -188,16 +189,17 @@ impl Engine {
             self.purge_after_redaction().await?;
             return Ok(RedactionScope { unsearched, linked, ..RedactionScope::default() });
         }
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let leases = self.stop_linked_notifications(ledger).await?;
         self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
         let own = plans.remove(ledger).unwrap_or_default();
         // The others come first, so that an interrupted redaction can be repeated from this incident.
         for (other, plan) in plans {
-            Box::pin(self.record_redaction(actor, &other, command_id, plan, LINKED_REASON)).await?;
+            Box::pin(self.record_redaction(caller, &other, command_id, plan, LINKED_REASON))
+                .await?;
         }
         let recorded =
-            Box::pin(self.record_redaction(actor, ledger, command_id, own, form.why.trim()))
+            Box::pin(self.record_redaction(caller, ledger, command_id, own, form.why.trim()))
                 .await?;
         drop(leases);
         self.purge_after_redaction().await.and(recorded.caught_up)?;
@@ -208,7 +210,7 @@ impl Engine {
     /// Carries out the plan for one incident, except for the purge.
     async fn record_redaction(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         mut plan: RedactionPlan,
@@ -218,7 +220,7 @@ impl Engine {
         let mut folded = incident.lock().await;
         for _ in 0..MAX_ATTEMPTS {
             if !plan.target.is_linked {
-                may(&folded.state, actor, Act::Redact)?;
+                may(&folded.state, &caller.actor, Act::Redact)?;
             }
             self.extend_plan(&mut plan, ledger, &folded.state).await?;
             if plan.target.is_linked && plan.is_empty()
@@ -238,7 +240,8 @@ impl Engine {
             let mut events: Vec<_> = versions.copies.iter().map(StoredVersion::to_event).collect();
             events.push(to_event(&plan, &versions.deleted, why));
             let at = folded.state.at.max(self.clock.now());
-            let records = self.seal_events(ledger, &folded, &actor.id, command_id, at, &events)?;
+            let records =
+                self.seal_events(ledger, &folded, &caller.actor.id, command_id, at, &events)?;
             let expected = folded.state.seq;
             let appended = self.store.redact(ledger, expected, command_id, &records, &plan.records);
             if appended.await.map_err(failed)? == Appended::Written {
@@ -248,7 +251,7 @@ impl Engine {
                 }
                 let caught_up = self.catch_up(&incident, &mut folded).await.map(drop);
                 drop(folded);
-                self.audit_events(&actor.id, ledger, &events).await;
+                self.audit_events(Author::of(caller), ledger, &events).await;
                 return Ok(Recorded { scope: summarize(&plan), caught_up });
             }
             self.catch_up(&incident, &mut folded).await?;

@@ -11,7 +11,7 @@ pub(crate) use warn::Candidates;
 
 use crate::Engine;
 use crate::requests::actors::signed_in;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
 use known::KnownTrap;

@@ -9,7 +9,7 @@ mod colleagues;
 mod remedies;
 
 use super::cluster::{Cluster, DRILL_APP_LOGS, DRILL_BROKER_LOGS, DRILL_METRICS};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use engine::{Engine, failed};
 use evidence::time::Micros;
@@ -81,9 +81,10 @@ impl Drills {
     async fn open(&self, scenario: &Drill) -> Result<Incident<'_>, ApiError> {
         let engine = &self.engine;
         let coordinator = sign_in(engine, COORDINATOR).await?;
-        let actor = &coordinator.me.as_ref().ok_or(ApiError::Missing)?.actor;
+
         let record = DrillRecord::new(Micros::from_secs(scenario.paged_at));
-        let slug = engine.open_drill(actor, plan_incident(scenario), &record).await?;
+        let slug =
+            engine.open_drill(&coordinator.caller()?, plan_incident(scenario), &record).await?;
         let incident = Incident { engine, ledger: engine.ledger_at(&slug).await?, slug };
         alert::notify(&incident, &coordinator, scenario, None).await?;
         colleagues::investigate(&incident, scenario).await?;

@@ -1,7 +1,7 @@
 //! Serves raw evidence, charts and CSV tables.
 
 use super::AppState;
-use api::backend::Session;
+use api::caller::Session;
 use api::charts::{ChartRequest, LeadershipChartRequest};
 use api::error::ApiError;
 use axum::Extension;

@@ -2,7 +2,7 @@
 
 use super::AppState;
 use super::evidence::{error_response, stream_download};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::playbooks::RunSelection;
 use axum::Extension;

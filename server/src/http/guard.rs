@@ -4,7 +4,8 @@ use super::{
     AppState,
     evidence::{error_response, status_of},
 };
-use api::backend::{Session, find_cookie};
+use api::backend::find_cookie;
+use api::caller::Session;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};

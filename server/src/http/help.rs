@@ -1,7 +1,7 @@
 //! Completion of metrics, labels and fields for the query editor.
 
 use super::{AppState, evidence::error_response};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;

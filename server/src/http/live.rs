@@ -1,7 +1,7 @@
 //! Live delivery: the state once, then every event after it, in order, without gaps.
 
 use super::{AppState, evidence::error_response, guard::session_token};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use app::live::HEARTBEAT_INTERVAL;
 use axum::extract::{Path, Query, State};

@@ -1,7 +1,7 @@
 //! Serves an incident's event log in chunks, for historical views.
 
 use super::{AppState, evidence::error_response};
-use api::backend::Session;
+use api::caller::Session;
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};

@@ -2,7 +2,7 @@
 //! that was posted without JavaScript.
 
 use super::FORM_BYTES;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::services::Snapshots;
 use axum::Json;

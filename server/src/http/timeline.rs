@@ -2,7 +2,7 @@
 
 use super::AppState;
 use super::evidence::{csv_response, error_response, svg_response};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use axum::Extension;
 use axum::extract::{Path, Query, State};

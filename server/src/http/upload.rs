@@ -1,7 +1,7 @@
 //! Receives files from scripts and webhooks, and images from the clipboard.
 
 use super::{AppState, evidence::error_response, guard::bearer_token};
-use api::backend::Session;
+use api::caller::Session;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};

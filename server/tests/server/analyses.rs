@@ -3,15 +3,14 @@
 use analysis_base::framework::registry::{Analysis, Context, RegistrationError, Source};
 use analysis_base::framework::selection::{query_of, series_of};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTable};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, RunStarted, TokenScope};
 use api::services::Commands;
 use async_trait::async_trait;
-use engine::Registry;
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
-use engine::{Engine, Parts};
+use engine::{Engine, Parts, Registry};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};

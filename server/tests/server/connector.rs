@@ -2,7 +2,7 @@
 
 mod view;
 
-use api::backend::Session;
+use api::caller::Session;
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
 use api::services::{Commands, Redactions};
 use engine::access::auth::{Auth, NewPerson};

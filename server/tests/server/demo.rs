@@ -1,6 +1,6 @@
 //! The demo incident follows the ledger's rules and matches the incident report it is based on.
 
-use api::backend::Session;
+use api::caller::Session;
 use api::records::Me;
 use api::services::Effects;
 use engine::access::auth::Auth;
@@ -292,7 +292,8 @@ async fn the_experiment_page_summarizes_the_changes() {
         via: AuthMethod::Account { admin: false },
     };
     let name = Name { name: "Metrics".into(), by_link: false, agent: false };
-    let session = Session { me: Some(Me { actor, name }), only: None, zone: None };
+    let session =
+        Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None };
     let page = experiment();
     let mut summaries = Vec::new();
     for line in &page.beside[..2] {

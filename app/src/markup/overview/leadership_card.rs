@@ -8,7 +8,7 @@ use crate::markup::leadership::Leadership;
 use crate::markup::wall::parts::find_later_state;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::backend::Session;
+use api::caller::Session;
 use api::leaders::LeadersLayout;
 use api::services::Services;
 use evidence::time::Micros;

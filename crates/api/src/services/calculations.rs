@@ -1,7 +1,7 @@
 //! Calculates with stored evidence.
 
-use crate::backend::Session;
 use crate::calculations::{Catalog, NewCalculation};
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::RunStarted;
 use crate::tally::{NewTally, Tally};

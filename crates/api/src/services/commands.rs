@@ -1,7 +1,7 @@
 //! Writes to incidents.
 
-use crate::backend::Session;
 use crate::batch::Batch;
+use crate::caller::Session;
 use crate::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{CommandId, Slug};

@@ -1,6 +1,6 @@
 //! Measures the effects of actions.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::EffectForm;
 use async_trait::async_trait;

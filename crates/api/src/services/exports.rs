@@ -1,6 +1,6 @@
 //! Prepares an incident's stored evidence for the overview and the post-mortem.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::charts::{ChartCards, ProofSize};
 use crate::error::ApiError;
 use async_trait::async_trait;

@@ -1,6 +1,6 @@
 //! Creates, revokes and follows the links that invite people to an incident.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::{ActiveLink, JoinLink};
 use async_trait::async_trait;

@@ -1,7 +1,7 @@
 //! The typed operations behind the Kafka pages. A new analysis needs none: it is
 //! served by [`crate::analyses::Analyses`].
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
 use crate::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};

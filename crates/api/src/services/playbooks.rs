@@ -1,6 +1,6 @@
 //! Runs and evaluates playbooks.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use async_trait::async_trait;

@@ -1,6 +1,6 @@
 //! Sends queries to sources.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::metrics::{MetricListing, MetricSearch};
 use crate::records::{ParsedPaste, RunForm, RunStarted};

@@ -1,6 +1,6 @@
 //! Removes secrets and personal data from an incident.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::{RedactForm, RedactionScope};
 use async_trait::async_trait;

@@ -1,6 +1,6 @@
 //! Reads the stored results of queries.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::ResultView;
 use crate::results::{ComparisonView, HistogramView};

@@ -1,6 +1,6 @@
 //! Searches the incidents that the caller may see.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::Hits;
 use async_trait::async_trait;

@@ -1,6 +1,7 @@
 //! Reads an incident, now or as it was earlier.
 
-use crate::backend::{IncidentSnapshot, Session};
+use crate::backend::IncidentSnapshot;
+use crate::caller::Session;
 use crate::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::Micros;

@@ -1,6 +1,6 @@
 //! Turns the timestamped entries of evidence into timeline entries.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::{TimelineImportForm, TimestampedEntries};
 use async_trait::async_trait;

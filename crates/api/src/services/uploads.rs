@@ -1,6 +1,6 @@
 //! Stores attachments, and manages the tokens with which scripts upload files.
 
-use crate::backend::Session;
+use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::UploadToken;
 use async_trait::async_trait;

@@ -10,7 +10,7 @@ use super::results::{Reference, open_citation};
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
-use api::backend::Session;
+use api::caller::Session;
 use api::services::Search as _;
 use ledger::id::AnyId;
 use ledger::model::state::State;

@@ -255,8 +255,10 @@ async fn submit(
     fields: Vec<String>,
 ) -> Result<Evidence, Problem> {
     let incident = (&context.ledger, context.state.as_ref());
-    let started =
-        context.engine().run(context.actor()?, incident, &context.command_id, form).await?;
+    let started = context
+        .engine()
+        .run(&context.session().caller()?, incident, &context.command_id, form)
+        .await?;
     let id = require_queued(started)?;
     context.wait_until(wait_secs, &|state| !state.is_pending(id)).await?;
     describe_run(&context, id, None, fields).await

@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use crate::schema::decode;
 use api::records::AgentRole;
 use axum::{Extension, Json};
-use engine::{Caller, ConnectedAgent, NewAgent};
+use engine::{ConnectedAgent, NewAgent, TokenHolder};
 use ledger::id::{AnyId, CommandId, Slug, StreamKey};
 use ledger::model::state::{Stamp, State};
 use ledger::view::chip::chip;
@@ -77,8 +77,8 @@ pub(super) async fn get_agent_team(
     Query(params): Query<TeamParams>,
 ) -> Result<Json<AgentTeam>, Problem> {
     let (ledger, state) = client.engine().authorize_incident(client.session(), &slug).await?;
-    let Caller { engine, session, .. } = client.require_person()?;
-    let agents = engine.list_connected_agents(&ledger).await?;
+    let TokenHolder { engine, session, .. } = client.require_person()?;
+    let agents = engine.list_connected_agents(session, &ledger).await?;
     let offers = engine.list_stream_offers(session, &slug).await?;
     let streams = offers.into_iter().map(|offer| AgentStream {
         key: offer.key.0,

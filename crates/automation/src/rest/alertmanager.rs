@@ -12,7 +12,7 @@ use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
 use engine::requests::ids;
-use engine::{AlertRoute, Caller, Engine, RoutedIncident, SENDER_LABEL};
+use engine::{AlertRoute, Engine, RoutedIncident, SENDER_LABEL, TokenHolder};
 use group::{AlertGroup, clip_label};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::command::{Command, IncidentCommand, NewIncident};
@@ -100,7 +100,7 @@ async fn deliver(
     group: &AlertGroup,
     payload: &str,
 ) -> Result<AlertReceipt, Problem> {
-    let Caller { engine, session, .. } = client.require_alert_sender()?;
+    let TokenHolder { engine, session, .. } = client.require_alert_sender()?;
     let mut receipt = AlertReceipt::default();
     for mut route in engine.route_notification(session, &group.id(sender), payload).await? {
         let own = match route.part.take() {
@@ -154,7 +154,7 @@ async fn update_incident(
 
 /// Any notification can record the alert, because a server may stop just after opening the incident.
 async fn start_from_alert(client: &Client, slug: &Slug, group: &AlertGroup) -> Result<(), Problem> {
-    let Caller { engine, session, .. } = client.require_alert_sender()?;
+    let TokenHolder { engine, session, .. } = client.require_alert_sender()?;
     let (_, state, _) = engine.authorize_read(session, slug).await?;
     let opener = state.incident.as_ref().map(|incident| &incident.opened.by);
     if state.alert().is_some() || opener != session.me.as_ref().map(|me| &me.actor.id) {
@@ -176,8 +176,12 @@ fn refuse_body(rejection: BytesRejection) -> Problem {
     }
 }
 
-async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Result<Slug, Problem> {
-    let Caller { engine, session, .. } = caller;
+async fn open_incident(
+    caller: &TokenHolder,
+    group: &AlertGroup,
+    sender: &str,
+) -> Result<Slug, Problem> {
+    let TokenHolder { engine, session, .. } = caller;
     let mut labels = group.common_labels();
     labels.insert(GROUP_LABEL.to_owned(), group.id(sender));
     if !sender.is_empty() {
@@ -201,13 +205,13 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
 /// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
 /// notification does not undo a person's decision.
 async fn raise_severity(
-    caller: &Caller,
+    caller: &TokenHolder,
     slug: &Slug,
     group: &AlertGroup,
     evidence: EvidenceId,
     seq: u64,
 ) -> Result<(), Problem> {
-    let Caller { engine, session, .. } = caller;
+    let TokenHolder { engine, session, .. } = caller;
     let (_, state, _) = engine.authorize_read(session, slug).await?;
     let was_changed =
         state.lifecycle.iter().any(|entry| matches!(entry.change, LifecycleChange::Severity(_)));

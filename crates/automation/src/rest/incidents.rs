@@ -10,7 +10,7 @@ use crate::schema::decode;
 use api::services::{Commands, Services};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use engine::{Caller, Engine};
+use engine::{Engine, TokenHolder};
 use evidence::time::TimeContext;
 use ledger::id::CommandId;
 use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
@@ -80,7 +80,7 @@ pub(super) async fn open_incident(
     Extension(command_id): Extension<CommandId>,
     JsonBody(body): JsonBody,
 ) -> Result<(StatusCode, Json<Incident>), Problem> {
-    let Caller { engine, session, .. } = client.require_person()?;
+    let TokenHolder { engine, session, .. } = client.require_person()?;
     let input: OpenIncident = decode(body)?;
     let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title: input.title,

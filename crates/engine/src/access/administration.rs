@@ -7,7 +7,7 @@ use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::administration::Administration;
 use api::audit::{AuditFilter, AuditPage};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{
     Account, AccountChange, AlertTokenInfo, Colleague, InvitationPreview, IssuedAlertToken,
@@ -339,7 +339,7 @@ impl Engine {
 
     fn require_admin(&self, session: &Session) -> Result<(), ApiError> {
         may(&State::default(), &signed_in(session)?.actor, Act::RunHouse)?;
-        self.reject_token("administer the server")
+        session.limits.reject_token("administer the server")
     }
 
     /// Excludes the administrator's own account, so that the last one cannot lock everybody out.

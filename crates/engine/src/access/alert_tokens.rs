@@ -3,13 +3,13 @@
 //! Only [`Engine::authenticate_alert_token`] accepts one, and only the Alertmanager webhook calls
 //! that. So a new route refuses these tokens without doing anything.
 
-use super::tokens::Caller;
+use super::tokens::TokenHolder;
 use crate::access::auth::ALERT_TOKEN_PREFIX;
 use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::forbid;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Limits, Session};
 use api::error::ApiError;
 use api::records::{AlertTokenInfo, IssuedAlertToken, TokenInfo, TokenScope};
 use evidence::time::Micros;
@@ -24,7 +24,7 @@ const CREATE: &str = "could not create the token";
 #[derive(Clone)]
 pub struct AlertSender {
     /// Acts as the token's owner, and can run no query. Use it only to record the notification.
-    pub caller: Caller,
+    pub caller: TokenHolder,
     /// Whether this sender's alerts start a first look.
     pub runs_first_pass: bool,
 }
@@ -64,8 +64,9 @@ impl Engine {
             query_budget: 0,
             queries_used: 0,
         };
-        let session = Session { me: Some(me), only: None, zone: None };
-        let caller = Caller { engine: self.bind(&token), session, token };
+        let session =
+            Session { me: Some(me), only: None, zone: None, limits: Limits::of_token(&token) };
+        let caller = TokenHolder { engine: self.clone(), session, token };
         Ok(AlertSender { caller, runs_first_pass })
     }
 

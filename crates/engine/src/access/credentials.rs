@@ -5,7 +5,7 @@ use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::display_name;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::credentials::{CredentialInfo, Credentials, IssuedCredential, MemberAgent, NewCredential};
 use api::error::ApiError;
 use async_trait::async_trait;

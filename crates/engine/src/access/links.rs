@@ -5,7 +5,7 @@ use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::{display_name, signed_in};
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview, JoinLink};
 use api::services::JoinLinks;
@@ -102,7 +102,7 @@ impl JoinLinks for Engine {
             via: AuthMethod::Link { role: guest.role },
         };
         self.execute(
-            &actor,
+            &Caller::without_token(actor.clone()),
             &guest.ledger,
             &crate::requests::ids::command(),
             &Command::Team(TeamCommand::Join { role: guest.role }),
@@ -115,7 +115,7 @@ impl JoinLinks for Engine {
     }
 
     async fn is_returning_guest(&self, session: &Session, secret: &str) -> Result<bool, ApiError> {
-        if session.only.is_none() || self.token().is_some() {
+        if session.only.is_none() || session.limits.token().is_some() {
             return Ok(false);
         }
         let link = self.require_active_link(secret).await?;
@@ -152,7 +152,7 @@ impl JoinLinks for Engine {
             && !state.members.contains_key(&actor.id)
         {
             self.execute(
-                actor,
+                &session.caller()?,
                 &link.ledger,
                 &crate::requests::ids::command(),
                 &Command::Team(TeamCommand::Join { role }),
@@ -321,7 +321,7 @@ impl Engine {
     ) -> Result<LedgerId, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
-        self.reject_token("manage invite links")?;
+        session.limits.reject_token("manage invite links")?;
         Ok(ledger)
     }
 }

@@ -5,7 +5,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::administration::Administration;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{Colleague, MemberKind, Roster, RosterMember, TokenInfo};
 use api::services::JoinLinks;
@@ -68,9 +68,9 @@ impl Engine {
         role: Option<Role>,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let command = Command::Team(TeamCommand::SetMember { member: member.clone(), role });
-        may(&state, actor, Act::Write(&command))?;
+        may(&state, &caller.actor, Act::Write(&command))?;
         let is_own_agent = state.find_agent_owner(&member).is_some();
         if role.is_some()
             && !is_own_agent
@@ -84,7 +84,7 @@ impl Engine {
                 hint,
             ));
         }
-        let result = self.execute(actor, &ledger, command_id, &command).await?.made;
+        let result = self.execute(caller, &ledger, command_id, &command).await?.made;
         // A credential serves other incidents too, and the ledger alone limits it in this one.
         if is_own_agent {
             return Ok(result);
@@ -98,7 +98,7 @@ impl Engine {
             // take.
             for token in self.list_tokens().await? {
                 if token.created_by == member && token.scope.incident() == Some(slug) {
-                    self.release_stream(&token, &actor.id).await?;
+                    self.release_stream(&token, &caller.actor.id).await?;
                 }
             }
         }

@@ -1,11 +1,12 @@
 //! Exchanges an agent credential for its seat in one incident. [`ledger::access::agents`] has the rules;
 //! this adds those of sources, which the ledger does not know.
 
-use super::tokens::Caller;
+use super::tokens::TokenHolder;
 use crate::access::auth::CREDENTIAL_PREFIX;
 use crate::access::drills::{is_in_reach, suits_incident};
-use crate::{Binding, Engine, failed};
-use api::backend::Session;
+use crate::audit::Author;
+use crate::{Engine, failed};
+use api::caller::{Limits, Session};
 use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::Me;
@@ -20,14 +21,13 @@ use std::sync::Arc;
 /// Whoever sent a secret to the API.
 #[derive(Clone)]
 pub enum Bearer {
-    Token(Caller),
-    Credential(CredentialCaller),
+    Token(TokenHolder),
+    Credential(CredentialHolder),
 }
 
 /// The holder of an agent credential, for the duration of one request.
 #[derive(Clone)]
-pub struct CredentialCaller {
-    /// Limits the session to what the credential's owner may see. Make all calls on this handle.
+pub struct CredentialHolder {
     pub engine: Engine,
     /// Only reads, in all incidents.
     pub session: Session,
@@ -49,7 +49,7 @@ pub struct Seat {
     pub takeable: Vec<StreamKey>,
     /// The sources for which it may open a stream.
     pub unopened_sources: Vec<String>,
-    /// The stream that [`CredentialCaller::join`] was given, or took.
+    /// The stream that [`CredentialHolder::join`] was given, or took.
     pub chosen: Option<StreamKey>,
 }
 
@@ -61,17 +61,17 @@ impl Engine {
         }
         let found = self.auth.find_credential(secret, self.clock.now()).await.map_err(failed)?;
         let credential = found.ok_or(ApiError::SignIn)?;
-        let binding = Binding::Credential(Arc::new(credential.clone()));
+        let limits = Limits::Credential(Arc::new(credential.clone()));
         let me = identify(&credential, Role::Reader);
-        Ok(Bearer::Credential(CredentialCaller {
-            engine: Self(self.0.clone(), Some(binding)),
-            session: Session { me: Some(me), only: None, zone: None },
+        Ok(Bearer::Credential(CredentialHolder {
+            engine: self.clone(),
+            session: Session { me: Some(me), only: None, zone: None, limits },
             credential,
         }))
     }
 }
 
-impl CredentialCaller {
+impl CredentialHolder {
     /// Writes nothing. `Missing` if its owner cannot see the incident, or it was removed from it.
     pub async fn seat(&self, slug: &Slug) -> Result<Seat, ApiError> {
         let (_, state) = self.engine.authorize_incident(&self.session, slug).await?;
@@ -112,7 +112,8 @@ impl CredentialCaller {
             // After a concurrent write the plan may be refused. Then nothing is written, and
             // planning once more returns that refusal.
             let derive = |state: &State| plan(state).unwrap_or_default();
-            self.engine.record_events(&ledger, agent, derive).await?;
+            let author = Author { id: agent, limits: &self.session.limits };
+            self.engine.record_events_as(&ledger, author, derive).await?;
             (_, state) = self.engine.authorize_incident(&self.session, slug).await?;
             plan(&state)?;
         }
@@ -158,7 +159,7 @@ impl CredentialCaller {
             identify(&self.credential, if has_joined { Role::Investigator } else { Role::Reader });
         Ok(Seat {
             engine: self.engine.clone(),
-            session: Session { me: Some(me), only: Some(slug.clone()), zone: None },
+            session: Session { me: Some(me), only: Some(slug.clone()), ..self.session.clone() },
             role: if has_joined { role_after_joining.clone() } else { SeatRole::Reader },
             has_joined,
             role_after_joining,

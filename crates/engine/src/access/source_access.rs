@@ -6,7 +6,7 @@ use crate::requests::actors::{display_name, signed_in};
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
 use ledger::access::solo::plan_taking;
@@ -101,14 +101,14 @@ impl Engine {
     pub(crate) fn plan_taking_for(
         &self,
         state: &State,
-        actor: &Actor,
+        caller: &Caller,
         command: &Command,
     ) -> Vec<Event> {
         match command {
             Command::Evidence(EvidenceCommand::AskQuery { stream, query, .. })
                 if !query.ask.is_calculation() =>
             {
-                self.plan_taking(state, actor, stream)
+                self.plan_taking(state, caller, stream)
             }
             _ => Vec::new(),
         }
@@ -116,11 +116,13 @@ impl Engine {
 
     /// A script's query never changes who coordinates, or takes a stream from a team. So with a token,
     /// only a coordinator in solo mode needs no claim.
-    fn plan_taking(&self, state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Event> {
-        let is_solo_coordinator =
-            state.incident.iter().any(|incident| incident.solo && incident.coordinator == actor.id);
-        if self.token().is_none() || is_solo_coordinator {
-            plan_taking(state, actor, stream)
+    fn plan_taking(&self, state: &State, caller: &Caller, stream: &StreamKey) -> Vec<Event> {
+        let is_solo_coordinator = state
+            .incident
+            .iter()
+            .any(|incident| incident.solo && incident.coordinator == caller.actor.id);
+        if caller.limits.token().is_none() || is_solo_coordinator {
+            plan_taking(state, &caller.actor, stream)
         } else {
             Vec::new()
         }
@@ -130,11 +132,11 @@ impl Engine {
     pub(crate) fn authorize_stream(
         &self,
         state: &State,
-        actor: &Actor,
+        caller: &Caller,
         stream: &StreamKey,
     ) -> Result<(), ApiError> {
-        if self.plan_taking(state, actor, stream).is_empty() {
-            may(state, actor, Act::GetHelp(stream))?;
+        if self.plan_taking(state, caller, stream).is_empty() {
+            may(state, &caller.actor, Act::GetHelp(stream))?;
         }
         Ok(())
     }
@@ -143,14 +145,14 @@ impl Engine {
     pub(crate) async fn authorize_lookup(
         &self,
         state: &State,
-        actor: &Actor,
+        caller: &Caller,
         stream: &StreamKey,
     ) -> Result<(), ApiError> {
-        self.authorize_stream(state, actor, stream)?;
+        self.authorize_stream(state, caller, stream)?;
         match state.stream(stream).and_then(|stream| stream.source.as_deref()) {
             Some(source) => {
                 self.check_reach(state, source)?;
-                self.authorize_source(&actor.id, source).await
+                self.authorize_source(&caller.actor.id, source).await
             }
             None => Ok(()),
         }

@@ -9,8 +9,8 @@ use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
-use crate::{Binding, Engine, failed};
-use api::backend::Session;
+use crate::{Engine, failed};
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, Me, NewToken, TokenInfo, TokenScope};
 use ledger::access::agents::has_restricted_agent;
@@ -28,8 +28,7 @@ const CREATE: &str = "could not create the token";
 
 /// The holder of an API token, for the duration of one request.
 #[derive(Clone)]
-pub struct Caller {
-    /// Enforces the token's scope and query budget. Make all calls on this handle.
+pub struct TokenHolder {
     pub engine: Engine,
     pub session: Session,
     pub token: TokenInfo,
@@ -38,7 +37,7 @@ pub struct Caller {
 impl Engine {
     /// Resolves a bearer token; `SignIn` if it is unknown, expired or revoked. An alert token is
     /// refused.
-    pub async fn authenticate_token(&self, bearer: &str) -> Result<Caller, ApiError> {
+    pub async fn authenticate_token(&self, bearer: &str) -> Result<TokenHolder, ApiError> {
         Self::reject_alert_token(bearer)?;
         let token = self.auth.find_token(bearer, self.clock.now()).await.map_err(failed)?;
         let token = token.ok_or(ApiError::SignIn)?;
@@ -49,8 +48,9 @@ impl Engine {
             }
             TokenScope::Personal => self.identify_account(&token.actor).await?,
         };
-        let session = Session { me: Some(me), only: token.scope.incident().cloned(), zone: None };
-        Ok(Caller { engine: self.bind(&token), session, token })
+        let (only, limits) = (token.scope.incident().cloned(), Limits::of_token(&token));
+        let session = Session { me: Some(me), only, zone: None, limits };
+        Ok(TokenHolder { engine: self.clone(), session, token })
     }
 
     /// Creates a token. An agent joins its incident at once and becomes the owner of its stream.
@@ -77,14 +77,14 @@ impl Engine {
             self.auth.people.revoke_token(&info.id).await.map_err(failed)?;
             return Err(error);
         }
-        self.audit_token(AuditAction::TokenCreated, &issuer.id, &info).await?;
+        self.audit_token(AuditAction::TokenCreated, &session.caller()?, &info).await?;
         Ok(IssuedToken { secret, info, server_url: self.public_url.clone() })
     }
 
     /// Allowed for the token's creator, an administrator, and the coordinator of its incident.
     pub async fn revoke_token(&self, session: &Session, id: &str) -> Result<(), ApiError> {
         let actor = &signed_in(session)?.actor;
-        self.reject_token("revoke the token")?;
+        session.limits.reject_token("revoke the token")?;
         let token = self.list_tokens().await?.into_iter().find(|token| token.id == id);
         let Some(token) = token else { return self.revoke_alert_token(session, id).await };
         match token.scope.incident() {
@@ -104,8 +104,8 @@ impl Engine {
         if token.scope != TokenScope::Personal {
             self.auth.people.remove_uploads_of(&token.actor).await.map_err(failed)?;
         }
-        self.audit_token(AuditAction::TokenRevoked, &actor.id, &token).await?;
-        self.end_child_tokens(id, &actor.id).await?;
+        self.audit_token(AuditAction::TokenRevoked, &session.caller()?, &token).await?;
+        self.end_child_tokens(id, &session.caller()?).await?;
         self.release_stream(&token, &actor.id).await
     }
 
@@ -116,10 +116,13 @@ impl Engine {
     async fn audit_token(
         &self,
         action: AuditAction,
-        actor: &ActorId,
+        caller: &Caller,
         token: &TokenInfo,
     ) -> Result<(), ApiError> {
-        let mut entry = Entry::new(action, actor).target(&token.actor).detail(&token.id);
+        let mut entry = Entry::new(action, &caller.actor.id)
+            .through(&caller.limits)
+            .target(&token.actor)
+            .detail(&token.id);
         if let Some(slug) = token.scope.incident() {
             entry = entry.incident(&self.ledger_at(slug).await?);
         }
@@ -127,16 +130,13 @@ impl Engine {
         Ok(())
     }
 
-    pub(super) fn bind(&self, token: &TokenInfo) -> Self {
-        Self(self.0.clone(), Some(Binding::Token(Arc::new(token.clone()))))
-    }
-
     async fn admit_agent(&self, token: &TokenInfo) -> Result<(), ApiError> {
         let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
         let ledger = self.ledger_at(incident).await?;
         let agent = identify_agent(token, role.into()).actor;
         let join = Command::Team(TeamCommand::Join { role: role.into() });
-        self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
+        let caller = Caller { actor: agent.clone(), limits: Limits::of_token(token) };
+        self.execute(&caller, &ledger, &ids::command(), &join).await?;
         let Some(stream) = token.scope.stream() else { return Ok(()) };
         let assigned =
             Event::Team(TeamEvent::StreamOwned { stream: stream.clone(), owner: Some(agent.id) });

@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::requests::ids;
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use ledger::access::authorization::Audience;
 use ledger::id::{LedgerId, Slug};
@@ -15,7 +15,7 @@ impl Engine {
     pub fn is_visible(&self, session: &Session, slug: &Slug, audience: &Audience) -> bool {
         session.only.as_ref().is_none_or(|only| only == slug)
             && !store::bundle::is_being_imported(slug)
-            && session.me.as_ref().is_some_and(|me| self.is_in_audience(&me.actor, audience))
+            && session.caller().is_ok_and(|caller| self.is_in_audience(&caller, audience))
     }
 
     /// Like [`authorize_incident`](Self::authorize_incident), for a ledger ID.
@@ -30,26 +30,26 @@ impl Engine {
     /// Runs before the lookup of a repeated command, whose result would reveal the incident.
     pub(crate) fn check_writer_can_see(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         state: &State,
         command: &Command,
     ) -> Result<(), ApiError> {
         let is_invited = matches!(
-            (&actor.via, command),
+            (&&caller.actor.via, command),
             (AuthMethod::Link { .. }, Command::Team(TeamCommand::Join { .. }))
         );
-        let is_visible = is_invited || self.is_in_audience(actor, &Audience::of(state));
+        let is_visible = is_invited || self.is_in_audience(caller, &Audience::of(state));
         if is_visible { Ok(()) } else { Err(ApiError::Missing) }
     }
 
     /// Whoever created a token knows its secret, so they must be in the audience too. A credential
     /// sees what its owner does, also before it joins.
-    pub(crate) fn is_in_audience(&self, actor: &Actor, audience: &Audience) -> bool {
-        if let Some(credential) = self.credential() {
+    pub(crate) fn is_in_audience(&self, caller: &Caller, audience: &Audience) -> bool {
+        if let Some(credential) = caller.limits.credential() {
             return audience.includes_id(&credential.owner);
         }
-        let issuer = self.token().map(|token| &token.created_by);
-        audience.includes(actor)
+        let issuer = caller.limits.token().map(|token| &token.created_by);
+        audience.includes(&caller.actor)
             && issuer.is_none_or(|issuer| issuer.0 == ids::SYSTEM || audience.includes_id(issuer))
     }
 }

@@ -15,11 +15,11 @@
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, LanePermit};
 use super::rule::Rule;
-use crate::commands::execute::system_actor;
 use crate::parsing::StoredEvidence;
 use crate::queries::effects::series_of;
 use crate::queries::runs::RunRequest;
 use crate::queries::targets::{SourceFacts, Target};
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use analysis_base::framework::registry::EvidenceStore;
 use analysis_base::metrics::episodes::{RuleMetric, is_exporter_label, tolerate_duplicates};
@@ -298,7 +298,7 @@ impl FirstLook {
             let state = engine.state(ledger).await?;
             let Target { stream, source, .. } = rule.target.clone();
             let request = RunRequest::new(stream, source, query.clone());
-            engine.enqueue(&system_actor(), (ledger, &state), &ids::command(), request).await
+            engine.enqueue(&system_caller(), (ledger, &state), &ids::command(), request).await
         };
         let (id, state) = self.run_query(permit, submit).await?;
         let took_us = state.find_run(id).and_then(|run| run.answer()).map_or(0, |run| run.took_us);

@@ -2,8 +2,8 @@
 
 use super::first_look::{FirstLook, Skip};
 use super::lanes::Lane;
-use crate::commands::execute::system_actor;
 use crate::queries::targets::Target;
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use analysis_base::framework::registry::Source;
 use api::changes::{NAME, Start, StartKind};
@@ -55,9 +55,9 @@ impl FirstLook {
             start.plus_secs(origin.error_secs().min(max_late_secs)).min(engine.query_now(&state));
         let matchers = state.scope().write_matchers_for(&target.source);
         let query = EarlierSearch::new(Window { start, end }, matchers).to_query()?;
-        let (actor, command_id) = (system_actor(), ids::command());
+        let (caller, command_id) = (system_caller(), ids::command());
         let source =
-            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
         source.for_analysis(NAME).submit("", query).await
     }
 }

@@ -151,8 +151,7 @@ impl Engine {
             ));
         }
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-        let first_look =
-            FirstLook::new(Self(self.0.clone(), None), ledger.clone(), actor.id.clone(), firing);
+        let first_look = FirstLook::new(self.clone(), ledger.clone(), actor.id.clone(), firing);
         self.tasks().spawn("first_look", first_look.run(lease));
         Ok(())
     }

@@ -9,10 +9,10 @@
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, LanePermit};
 use super::rule::Rule;
-use crate::commands::execute::system_actor;
 use crate::parsing::compute;
 use crate::queries::runs::RunRequest;
 use crate::queries::targets::SourceFacts;
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use analysis_base::metrics::episodes::{LookbackPlan, LookbackRule};
 use api::error::ApiError;
@@ -165,7 +165,7 @@ impl LookbackReader<'_> {
             request.describe = Some(Box::new(move |id: EvidenceId| {
                 Event::Item(ItemEvent::Titled { item: id.into(), title: title.to_owned() })
             }));
-            engine.enqueue(&system_actor(), (ledger, &state), &ids::command(), request).await
+            engine.enqueue(&system_caller(), (ledger, &state), &ids::command(), request).await
         };
         let id = self.permit.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);

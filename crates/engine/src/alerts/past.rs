@@ -12,7 +12,7 @@ mod subjects;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::alerts::{AlertSource, PastAlerts};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use evidence::display::{format_count, shorten};
 use evidence::reading::Reason;

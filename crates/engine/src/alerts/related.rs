@@ -23,7 +23,7 @@ use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
 use crate::tasks::Rounds;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::related::{Link, LinkKind, Nearby, Related, Relatives};
 use async_trait::async_trait;
@@ -110,7 +110,7 @@ impl Related for Engine {
     ) -> Result<(), ApiError> {
         let (target, _) = self.authorize_incident(session, slug).await?;
         let (source, _) = self.authorize_incident(session, other).await?;
-        let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that it ends even if the client disconnects.
         self.tasks()
             .spawn("alert_move", async move { engine.merge(&actor, &source, &target).await })
@@ -125,7 +125,7 @@ impl Related for Engine {
         entry: TimelineEntryId,
     ) -> Result<Slug, ApiError> {
         let (source, _) = self.authorize_incident(session, slug).await?;
-        let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that it ends even if the client disconnects.
         let moving = async move { engine.move_out(&actor, &source, entry).await };
         let destination = self.tasks().spawn("alert_move", moving).await.map_err(failed)??;

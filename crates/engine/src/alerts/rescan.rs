@@ -10,7 +10,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
@@ -184,8 +184,7 @@ impl Engine {
         let is_rescan = restored.is_none();
         let firing = restored.unwrap_or_else(|| FiringAlert::new(alert.name, alert.started));
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-        let mut first_look =
-            FirstLook::new(Self(self.0.clone(), None), ledger.clone(), opener, firing);
+        let mut first_look = FirstLook::new(self.clone(), ledger.clone(), opener, firing);
         first_look.is_rescan = is_rescan;
         first_look.given_windows = given_windows;
         Ok(first_look)

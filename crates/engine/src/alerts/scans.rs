@@ -10,8 +10,8 @@ use super::chart::Timing;
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, LanePermit};
 use super::windows::are_alike;
-use crate::commands::execute::system_actor;
 use crate::queries::targets::{SourceFacts, Target};
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use crate::tasks::TimedOut;
 use api::analyses::{Params, QueryRequest};
@@ -133,10 +133,10 @@ impl FirstLook {
             matchers: String::new(),
             options: Params(options.into()),
         };
-        let actor = system_actor();
+        let caller = system_caller();
         let command_id = ids::command();
         let source =
-            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
         let analysis = engine.registry().find(NAME).ok_or(ApiError::Missing)?;
         let started = analysis.run_queries(&source.for_analysis(NAME), request).await?;
         started.into_iter().next().ok_or(ApiError::Missing)

@@ -15,7 +15,7 @@ use crate::queries::scope::ScopeLookup;
 use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::scope::{Elsewhere, NextScan, ScopeChoices, ScopeReport, Scopes};
 use async_trait::async_trait;

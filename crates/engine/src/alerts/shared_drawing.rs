@@ -8,7 +8,7 @@ use crate::Engine;
 use crate::incidents::alert_drawing::{Inputs, SharedDrawing};
 use crate::requests::actors::signed_in;
 use api::alerts::{AlertDrawing, Alerts, DrawAlert};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::state::State;
@@ -27,7 +27,7 @@ impl Engine {
             return Ok(None);
         }
         let incident = self.load_incident_through(&ledger, state.seq).await?;
-        let (engine, viewer) = (Self(self.0.clone(), None), signed_in(session)?.actor.id.clone());
+        let (engine, viewer) = (self.clone(), signed_in(session)?.actor.id.clone());
         let present =
             engine.follower().read_alert_present(ledger.clone(), state.clone(), viewer).await;
         let Ok(Some(present)) = present else { return Ok(None) };

@@ -14,8 +14,8 @@ use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis_base::framework::views::ResultView;
-use api::backend::Session;
 use api::calculations::{Catalog, Formula, NewCalculation};
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::services::Calculations;
@@ -63,7 +63,7 @@ impl Calculations for Engine {
         NewCalculation { stream, formula }: NewCalculation,
     ) -> Result<EvidenceId, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let rerun_of = if let Formula::Rerun(id) = formula { Some(id) } else { None };
         let written = match &formula {
             Formula::Sql(sql) => sql.trim(),
@@ -75,8 +75,8 @@ impl Calculations for Engine {
         let now = self.clock.now();
         let draft = Query { ask: QuerySpec::calculation(written, &[]), window: instant(now) };
         let draft = build_command(&stream, draft, rerun_of);
-        self.check_token_scope(actor, &draft)?;
-        decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, now)?;
+        self.check_token_scope(caller, &draft)?;
+        decide(&state, &may(&state, &caller.actor, Act::Write(&draft))?, &draft, now)?;
 
         let sql = match &formula {
             Formula::Comparison { inputs, label, statistic } => {
@@ -112,7 +112,7 @@ impl Calculations for Engine {
                 None => lane = Lane::Large,
             }
         };
-        self.record_detached(actor, ledger, command_id, (stream, rerun_of), calculated).await
+        self.record_detached(caller, ledger, command_id, (stream, rerun_of), calculated).await
     }
 
     async fn describe_tables(
@@ -138,11 +138,11 @@ impl Calculations for Engine {
         evidence: EvidenceId,
     ) -> Result<Option<RunStarted>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
-        let Some(request) = self.plan_full_search(&state, actor, evidence).await? else {
+        let caller = &session.caller()?;
+        let Some(request) = self.plan_full_search(&state, caller, evidence).await? else {
             return Ok(None);
         };
-        self.enqueue(actor, (&ledger, &state), command_id, request).await.map(Some)
+        self.enqueue(caller, (&ledger, &state), command_id, request).await.map(Some)
     }
 
     async fn compare_with_episodes(
@@ -248,16 +248,16 @@ impl Engine {
     /// Records it in a task, so that the write runs to its end even if the client leaves now.
     async fn record_detached(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: LedgerId,
         command_id: &CommandId,
         (stream, rerun_of): (StreamKey, Option<EvidenceId>),
         calculated: Calculated,
     ) -> Result<EvidenceId, ApiError> {
-        let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
+        let (engine, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
         let recording = self.tasks().spawn("calculation", async move {
             let place = (&stream, rerun_of);
-            engine.record_calculation(&actor, &ledger, &command_id, place, calculated).await
+            engine.record_calculation(&caller, &ledger, &command_id, place, calculated).await
         });
         recording.await.map_err(failed)?
     }
@@ -265,7 +265,7 @@ impl Engine {
     /// The question and the answer are one write, so a redaction cannot come between them.
     async fn record_calculation(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         (stream, rerun_of): (&StreamKey, Option<EvidenceId>),
@@ -282,7 +282,7 @@ impl Engine {
             events.push(to_answer(evidence, &reading, &raw, ran));
         };
         let command = [build_command(stream, query, rerun_of)];
-        let executed = self.execute_all(actor, &incident, command_id, &command, &add_answer).await;
+        let executed = self.execute_all(caller, &incident, command_id, &command, &add_answer).await;
         self.remove_if_unused(ledger, &raw, &executed).await;
         find_evidence(&executed?.made.ids)
     }

@@ -9,7 +9,7 @@ use analysis_base::framework::registry::{
     BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
     Shared, SharedParser, Work,
 };
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
 use charts::{DrawnLeadership, LeadershipChart, LeadershipLayout};

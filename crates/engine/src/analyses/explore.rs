@@ -11,7 +11,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis_base::log_explorer::{self, LogScope};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Task};
 use api::plan::plan_query;
@@ -37,12 +37,12 @@ impl Explorer for Engine {
         is_scoped: bool,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = signed_in(session)?.actor.clone();
+        let caller = session.caller()?;
         let stream = match &scope {
             Scope::Stream(stream, _) => stream.clone(),
             Scope::Result(id) => state.evidence.get(id).ok_or(ApiError::Missing)?.stream.clone(),
         };
-        self.authorize_lookup(&state, &actor, &stream).await?;
+        self.authorize_lookup(&state, &caller, &stream).await?;
         let source = source_of(&state, &stream)?;
         let needs_scope = is_scoped && matches!(scope, Scope::Stream(..));
         let mut request = match scope {
@@ -54,7 +54,7 @@ impl Explorer for Engine {
         };
         let job = Job {
             engine: self.clone(),
-            actor,
+            caller,
             ledger,
             state,
             command_id: command_id.clone(),

@@ -6,7 +6,7 @@ use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
@@ -59,8 +59,9 @@ impl Kafka for Engine {
         query: ConsumerGroupsQuery,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
-        let source = self.open_source(actor, (&ledger, &state), &command_id, &query.stream).await?;
+        let caller = &session.caller()?;
+        let source =
+            self.open_source(caller, (&ledger, &state), &command_id, &query.stream).await?;
         let source =
             source.in_zone_of(session).for_filtered_analysis(consumer_groups::NAME, &query.only);
         consumer_groups::run_queries(&source, &query).await
@@ -74,10 +75,10 @@ impl Kafka for Engine {
         mut form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
         self.convert_local_range(session, &state, &mut form.healthy_from, &mut form.healthy_to)?;
-        Engine::take_queue_map(self, actor, (&ledger, &state), &command_id, form).await
+        Engine::take_queue_map(self, caller, (&ledger, &state), &command_id, form).await
     }
 
     async fn take_leadership(
@@ -88,9 +89,9 @@ impl Kafka for Engine {
         mut form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
-        Engine::take_leadership(self, actor, (&ledger, &state), &command_id, form).await
+        Engine::take_leadership(self, caller, (&ledger, &state), &command_id, form).await
     }
 
     fn follows_kafka(&self, state: &State) -> bool {
@@ -161,10 +162,10 @@ impl Kafka for Engine {
         slug: &Slug,
     ) -> Result<Option<StreamKey>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (actor, command_id) = (&signed_in(session)?.actor, ids::command());
+        let (caller, command_id) = (&session.caller()?, ids::command());
         for stream in state.streams.iter() {
             if let Ok(source) =
-                self.open_source(actor, (&ledger, &state), &command_id, &stream.key).await
+                self.open_source(caller, (&ledger, &state), &command_id, &stream.key).await
                 && leadership::is_available(&source, &state).await
             {
                 return Ok(Some(stream.key.clone()));
@@ -178,12 +179,12 @@ impl Engine {
     /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.
     pub(crate) async fn take_leadership(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: (&LedgerId, &State),
         command_id: &CommandId,
         form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
-        let source = self.open_source(actor, incident, command_id, &form.stream).await?;
+        let source = self.open_source(caller, incident, command_id, &form.stream).await?;
         let source = source.for_filtered_analysis(leadership::NAME, &form.only);
         leadership::run_queries(&source, &form).await
     }
@@ -191,12 +192,12 @@ impl Engine {
     /// Queues the queries of the request path. Only the stream's owner may.
     pub(crate) async fn take_queue_map(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: (&LedgerId, &State),
         command_id: &CommandId,
         form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
-        let source = self.open_source(actor, incident, command_id, &form.stream).await?;
+        let source = self.open_source(caller, incident, command_id, &form.stream).await?;
         let source = source.for_filtered_analysis(request_path::NAME, &form.only);
         Ok(request_path::describe_runs(&request_path::run_queries(&source, &form).await?))
     }

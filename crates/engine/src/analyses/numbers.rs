@@ -17,7 +17,7 @@ use crate::parsing::{FairQueue, track_reads};
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::numbers::{Claim, Numbers, TracedNumber};
 use async_trait::async_trait;

@@ -9,7 +9,7 @@ mod run;
 
 use crate::Engine;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::services::Playbooks;

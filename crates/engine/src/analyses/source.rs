@@ -8,7 +8,7 @@ use crate::requests::ids;
 use crate::requests::zones::convert_local_range;
 use analysis_base::framework::metric_lookup::parse_matchers;
 use analysis_base::framework::registry::{Lookup, Source};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::records::{RunForm, RunStarted};
@@ -28,7 +28,7 @@ use tokio::sync::Mutex;
 
 pub(crate) struct StreamSource<'a> {
     engine: &'a Engine,
-    actor: &'a Actor,
+    caller: &'a Caller,
     ledger: &'a LedgerId,
     state: &'a State,
     command_id: &'a CommandId,
@@ -47,17 +47,17 @@ impl Engine {
     /// Fails unless the actor may query the stream's source.
     pub(crate) async fn open_source<'a>(
         &'a self,
-        actor: &'a Actor,
+        caller: &'a Caller,
         (ledger, state): (&'a LedgerId, &'a State),
         command_id: &'a CommandId,
         stream: &'a StreamKey,
     ) -> Result<StreamSource<'a>, ApiError> {
-        self.authorize_lookup(state, actor, stream).await?;
+        self.authorize_lookup(state, caller, stream).await?;
         let name = source_of(state, stream)?;
         let times = self.utc_query_times(state);
         Ok(StreamSource {
             engine: self,
-            actor,
+            caller,
             ledger,
             state,
             command_id,
@@ -99,7 +99,7 @@ impl StreamSource<'_> {
         let command_id = ids::derive_command(self.command_id, key);
         let mut request = RunRequest::new(self.stream.clone(), self.name.clone(), query);
         request.describe = Some(Box::new(move |query| check.to_event(query)));
-        self.engine.enqueue(self.actor, (self.ledger, self.state), &command_id, request).await
+        self.engine.enqueue(self.caller, (self.ledger, self.state), &command_id, request).await
     }
 
     fn scope<'a>(&'a self, Lookup { matchers, window }: Lookup<'a>) -> LookupScope<'a> {
@@ -219,7 +219,7 @@ impl Source for StreamSource<'_> {
             }));
         }
         let incident = (self.ledger, self.state);
-        let started = self.engine.enqueue(self.actor, incident, &command_id, request).await?;
+        let started = self.engine.enqueue(self.caller, incident, &command_id, request).await?;
         if let RunStarted::InLine { evidence, .. } = &started {
             first_query.get_or_insert(*evidence);
         }
@@ -227,7 +227,7 @@ impl Source for StreamSource<'_> {
     }
 
     async fn compare_logs(&self, windows: Windows, scope: &Scope) -> Result<RunStarted, ApiError> {
-        let Self { engine, actor, ledger, command_id, stream, .. } = self;
-        engine.compare_logs(actor, ledger, command_id, stream, windows, scope).await
+        let Self { engine, caller, ledger, command_id, stream, .. } = self;
+        engine.compare_logs(caller, ledger, command_id, stream, windows, scope).await
     }
 }

@@ -6,7 +6,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::audit::{AuditEntry, AuditFilter, AuditPage};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{ActorId, LedgerId, Slug};
@@ -80,13 +80,13 @@ impl Engine {
         &self,
         session: &Session,
     ) -> Result<HashSet<LedgerId>, ApiError> {
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let deletions = self.store.list_deletions().await.map_err(failed)?.into_iter();
         let mut latest: HashMap<_, _> = deletions.map(|one| (one.ledger, one.audience)).collect();
         for row in self.store.list_ledgers().await.map_err(failed)? {
             latest.remove(&row.ledger);
         }
-        latest.retain(|_, audience| self.is_in_audience(actor, audience));
+        latest.retain(|_, audience| self.is_in_audience(caller, audience));
         Ok(latest.into_keys().collect())
     }
 

@@ -1,6 +1,7 @@
 //! Applies the rules for [an absent coordinator](ledger::access::absence) to a write.
 
 use crate::{Engine, failed};
+use api::caller::Caller;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::access::absence::{plan_attendance, sets_status};
@@ -41,7 +42,7 @@ impl Engine {
     pub(super) fn plan_attendance_for(
         &self,
         state: &State,
-        actor: &Actor,
+        caller: &Caller,
         command: &Command,
         now: Micros,
     ) -> Option<Event> {
@@ -50,9 +51,9 @@ impl Engine {
             Command::Incident(IncidentCommand::ChangeSeverity { .. })
                 | Command::Timeline(TimelineCommand::Correct { .. } | TimelineCommand::Name { .. })
         );
-        if may_be_from_webhook && self.token().is_some() {
+        if may_be_from_webhook && caller.limits.token().is_some() {
             return None;
         }
-        plan_attendance(state, actor, command, now)
+        plan_attendance(state, &caller.actor, command, now)
     }
 }

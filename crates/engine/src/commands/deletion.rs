@@ -9,7 +9,7 @@ use crate::incidents::incident_cache::FoldedState;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::storage::StoredIncident;
 use ledger::access::authorization::Audience;

@@ -3,6 +3,7 @@
 use crate::Engine;
 use crate::access::command_line_session;
 use crate::requests::ids;
+use api::caller::Caller;
 use api::error::ApiError;
 use ledger::id::{ActionId, LedgerId, Slug};
 use ledger::model::actor::Actor;
@@ -16,13 +17,13 @@ impl Engine {
     /// The mark is part of the first write, so that nothing ever takes the drill for a real incident.
     pub async fn open_drill(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: NewIncident,
         record: &DrillRecord,
     ) -> Result<Slug, ApiError> {
         let mark = |events: &mut Vec<Event>| events.push(record.to_event());
         self.open_amended(
-            actor,
+            caller,
             &ids::command(),
             &Command::Incident(IncidentCommand::Open(incident)),
             &mark,

@@ -13,6 +13,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::requests::zones::zone;
 use analysis_base::framework::selection::step_of;
+use api::caller::Caller;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};
@@ -112,19 +113,19 @@ impl Engine {
     /// entries that were retracted.
     pub async fn import_entries(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         form: &TimelineImportForm,
     ) -> Result<CommandResult, ApiError> {
-        self.import_entries_except(actor, ledger, command_id, form, &BTreeSet::new()).await
+        self.import_entries_except(caller, ledger, command_id, form, &BTreeSet::new()).await
     }
 
     /// Like [`Self::import_entries`], but only counts the entries at the positions in `foreign`, which
     /// belong to other incidents.
     pub(crate) async fn import_entries_except(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         form: &TimelineImportForm,
@@ -134,7 +135,7 @@ impl Engine {
         // Authorize first, because errors below reveal the evidence's content.
         may(
             &state,
-            actor,
+            &caller.actor,
             Act::Write(&Command::Timeline(TimelineCommand::Add { moments: Vec::new() })),
         )?;
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
@@ -207,7 +208,7 @@ impl Engine {
             step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
         });
         let is_allowed = |correction: &TimelineCommand| {
-            may(&state, actor, Act::Write(&Command::Timeline(correction.clone()))).is_ok()
+            may(&state, &caller.actor, Act::Write(&Command::Timeline(correction.clone()))).is_ok()
         };
         let (mut entries, mut ended, mut edited, mut known) =
             (Vec::new(), Vec::new(), Vec::new(), 0);
@@ -333,7 +334,7 @@ impl Engine {
         };
         if !writes.is_empty() {
             let commands: Vec<_> = writes.iter().flatten().chain(&last).cloned().collect();
-            self.validate_all(actor, (ledger, &state), &commands).await?;
+            self.validate_all(caller, (ledger, &state), &commands).await?;
         }
         let incident = self.load_incident(ledger).await?;
         let amend = |events: &mut Vec<Event>| {
@@ -345,9 +346,9 @@ impl Engine {
         for (index, commands) in writes.iter().enumerate() {
             // Counted from the end, because a retry has only the remaining writes.
             let id = ids::derive_command(command_id, &format!("batch-{}", writes.len() - index));
-            self.execute_all(actor, &incident, &id, commands, &amend).await?;
+            self.execute_all(caller, &incident, &id, commands, &amend).await?;
         }
-        let done = self.execute_all(actor, &incident, command_id, &last, &amend).await?;
+        let done = self.execute_all(caller, &incident, command_id, &last, &amend).await?;
         let summary =
             if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })

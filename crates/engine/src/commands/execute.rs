@@ -1,13 +1,14 @@
 //! The write path that all commands share.
 
 use super::replacements::check_redactions;
+use crate::audit::Author;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
-use crate::requests::actors::signed_in;
+use crate::requests::actors::{signed_in, system_actor};
 use crate::requests::refusal::{forbid, refuse};
 use crate::traps::Candidates;
 use crate::{Engine, failed};
-use api::backend::Session;
 use api::batch::Batch;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::services::Commands;
 use async_trait::async_trait;
@@ -51,7 +52,7 @@ pub struct Executed {
 /// What one write is to do.
 #[derive(Clone, Copy)]
 struct Write<'a> {
-    actor: &'a Actor,
+    caller: &'a Caller,
     commands: &'a [Command],
     /// Returns the commands that follow, given the IDs that `commands` created.
     dependent: &'a (dyn Fn(&[AnyId]) -> Vec<Command> + Sync),
@@ -99,7 +100,7 @@ impl Commands for Engine {
         command: Command,
     ) -> Result<Slug, ApiError> {
         let me = signed_in(session)?;
-        self.open_incident(&me.actor, &command_id, &command).await
+        self.open_incident(&session.caller()?, &command_id, &command).await
     }
 
     async fn execute_command(
@@ -125,10 +126,10 @@ impl Commands for Engine {
         let cited_time = self.find_cited_time(&ledger, &state, &batch).await;
         // Holding this reference would force the write to use a second copy of the state.
         drop(state);
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let dependent = |created: &[AnyId]| batch.build_dated(created, cited_time);
         let write =
-            Write { actor, commands: batch.commands(), dependent: &dependent, base: batch.base() };
+            Write { caller, commands: batch.commands(), dependent: &dependent, base: batch.base() };
         Ok(self.commit(&incident, &command_id, write, &|_| ()).await?.made)
     }
 }
@@ -137,38 +138,39 @@ impl Engine {
     /// Authorizes, validates and executes a command. On success, its events are durable.
     pub async fn execute(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Executed, ApiError> {
         let incident = self.load_incident(ledger).await?;
-        self.execute_all(actor, &incident, command_id, std::slice::from_ref(command), &|_| ()).await
+        self.execute_all(caller, &incident, command_id, std::slice::from_ref(command), &|_| ())
+            .await
     }
 
     /// Executes all commands in one write, or none. Each sees the changes of those before it.
     /// `amend` adds the server's own events to the write.
     pub(crate) async fn execute_all(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: &CachedIncident,
         command_id: &CommandId,
         commands: &[Command],
         amend: &(dyn Fn(&mut Vec<Event>) + Sync),
     ) -> Result<Executed, ApiError> {
-        let write = Write { actor, commands, dependent: &|_| Vec::new(), base: None };
+        let write = Write { caller, commands, dependent: &|_| Vec::new(), base: None };
         self.commit(incident, command_id, write, amend).await
     }
 
     /// Decides commands without saving them, so that several writes are refused before the first.
     pub(crate) async fn validate_all(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         commands: &[Command],
     ) -> Result<(), ApiError> {
         let draft = Draft::new(state, state.at.max(self.clock.now()));
-        let write = Write { actor, commands, dependent: &|_| Vec::new(), base: None };
+        let write = Write { caller, commands, dependent: &|_| Vec::new(), base: None };
         self.decide_write(ledger, draft, write).await.map(drop)
     }
 
@@ -181,11 +183,12 @@ impl Engine {
         amend: &(dyn Fn(&mut Vec<Event>) + Sync),
     ) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
-        let (ledger, Write { actor, commands, .. }) = (&incident.ledger, write);
+        let (ledger, Write { caller, commands, .. }) = (&incident.ledger, write);
+        let actor = &caller.actor;
         let mut folded = incident.lock().await;
         for attempt in 0..MAX_ATTEMPTS {
             for command in commands {
-                self.check_writer_can_see(actor, &folded.state, command)?;
+                self.check_writer_can_see(caller, &folded.state, command)?;
             }
             if folded.commands.contains(command_id)
                 && let Some(span) =
@@ -205,7 +208,7 @@ impl Engine {
             }
             if attempt == 0 {
                 for command in commands {
-                    self.charge_budget(command).await?;
+                    self.charge_budget(&caller.limits, command).await?;
                 }
             }
             amend(&mut events);
@@ -232,7 +235,9 @@ impl Engine {
             }
             // A command that changes nothing produces no events.
             if events.is_empty()
-                || self.append(incident, &mut folded, &actor.id, command_id, at, &events).await?
+                || self
+                    .append(incident, &mut folded, Author::of(caller), command_id, at, &events)
+                    .await?
             {
                 let result = CommandResult { hint, ..summarize_events(&folded.state, &events) };
                 return Ok(Executed { made: result, repeated: false });
@@ -250,11 +255,11 @@ impl Engine {
         write: Write<'_>,
     ) -> Result<Decision, ApiError> {
         for command in write.commands {
-            self.add_decision(&mut draft, write.actor, command).await?;
+            self.add_decision(&mut draft, write.caller, command).await?;
         }
         let created = summarize_events(&draft.state, &draft.events).ids;
         for command in (write.dependent)(&created) {
-            self.add_decision(&mut draft, write.actor, &command).await?;
+            self.add_decision(&mut draft, write.caller, &command).await?;
         }
         self.check_new_owners(ledger, &draft.events).await?;
         draft.hints.dedup();
@@ -266,27 +271,27 @@ impl Engine {
     async fn add_decision(
         &self,
         draft: &mut Draft<'_>,
-        actor: &Actor,
+        caller: &Caller,
         command: &Command,
     ) -> Result<(), ApiError> {
         let at = draft.at;
-        let taking = self.plan_taking_for(draft.advance(&actor.id), actor, command);
+        let taking = self.plan_taking_for(draft.advance(&caller.actor.id), caller, command);
         draft.events.extend(taking);
-        let state = draft.advance(&actor.id);
-        let permit = self.permit_command(state, actor, command, at).await?;
-        self.check_token_scope(actor, command)?;
-        self.check_source_access(state, actor, command).await?;
-        self.check_external_rules(state, actor, command).await?;
+        let state = draft.advance(&caller.actor.id);
+        let permit = self.permit_command(state, &caller.actor, command, at).await?;
+        self.check_token_scope(caller, command)?;
+        self.check_source_access(state, &caller.actor, command).await?;
+        self.check_external_rules(state, &caller.actor, command).await?;
         let Decision { events, hint } = decide(state, &permit, command, at)?;
-        let delegations = self.list_ended_delegations(state, actor, &events).await?;
+        let delegations = self.list_ended_delegations(state, &caller.actor, &events).await?;
         if !events.is_empty() {
-            let attendance = self.plan_attendance_for(state, actor, command, at);
+            let attendance = self.plan_attendance_for(state, caller, command, at);
             draft.events.extend(attendance);
         }
         draft.events.extend(events);
         draft.hints.extend(hint);
         if !delegations.is_empty() {
-            let Decision { events, hint } = delegations.settle(draft.advance(&actor.id));
+            let Decision { events, hint } = delegations.settle(draft.advance(&caller.actor.id));
             draft.events.extend(events);
             draft.hints.extend(hint);
         }
@@ -372,17 +377,17 @@ impl Engine {
     /// Creates a ledger and executes its first command. A slug that is taken gets a numeric suffix.
     pub async fn open_incident(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Slug, ApiError> {
-        self.open_amended(actor, command_id, command, &|_| ()).await
+        self.open_amended(caller, command_id, command, &|_| ()).await
     }
 
     /// `amend` adds the server's own events to the first write.
     pub(super) async fn open_amended(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         command_id: &CommandId,
         command: &Command,
         amend: &(dyn Fn(&mut Vec<Event>) + Sync),
@@ -396,15 +401,15 @@ impl Engine {
             ));
         };
         // Validate against an empty state first, so that a refusal leaves no empty ledger behind.
-        let permit = may(&State::default(), actor, Act::Write(command))?;
+        let permit = may(&State::default(), &caller.actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
-        let ledger = crate::requests::ids::ledger_of(&actor.id, command_id);
+        let ledger = crate::requests::ids::ledger_of(&caller.actor.id, command_id);
         for number in 1..1000 {
             // The previous round or a repeat of this command, even a concurrent one, has created it.
             if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
                 let (incident, commands) =
                     (self.load_incident(&ledger).await?, std::slice::from_ref(command));
-                self.execute_all(actor, &incident, command_id, commands, amend).await?;
+                self.execute_all(caller, &incident, command_id, commands, amend).await?;
                 return Ok(slug);
             }
             let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });
@@ -474,6 +479,17 @@ impl Engine {
         author: &ActorId,
         derive: impl Fn(&State) -> Vec<Event> + Send,
     ) -> Result<(), ApiError> {
+        self.record_events_as(ledger, Author { id: author, limits: &Limits::None }, derive).await
+    }
+
+    /// Like [`record_events`](Self::record_events), for events that the audit log shows with their
+    /// author's token.
+    pub(crate) async fn record_events_as(
+        &self,
+        ledger: &LedgerId,
+        author: Author<'_>,
+        derive: impl Fn(&State) -> Vec<Event> + Send,
+    ) -> Result<(), ApiError> {
         let incident = self.load_incident_through(ledger, 1).await?;
         let mut folded = incident.lock().await;
         let command_id = crate::requests::ids::command();
@@ -531,13 +547,14 @@ impl Engine {
         &self,
         incident: &CachedIncident,
         folded: &mut FoldedState,
-        actor: &ActorId,
+        author: Author<'_>,
         command_id: &CommandId,
         at: Micros,
         events: &[Event],
     ) -> Result<bool, ApiError> {
         let expected = folded.state.seq;
-        let records = self.seal_events(&incident.ledger, folded, actor, command_id, at, events)?;
+        let records =
+            self.seal_events(&incident.ledger, folded, author.id, command_id, at, events)?;
         match self
             .store
             .append(&incident.ledger, expected, command_id, &records)
@@ -552,7 +569,7 @@ impl Engine {
                     self.sources.refresh_modes().await;
                 }
                 self.update_background_work(&incident.ledger, folded);
-                self.audit_events(actor, &incident.ledger, events).await;
+                self.audit_events(author, &incident.ledger, events).await;
                 Ok(true)
             }
             Appended::Conflict { .. } | Appended::Repeated { .. } => Ok(false),
@@ -592,15 +609,6 @@ fn suggest_slug(command: &Command) -> Option<String> {
             slug => Some(slug),
         },
         _ => None,
-    }
-}
-
-/// Inquest itself as an actor.
-pub(crate) fn system_actor() -> Actor {
-    Actor {
-        id: ActorId::from(crate::requests::ids::SYSTEM),
-        nature: ActorKind::System,
-        via: AuthMethod::CommandLine,
     }
 }
 

@@ -9,7 +9,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::{TimelineImportForm, UploadToken};
 use api::services::Uploads;
@@ -140,7 +140,7 @@ impl Uploads for Engine {
         bytes: &[u8],
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let Command::Evidence(EvidenceCommand::Add { stream, title, material, question, .. }) =
             command
         else {
@@ -154,7 +154,7 @@ impl Uploads for Engine {
             question,
         });
         // Authorize before writing anything to disk.
-        may(&state, actor, Act::Write(&without_blob))?;
+        may(&state, &caller.actor, Act::Write(&without_blob))?;
         let raw = self.store_bytes(&ledger, media_type, bytes).await.map_err(failed)?;
         let command = Command::Evidence(EvidenceCommand::Add {
             stream,
@@ -163,7 +163,7 @@ impl Uploads for Engine {
             raw: Some(raw),
             question,
         });
-        self.add_stored(actor, &ledger, &command_id, &command, bytes, Delivery::Typed).await
+        self.add_stored(caller, &ledger, &command_id, &command, bytes, Delivery::Typed).await
     }
 
     async fn create_upload_token(
@@ -177,7 +177,7 @@ impl Uploads for Engine {
         let actor = &signed_in(session)?.actor;
         state.stream(stream).ok_or(ApiError::Missing)?;
         may(&state, actor, Act::MakeUploadToken(stream))?;
-        self.reject_token("manage upload tokens")?;
+        session.limits.reject_token("manage upload tokens")?;
         if !(1..=MAX_TOKEN_HOURS).contains(&hours) {
             return Err(refuse(
                 "could not create the token",
@@ -218,7 +218,7 @@ impl Uploads for Engine {
     ) -> Result<u64, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
-        self.reject_token("manage upload tokens")?;
+        session.limits.reject_token("manage upload tokens")?;
         let count = self
             .auth
             .revoke_upload_tokens(&ledger, stream, self.clock.now())
@@ -254,8 +254,10 @@ impl Engine {
         name: &str,
     ) -> Result<(String, Micros), ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
-        let Some(binding) = self.1.as_ref().filter(|_| actor.nature == ActorKind::Agent) else {
+        let caller = &session.caller()?;
+        let Some(token_expiry) =
+            caller.limits.expires().filter(|_| caller.actor.nature == ActorKind::Agent)
+        else {
             let hint = "Upload the file with your own token.";
             return Err(forbid("could not create an upload URL", "only agents need one", hint));
         };
@@ -266,13 +268,14 @@ impl Engine {
             raw: None,
             question: None,
         });
-        may(&state, actor, Act::Write(&command))?;
-        self.check_token_scope(actor, &command)?;
-        let latest = self.clock.now().plus_secs(UPLOAD_URL_SECS).min(binding.expires());
-        let created = self.auth.create_upload_token(&ledger, stream, &actor.id, latest).await;
+        may(&state, &caller.actor, Act::Write(&command))?;
+        self.check_token_scope(caller, &command)?;
+        let latest = self.clock.now().plus_secs(UPLOAD_URL_SECS).min(token_expiry);
+        let created =
+            self.auth.create_upload_token(&ledger, stream, &caller.actor.id, latest).await;
         let (secret, expires) = created.map_err(failed)?;
-        let entry = Entry::new(AuditAction::TokenCreated, &actor.id);
-        self.audit(entry.incident(&ledger).detail("Upload URL")).await;
+        let entry = Entry::new(AuditAction::TokenCreated, &caller.actor.id);
+        self.audit(entry.through(&caller.limits).incident(&ledger).detail("Upload URL")).await;
         let name: String = url::form_urlencoded::byte_serialize(name.as_bytes()).collect();
         let base = &self.public_url;
         Ok((format!("{base}/i/{slug}/s/{stream}/upload?name={name}&token={secret}"), expires))
@@ -288,19 +291,19 @@ impl Engine {
         upload: NewUpload,
         chunks: ByteStream,
     ) -> Result<UploadReceipt, UploadError> {
-        let (ledger, actor) = self.authenticate_upload(session, slug, upload_token).await?;
+        let (ledger, caller) = self.authenticate_upload(session, slug, upload_token).await?;
         let taken_at = self.event_times(session).parse_optional("taken_at", &upload.taken_at)?;
         let chunks = match upload.import_as {
             Some(TimelineEntryKind::Alert) => self.withhold_from_upload(&ledger, chunks).await?,
             _ => chunks,
         };
-        self.store_upload(&actor, &ledger, upload, taken_at, chunks, &BTreeSet::new()).await
+        self.store_upload(&caller, &ledger, upload, taken_at, chunks, &BTreeSet::new()).await
     }
 
     /// An import leaves out the entries at the positions in `foreign`, which belong to other incidents.
     pub(crate) async fn store_upload(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         mut upload: NewUpload,
         taken_at: Option<Micros>,
@@ -309,7 +312,7 @@ impl Engine {
     ) -> Result<UploadReceipt, UploadError> {
         let state = self.state(ledger).await?;
         // Authorize before writing anything to disk.
-        may(&state, actor, Act::Write(&upload.to_command(taken_at, None)))
+        may(&state, &caller.actor, Act::Write(&upload.to_command(taken_at, None)))
             .map_err(ApiError::from)?;
         let chunks = upload.detect_image(chunks).await?;
         let mut head = Vec::new();
@@ -330,7 +333,7 @@ impl Engine {
             let command = upload.to_command(taken_at, Some(raw.clone()));
             let (command_id, delivery) = (&upload.command_id, Delivery::Uploaded);
             let result =
-                self.add_stored(actor, ledger, command_id, &command, &head, delivery).await?;
+                self.add_stored(caller, ledger, command_id, &command, &head, delivery).await?;
             let evidence = result
                 .ids
                 .into_iter()
@@ -341,7 +344,7 @@ impl Engine {
         };
         Ok(UploadReceipt {
             evidence,
-            import_summary: self.import_upload(actor, ledger, evidence, upload, foreign).await?,
+            import_summary: self.import_upload(caller, ledger, evidence, upload, foreign).await?,
         })
     }
 
@@ -372,7 +375,7 @@ impl Engine {
     /// or repeated, deletes the blob, because no redaction would find it.
     pub(crate) async fn add_stored(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         command: &Command,
@@ -390,11 +393,11 @@ impl Engine {
                 };
                 events.push(assigned.into());
             }
-            record_supplies(events, actor.nature, delivery);
+            record_supplies(events, caller.actor.nature, delivery);
         };
         let commands = std::slice::from_ref(command);
         let executed = match self.load_incident(ledger).await {
-            Ok(incident) => self.execute_all(actor, &incident, command_id, commands, &amend).await,
+            Ok(incident) => self.execute_all(caller, &incident, command_id, commands, &amend).await,
             Err(error) => Err(error),
         };
         if let Command::Evidence(EvidenceCommand::Add { raw: Some(raw), .. }) = command {
@@ -483,7 +486,7 @@ impl Engine {
 
     async fn import_upload(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         evidence: EvidenceId,
         upload: NewUpload,
@@ -502,7 +505,7 @@ impl Engine {
         };
         // A duplicate records no command of its own, so the same ID can come with another file.
         let command_id = ids::derive_command(&command_id, &evidence.to_string());
-        match self.import_entries_except(actor, ledger, &command_id, &form, foreign).await {
+        match self.import_entries_except(caller, ledger, &command_id, &form, foreign).await {
             Ok(result) => Ok(Some(result.hint.unwrap_or_default())),
             // Alertmanager sends it again only after an error, and the file is not stored twice.
             Err(error) if kind == TimelineEntryKind::Alert && is_failure(&error) => Err(error),

@@ -2,7 +2,7 @@
 
 use crate::files::ByteStream;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId, Slug};

@@ -4,7 +4,7 @@ use super::charts::{Caption, to_window};
 use crate::exports::csv::{format_table, write_rows};
 use crate::exports::drawing::{Size, add_title_and_caption};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::charts::LeadershipChartRequest;
 use api::error::ApiError;
 use api::records::LeadershipParams;

@@ -9,7 +9,7 @@ use crate::parsing::{StoredEvidence, require_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::Profile;

@@ -6,7 +6,7 @@ use crate::Engine;
 use crate::parsing::{SEARCHES, hold_memory, require_reads};
 use crate::requests::refusal::refuse;
 use analysis_base::log_explorer::{FileExplorer, FileRequest};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, LogQuery, Task};
 use evidence::reading::{Data, Line};

@@ -4,7 +4,7 @@ use super::StoredFile;
 use crate::Engine;
 use analysis_base::framework::selection::captured_at;
 use api::analyses::{Analyses, Params};
-use api::backend::Session;
+use api::caller::Session;
 use api::changes::{self, ChangesView, Event};
 use api::files::FileLinks;
 use evidence::query::code::find_frame;

@@ -6,8 +6,8 @@
 
 use super::history::BASELINE_SECS;
 use super::{AlertFollower, MAX_DELAY_SECS, may_fail_until};
-use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
@@ -95,8 +95,9 @@ impl AlertFollower {
         let (mut relapse, mut recovered) = (None, None);
         let needs_outages = work.fired_again.is_some() || resolved.is_some();
         if is_longer || needs_outages {
-            let actor = system_actor();
-            let runs = self.store_history(&actor, ledger, &ids::command(), &request, false).await?;
+            let caller = system_caller();
+            let runs =
+                self.store_history(&caller, ledger, &ids::command(), &request, false).await?;
             if needs_outages {
                 let mut lanes = self.check_lanes(ledger).await?;
                 relapse = (work.fired_again)

@@ -4,17 +4,16 @@ use super::history::OPERATION;
 use super::measure::{Authorized, Setup, check_measurable};
 use super::name_lease;
 use crate::access::source_access::authorize_contributor;
-use crate::commands::execute::system_actor;
 use crate::parsing::parse_evidence;
 use crate::queries::effects::{compare_with, parse_series};
 use crate::queries::runs::source_of;
 use crate::queries::targets::SourceFacts;
-use crate::requests::actors::signed_in;
+use crate::requests::actors::{signed_in, system_actor};
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis_base::framework::selection::within;
 use api::actions::MIN_EARLY_SECS;
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::EffectForm;
 use api::services::Effects;
@@ -78,8 +77,7 @@ impl Effects for Engine {
         action: ActionId,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.query_and_measure(&signed_in(session)?.actor, (&ledger, &state), &command_id, action)
-            .await
+        self.query_and_measure(&session.caller()?, (&ledger, &state), &command_id, action).await
     }
 
     async fn describe_change(
@@ -114,7 +112,7 @@ impl Engine {
     /// be able to query its stream.
     async fn query_and_measure(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         action: ActionId,
@@ -126,7 +124,7 @@ impl Engine {
             let why = format!("{action} is not done or has no metric");
             return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
         };
-        authorize_contributor(state, actor)?;
+        authorize_contributor(state, &caller.actor)?;
         if let Some(fix) = self.sources.find_recorded_fix(&effect) {
             check_recorded(action, after, &fix)?;
         }
@@ -138,18 +136,19 @@ impl Engine {
                 if !self.may_store_unasked(state, &effect.source)
                     || self.authorize_source(sponsor, &effect.source).await.is_err()
                 {
-                    self.authorize_source(&actor.id, &effect.source).await?;
+                    self.authorize_source(&caller.actor.id, &effect.source).await?;
                 }
-                system_actor()
+                // The queries still count against the budget of the caller.
+                Caller { actor: system_actor(), limits: caller.limits.clone() }
             }
-            None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
-                match self.reuse_results(actor, (ledger, state), command_id, found).await? {
+            None if self.authorize_stream(state, caller, &effect.stream).is_err() => {
+                match self.reuse_results(caller, (ledger, state), command_id, found).await? {
                     Some(result) => return Ok(result),
                     // The query is then refused, with the reason that fits the actor's role.
-                    None => actor.clone(),
+                    None => caller.clone(),
                 }
             }
-            None => actor.clone(),
+            None => caller.clone(),
         };
         let follower = self.follower();
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
@@ -186,7 +185,7 @@ impl Engine {
     /// the stream's owner has run over the action's two windows. `None` without either.
     async fn reuse_results(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         action: &Action,
@@ -194,14 +193,14 @@ impl Engine {
         if measurement_stage(state, action) == Some(MeasurementStage::Final) {
             return Ok(Some(summarize_events(state, &[])));
         }
-        let page = action_page(state, &Names::default(), &actor.id, action.id);
+        let page = action_page(state, &Names::default(), &caller.actor.id, action.id);
         let Some((Some(before), Some(after))) = page.and_then(|page| Some(page.row.effect?.runs))
         else {
             return Ok(None);
         };
         let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
         let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
-        Ok(Some(self.execute(actor, ledger, command_id, &command).await?.made))
+        Ok(Some(self.execute(caller, ledger, command_id, &command).await?.made))
     }
 }
 

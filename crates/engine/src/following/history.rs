@@ -12,6 +12,7 @@ use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
 use analysis_base::metrics::recovery::{MetricHistory, Plan, Reference, Results};
 use api::alerts::Outage;
+use api::caller::Caller;
 use api::error::ApiError;
 use api::records::RunStarted;
 use charts::inline::name_unit;
@@ -258,7 +259,7 @@ impl AlertFollower {
     /// Stores the results as evidence. Without `has_checks`, it stores only the values.
     pub(super) async fn store_history(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         request: &Request,
@@ -269,7 +270,7 @@ impl AlertFollower {
             RunRequest::new(stream, source, request.to_query(text))
         };
         let values =
-            self.run_to_end(actor, ledger, command_id, to_run(&request.plan.values)).await?;
+            self.run_to_end(caller, ledger, command_id, to_run(&request.plan.values)).await?;
         let Some(text) = request.plan.checks.as_deref().filter(|_| has_checks) else {
             return Ok(Runs { values, checks: None });
         };
@@ -279,24 +280,24 @@ impl AlertFollower {
         run.describe = Some(Box::new(|id| {
             Event::Item(ItemEvent::Titled { item: id.into(), title: CHECKS_TITLE.to_owned() })
         }));
-        let checks = self.run_to_end(actor, ledger, command_id, run).await?;
+        let checks = self.run_to_end(caller, ledger, command_id, run).await?;
         Ok(Runs { values, checks: Some(checks) })
     }
 
     async fn run_to_end(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         run: RunRequest,
     ) -> Result<EvidenceId, ApiError> {
         let state = self.host.state(ledger).await?;
-        if actor.id.0 == SYSTEM && !state.redactions.is_empty() {
-            Box::pin(self.check_names(ledger, &state, &actor.id, &run)).await?;
+        if caller.actor.id.0 == SYSTEM && !state.redactions.is_empty() {
+            Box::pin(self.check_names(ledger, &state, &caller.actor.id, &run)).await?;
         }
         // Trying again after a failure has to send new queries.
         let command_id = derive_command(command_id, &state.seq.to_string());
-        let id = match self.host.enqueue(actor, (ledger, &state), &command_id, run).await? {
+        let id = match self.host.enqueue(caller, (ledger, &state), &command_id, run).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
                 return Err(refuse(OPERATION, &reason.what, &reason.todo));

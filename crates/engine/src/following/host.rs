@@ -1,12 +1,13 @@
 //! What an [`AlertFollower`] needs from the engine, and how the engine builds one.
 
 use super::AlertFollower;
-use crate::commands::execute::system_actor;
 use crate::queries::peek::{PeekedSeries, Reader};
 use crate::queries::redacted::SafeNames;
 use crate::queries::runs::RunRequest;
+use crate::requests::actors::system_caller;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
+use api::caller::Caller;
 use api::error::ApiError;
 use api::records::{LeadershipQueryForm, RunStarted, SourceDescription};
 use async_trait::async_trait;
@@ -72,7 +73,7 @@ pub(super) trait Host: Send + Sync {
     /// Records a query as evidence, and queues it.
     async fn enqueue(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: (&LedgerId, &State),
         command_id: &CommandId,
         request: RunRequest,
@@ -96,7 +97,6 @@ pub(super) trait Host: Send + Sync {
 }
 
 impl Engine {
-    /// The queries that the follower records obey the limits of this handle's token, if it has one.
     pub(crate) fn follower(&self) -> AlertFollower {
         AlertFollower {
             host: Arc::new(self.clone()),
@@ -191,12 +191,12 @@ impl Host for Engine {
 
     async fn enqueue(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         incident: (&LedgerId, &State),
         command_id: &CommandId,
         request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        Engine::enqueue(self, actor, incident, command_id, request).await
+        Engine::enqueue(self, caller, incident, command_id, request).await
     }
 
     async fn query_leadership(
@@ -205,8 +205,8 @@ impl Host for Engine {
         command_id: &CommandId,
         form: &LeadershipQueryForm,
     ) -> Result<(), ApiError> {
-        let actor = system_actor();
-        let source = self.open_source(&actor, incident, command_id, &form.stream).await?;
+        let caller = system_caller();
+        let source = self.open_source(&caller, incident, command_id, &form.stream).await?;
         match leadership::run_queries(&source.for_analysis(leadership::NAME), form).await? {
             RunStarted::InLine { .. } => Ok(()),
             RunStarted::NotSent { reason, .. } => {

@@ -4,18 +4,18 @@
 //! far. Whenever that is clear and new, and once more when the window ends, the history is stored as
 //! evidence and judged from there.
 
-use super::AlertFollower;
-use super::MAX_DELAY_SECS;
 use super::history::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
-use crate::commands::execute::system_actor;
+use super::{AlertFollower, MAX_DELAY_SECS};
 use crate::queries::effects::{check_fits, compare_windows};
 use crate::queries::targets::SourceFacts;
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use analysis_base::framework::selection::within;
 use analysis_base::metrics::recovery::MetricHistory;
 use api::actions::MIN_EARLY_SECS;
+use api::caller::Caller;
 use api::error::ApiError;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -91,7 +91,7 @@ impl AlertFollower {
         }
         drop(state);
         let authorized = Authorized { effect, done_at: before.end };
-        self.store_measurement(&system_actor(), ledger, &ids::command(), id, &authorized).await
+        self.store_measurement(&system_caller(), ledger, &ids::command(), id, &authorized).await
     }
 
     /// Whether a measurement is worth storing while its window is still open.
@@ -157,7 +157,7 @@ impl AlertFollower {
     /// without access to the source may have replaced them since that check.
     pub(super) async fn store_measurement(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         id: ActionId,
@@ -179,14 +179,14 @@ impl AlertFollower {
             None => self.plan_recent_history(&state, &setup.effect, start, end)?,
         };
         // The baseline follows from the onset, which somebody without access may have entered.
-        if actor.id.0 == ids::SYSTEM
+        if caller.actor.id.0 == ids::SYSTEM
             && let Some(delegated) = self.find_delegation(&state, &setup.effect.source)
         {
             request.skip_steps_before(delegated.start.min(start));
         }
         let lanes = state.list_lanes();
         drop(state);
-        let runs = self.store_history(actor, ledger, command_id, &request, true).await?;
+        let runs = self.store_history(caller, ledger, command_id, &request, true).await?;
         let judge = move |answers: Answers| {
             let assessment =
                 judged.assess(&request, &request.read(&answers), &answers.values, &lanes, now);
@@ -221,7 +221,7 @@ impl AlertFollower {
                 assessment.to_event(id),
             ]
         };
-        self.host.record_events(ledger, &actor.id, &derive).await
+        self.host.record_events(ledger, &caller.actor.id, &derive).await
     }
 }
 

@@ -7,7 +7,7 @@ pub(crate) use stored::QUIET_PERIOD;
 use crate::incidents::alert_facts::AlertFacts;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{IncidentListing, IncidentPage, IncidentRemarks, IncidentSummary, Incidents};
 use api::services::{Authentication, Listing};
@@ -263,7 +263,10 @@ impl Engine {
                 && session.only.as_ref().is_none_or(|only| *only == stored.slug)
                 && let Some(summary) = self.summarize(&stored).await?
                 && self.is_visible(session, &stored.slug, &summary.audience)
-                && self.credential().is_none_or(|own| !summary.barred_owners.contains(&own.owner))
+                && session
+                    .limits
+                    .credential()
+                    .is_none_or(|own| !summary.barred_owners.contains(&own.owner))
             {
                 visible.push(summary);
             } else {

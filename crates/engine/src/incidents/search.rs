@@ -3,7 +3,7 @@
 use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{Hit, Hits};
 use api::services::Search;

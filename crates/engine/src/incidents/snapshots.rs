@@ -3,7 +3,8 @@
 use crate::Engine;
 use crate::requests::actors::signed_in;
 use crate::requests::zones::zone;
-use api::backend::{IncidentSnapshot, Session};
+use api::backend::IncidentSnapshot;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{AsOf, Frame, LogEnd};
 use api::services::{Authentication, Snapshots};

@@ -10,7 +10,7 @@ use crate::access::participants;
 use crate::incidents::incident_cache::CachedIncident;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::SourceDescription;
 use directory::Directory;
@@ -189,7 +189,7 @@ impl Subscription {
             return Ok(());
         }
         let current = self.load_access().await?;
-        if !engine.is_in_audience(&signed_in(session)?.actor, &current.audience) {
+        if !engine.is_in_audience(&session.caller()?, &current.audience) {
             return Err(ApiError::Missing.into());
         }
         if current.slug == *slug { Ok(()) } else { Err(SubscriptionEnd::Moved(current.slug)) }

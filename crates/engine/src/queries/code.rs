@@ -4,7 +4,7 @@
 //! author, who thereby shares those lines as they would share a result.
 
 use crate::Engine;
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use evidence::query::code::{format_file_query, is_hash};
 use evidence::query::{Query, Statement};
@@ -29,7 +29,8 @@ impl Engine {
         state: &State,
         evidence: EvidenceId,
     ) -> Result<Option<(Data, String)>, ApiError> {
-        let Some((record, me)) = state.evidence.get(&evidence).zip(session.me.as_ref()) else {
+        let Some((record, viewer)) = state.evidence.get(&evidence).zip(session.caller().ok())
+        else {
             return Ok(None);
         };
         let EvidenceKind::Material { material, .. } = &record.what else { return Ok(None) };
@@ -43,7 +44,7 @@ impl Engine {
             let may_have_it = descriptor.has_code() && (is_hash(commit) || repository == name);
             if !may_have_it
                 || self.check_reach(state, name).is_err()
-                || !self.permit_code_lookup(state, &me.actor, &record.recorded.by, name).await?
+                || !self.permit_code_lookup(state, &viewer, &record.recorded.by, name).await?
             {
                 continue;
             }
@@ -68,26 +69,27 @@ impl Engine {
     async fn permit_code_lookup(
         &self,
         state: &State,
-        viewer: &Actor,
+        viewer: &Caller,
         author: &ActorId,
         source: &str,
     ) -> Result<bool, ApiError> {
-        if !self.has_source_access(&viewer.id, source).await? {
+        if !self.has_source_access(&viewer.actor.id, source).await? {
             return Ok(false);
         }
         // The lines may have redacted text, which only a query could bring back.
         if state.redactions.is_empty()
-            && *author != viewer.id
-            && self.can_share(state, author, source).await?
+            && *author != viewer.actor.id
+            && self.can_share(state, &viewer.limits, author, source).await?
         {
             return Ok(true);
         }
-        Ok(may_query(state, viewer, source) && self.charge_query().await?)
+        Ok(may_query(state, &viewer.actor, source) && self.charge_query(&viewer.limits).await?)
     }
 
     async fn can_share(
         &self,
         state: &State,
+        viewer_limits: &Limits,
         author: &ActorId,
         source: &str,
     ) -> Result<bool, ApiError> {
@@ -95,7 +97,7 @@ impl Engine {
             return Ok(false);
         }
         // An agent whose budget is used up must not go on reading through another token.
-        if self.is_bound() && self.has_spent_budget(author).await? {
+        if viewer_limits.id().is_some() && self.has_spent_budget(author).await? {
             return Ok(false);
         }
         self.has_source_access(author, source).await

@@ -8,7 +8,7 @@ use crate::queries::runs::RunRequest;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis_base::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::results::BaselineWindow;
@@ -42,8 +42,8 @@ impl Engine {
         window: &BaselineWindow,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
-        let original = &self.authorize_repeat(&state, actor, evidence, OPERATION).await?.query;
+        let caller = &session.caller()?;
+        let original = &self.authorize_repeat(&state, caller, evidence, OPERATION).await?.query;
         let mut request = RunRequest::beside(&state, evidence, original.clone())?;
         if *window == BaselineWindow::Same {
             request.rerun_of = Some(evidence);
@@ -52,7 +52,7 @@ impl Engine {
             request.query.window = move_window(original, window, &times, self.clock.now())?;
             request.link = Some(RunLink::BaselineOf(evidence));
         }
-        self.enqueue(actor, (&ledger, &state), command_id, request).await
+        self.enqueue(caller, (&ledger, &state), command_id, request).await
     }
 
     /// The caller has checked that the incident may be read.

@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::requests::actors::signed_in;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::metrics::{MetricEntry, MetricListing, MetricSearch};
 use evidence::query::mcp::ToolDescription;
@@ -130,7 +130,7 @@ impl Engine {
         stream: &StreamKey,
     ) -> Result<String, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        self.authorize_lookup(&state, &signed_in(session)?.actor, stream).await?;
+        self.authorize_lookup(&state, &session.caller()?, stream).await?;
         state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)
     }
 }

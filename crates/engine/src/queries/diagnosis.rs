@@ -8,7 +8,7 @@ use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use analysis_base::query_diagnosis::{Case, FoundCause, ProbeResult, Response, Step, plan};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::results::can_diagnose;
@@ -31,7 +31,7 @@ const MAX_STRESSED_SECS: i64 = 3_600;
 
 struct DiagnosisTask {
     engine: Engine,
-    actor: Actor,
+    caller: Caller,
     ledger: LedgerId,
     /// As of the request.
     state: Arc<State>,
@@ -51,8 +51,8 @@ impl Engine {
         evidence: EvidenceId,
     ) -> Result<Diagnosis, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = signed_in(session)?.actor.clone();
-        let run = self.authorize_repeat(&state, &actor, evidence, OPERATION).await?.clone();
+        let caller = session.caller()?;
+        let run = self.authorize_repeat(&state, &caller, evidence, OPERATION).await?.clone();
         let summary = match &run.progress {
             Progress::Answered(answered) if can_diagnose(&run.query, &answered.summary) => {
                 answered.summary.clone()
@@ -66,7 +66,7 @@ impl Engine {
         };
         let (engine, command_id) = (self.clone(), command_id.clone());
         let task =
-            DiagnosisTask { engine, actor, ledger, state, command_id, evidence, run, summary };
+            DiagnosisTask { engine, caller, ledger, state, command_id, evidence, run, summary };
         self.tasks().spawn("diagnosis", Arc::new(task).complete()).await.map_err(failed)?
     }
 
@@ -74,12 +74,12 @@ impl Engine {
     pub(crate) async fn authorize_repeat<'a>(
         &self,
         state: &'a State,
-        actor: &Actor,
+        caller: &Caller,
         evidence: EvidenceId,
         operation: &str,
     ) -> Result<&'a Run, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        self.authorize_lookup(state, actor, &record.stream).await?;
+        self.authorize_lookup(state, caller, &record.stream).await?;
         let not_a_query =
             || refuse(operation, format!("{evidence} is not a query"), "Choose a query result.");
         state.find_run(evidence).ok_or_else(not_a_query)
@@ -147,7 +147,7 @@ impl DiagnosisTask {
         };
         let command_id = ids::derive_command(&self.command_id, &format!("probe-{position}"));
         let incident = (&self.ledger, self.state.as_ref());
-        match self.engine.enqueue(&self.actor, incident, &command_id, request).await? {
+        match self.engine.enqueue(&self.caller, incident, &command_id, request).await? {
             RunStarted::InLine { evidence, .. } => Ok(evidence),
             RunStarted::NotSent { reason, .. } => Err(refuse(OPERATION, reason.what, &reason.todo)),
         }
@@ -204,7 +204,7 @@ impl DiagnosisTask {
                 .into_iter()
                 .collect::<Vec<_>>()
         };
-        self.engine.record_events(&self.ledger, &self.actor.id, derive).await?;
+        self.engine.record_events(&self.ledger, &self.caller.actor.id, derive).await?;
         let state = self.engine.state(&self.ledger).await?;
         self.check_unredacted(&state).map(|()| diagnosis)
     }

@@ -4,6 +4,7 @@ use crate::Engine;
 use crate::queries::runs::RunRequest;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use api::caller::Caller;
 use api::error::ApiError;
 use api::records::{RunStarted, TimelineImportForm};
 use evidence::query::{Query, QuerySpec};
@@ -22,7 +23,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// An import that runs as soon as its query's result is recorded.
 pub(crate) struct PendingImport {
-    actor: Actor,
+    caller: Caller,
     command_id: CommandId,
     kind: TimelineEntryKind,
     stream: StreamKey,
@@ -31,7 +32,7 @@ pub(crate) struct PendingImport {
 
 impl PendingImport {
     pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
-        let Self { actor, command_id, kind, stream, reply } = self;
+        let Self { caller, command_id, kind, stream, reply } = self;
         let form = TimelineImportForm {
             evidence,
             lines: String::new(),
@@ -41,7 +42,7 @@ impl PendingImport {
             channel: String::new(),
             stream,
         };
-        let imported = engine.import_entries(&actor, ledger, &command_id, &form).await;
+        let imported = engine.import_entries(&caller, ledger, &command_id, &form).await;
         if let Err(Err(error)) = reply.send(imported) {
             // The result is stored, so it can still be imported from its page.
             tracing::info!(%ledger, %evidence, %error, "a timeline import failed after its request had ended");
@@ -54,7 +55,7 @@ impl Engine {
     /// first run.
     pub async fn feed_timeline(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         first: EvidenceId,
@@ -64,7 +65,7 @@ impl Engine {
         let run = state.find_run(feed.evidence).ok_or(ApiError::Missing)?;
         let (reply, imported) = oneshot::channel();
         let then = PendingImport {
-            actor: actor.clone(),
+            caller: caller.clone(),
             command_id: ids::derive_command(command_id, "timeline"),
             kind: feed.kind,
             stream: feed.stream.clone(),
@@ -91,7 +92,7 @@ impl Engine {
             then: Some(then),
             ..RunRequest::new(feed.stream, run.source.clone(), query)
         };
-        let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
+        let evidence = match self.enqueue(caller, (ledger, state), command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
                 return Err(refuse("could not rerun the query", &reason.what, &reason.todo));

@@ -5,7 +5,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::zones;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
 use evidence::query::SourceKind;

@@ -1,7 +1,7 @@
 //! Explains and lifts the restrictions of stressed and paused sources.
 
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::restrictions::{RestrictionReason, SourceRestriction};
 use evidence::query::Query;

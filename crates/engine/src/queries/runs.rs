@@ -15,6 +15,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::traps::Candidates;
 use crate::{Engine, failed};
+use api::caller::Caller;
 use api::error::ApiError;
 use api::plan::{Step, plan_query};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted, SourceDescription};
@@ -175,12 +176,12 @@ impl Engine {
     /// alternatives.
     pub async fn run(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
-        self.enqueue(actor, (ledger, state), command_id, self.resolve_request(state, form)?).await
+        self.enqueue(caller, (ledger, state), command_id, self.resolve_request(state, form)?).await
     }
 
     fn resolve_request(&self, state: &State, form: RunForm) -> Result<RunRequest, ApiError> {
@@ -195,7 +196,7 @@ impl Engine {
     /// Like [`run`](Self::run), for a query that is already resolved.
     pub(crate) async fn enqueue(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         request: RunRequest,
@@ -222,11 +223,11 @@ impl Engine {
             expects: request.expects,
         });
         // Authorize first, because a policy refusal reveals the source's limits.
-        let takes_stream = !self.plan_taking_for(state, actor, &command).is_empty();
+        let takes_stream = !self.plan_taking_for(state, caller, &command).is_empty();
         if takes_stream {
-            self.authorize_source(&actor.id, &source).await?;
+            self.authorize_source(&caller.actor.id, &source).await?;
         } else {
-            may(state, actor, Act::Write(&command))?;
+            may(state, &caller.actor, Act::Write(&command))?;
         }
         if matches!(query.ask, QuerySpec::Esql { .. })
             && !self.sources.list_unsupported_languages(&source).await.is_empty()
@@ -237,7 +238,8 @@ impl Engine {
         let mut scrape_secs = None;
         if let Some(typed) = &request.typed_promql {
             if mentions_interval(typed) {
-                scrape_secs = Box::pin(self.find_scrape_interval(&actor.id, &source, &query)).await;
+                scrape_secs =
+                    Box::pin(self.find_scrape_interval(&caller.actor.id, &source, &query)).await;
             }
             query = refill_intervals(typed, query, scrape_secs);
         }
@@ -252,7 +254,7 @@ impl Engine {
                     reason,
                     question,
                 });
-                self.execute(actor, ledger, command_id, &attempt).await?;
+                self.execute(caller, ledger, command_id, &attempt).await?;
             }
             let offers = not_sent
                 .offers
@@ -261,9 +263,9 @@ impl Engine {
                 .collect();
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
-        let admission = self.admit_query(actor, &source)?;
+        let admission = self.admit_query(&caller.actor, &source)?;
         if let Some(typed) = request.typed_promql.as_ref().filter(|_| request.may_widen) {
-            query = Box::pin(self.fit_step(actor, &source, query)).await;
+            query = Box::pin(self.fit_step(&caller.actor, &source, query)).await;
             query = refill_intervals(typed, query, scrape_secs);
         }
         if let Command::Evidence(EvidenceCommand::AskQuery { query: recorded, .. }) = &mut command {
@@ -274,7 +276,7 @@ impl Engine {
         let description = (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
         let is_simulated = self.sources.find(&source).is_some_and(sources::Source::is_simulated);
         let incident = self.load_incident_through(ledger, state.seq).await?;
-        let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
+        let (engine, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.
         let task = self.tasks().spawn_drained("query", async move {
             let claim = engine.claim_run(&incident.ledger, &command_id).await?;
@@ -301,7 +303,7 @@ impl Engine {
                 }
             };
             let Executed { made: result, repeated } =
-                engine.execute_all(&actor, &incident, &command_id, &[command], &add_links).await?;
+                engine.execute_all(&caller, &incident, &command_id, &[command], &add_links).await?;
             let evidence = find_evidence(&result.ids)?;
             if !repeated {
                 let request = QueryRequest {
@@ -310,7 +312,7 @@ impl Engine {
                     ledger: incident.ledger.clone(),
                     evidence: evidence.to_string(),
                     stream,
-                    who: actor.id,
+                    who: caller.actor.id,
                 };
                 engine.start(evidence, request, admission, claim, then);
             }
@@ -344,13 +346,13 @@ impl Engine {
     /// Records a cancellation. The server that runs the query aborts it on seeing the event.
     pub async fn cancel(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
         self.execute(
-            actor,
+            caller,
             ledger,
             command_id,
             &Command::Evidence(EvidenceCommand::CancelQuery { evidence }),

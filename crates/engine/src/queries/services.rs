@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::requests::actors::signed_in;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::metrics::{MetricListing, MetricSearch};
 use api::records::{ParsedPaste, ResultContent, ResultView, RunForm, RunStarted};
@@ -28,7 +28,7 @@ impl Queries for Engine {
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
-        self.run_from_page(&signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
+        self.run_from_page(&session.caller()?, (&ledger, &state), &command_id, form).await
     }
 
     async fn cancel_query(
@@ -39,7 +39,7 @@ impl Queries for Engine {
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        self.cancel(&signed_in(session)?.actor, &ledger, &command_id, evidence).await
+        self.cancel(&session.caller()?, &ledger, &command_id, evidence).await
     }
 
     async fn run_baseline(

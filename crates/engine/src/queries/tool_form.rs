@@ -8,7 +8,7 @@ mod schema;
 
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::tools::{ToolForm, TypedArgument};
 use arguments::{describe_field, parse_arguments, write_value};

@@ -1,8 +1,8 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
 use super::backoff::Backoff;
-use crate::commands::execute::system_actor;
 use crate::parsing::{StoredEvidence, hold_memory, raw_of, replies, require_reads};
+use crate::requests::actors::system_actor;
 use crate::result_views::{self, Payload, Rows, View};
 use crate::{Engine, failed};
 use api::error::ApiError;

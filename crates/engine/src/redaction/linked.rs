@@ -8,7 +8,7 @@ use crate::Engine;
 use crate::incidents::listing::Summary;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope};
 use ledger::id::{EvidenceId, LedgerId};

@@ -3,7 +3,7 @@
 
 use crate::Engine;
 use crate::tasks::Rounds;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
 use ledger::id::{BlobId, LedgerId};

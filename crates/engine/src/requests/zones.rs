@@ -1,7 +1,7 @@
 //! Looks up IANA time zones, and builds the context of typed times.
 
 use crate::Engine;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use chrono::{DateTime, Offset, TimeDelta, TimeZone, Utc};
 use chrono_tz::Tz;

@@ -3,7 +3,7 @@
 use super::known::compile;
 use crate::Engine;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::traps::TrapSuggestion;
 use evidence::query::SourceKind;

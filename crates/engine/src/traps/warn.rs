@@ -4,7 +4,7 @@ use super::known::KnownTrap;
 use crate::parsing::parse_blob;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::traps::{DraftQuery, TrapOrigin, TrapWarning};
 use evidence::query::Query;

@@ -1,6 +1,6 @@
 //! Command rules, and behaviour under store failures, restarts and slow reads.
 
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
 use api::services::{Queries, Redactions, TimelineImports, Uploads};
@@ -76,7 +76,7 @@ impl Fixture {
         };
         let slug = engine
             .open_incident(
-                &actor,
+                &Caller::without_token(actor.clone()),
                 &"open-incident".into(),
                 &Command::Incident(IncidentCommand::Open(incident)),
             )
@@ -84,7 +84,8 @@ impl Fixture {
             .unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();
         let name = Name { name: "Ada".into(), by_link: false, agent: false };
-        let ada = Session { me: Some(Me { actor, name }), only: None, zone: None };
+        let ada =
+            Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None };
         Self { engine, ada, slug, ledger, data, _folder: folder }
     }
 
@@ -104,7 +105,7 @@ impl Fixture {
         let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
         self.engine
             .execute(
-                &actor,
+                &Caller::without_token(actor.clone()),
                 &self.ledger,
                 &ids::command(),
                 &Command::Team(TeamCommand::Join { role }),
@@ -287,7 +288,7 @@ async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     });
     let error = fixture
         .engine
-        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent)
+        .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &to_agent)
         .await
         .unwrap_err();
     assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
@@ -297,7 +298,7 @@ async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     });
     fixture
         .engine
-        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person)
+        .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &to_person)
         .await
         .unwrap();
 }
@@ -311,7 +312,7 @@ async fn execute_refuses_to_watch_a_stressed_source() {
     let watch =
         Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs: 60 }));
     let error = stressed
-        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &watch)
+        .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &watch)
         .await
         .unwrap_err();
     assert!(error.to_string().contains("under stress"), "{error}");
@@ -323,7 +324,7 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
     let evidence = fixture.paste("first-paste", LEADERS).await;
     let (engine, slug, stream) = (&fixture.engine, &fixture.slug, StreamKey::from("metrics"));
     assert!(engine.download_raw(&fixture.ada, slug, evidence).await.is_ok());
-    let anonymous = Session { me: None, only: None, zone: None };
+    let anonymous = Session { me: None, only: None, zone: None, limits: Limits::None };
     let outsider = Session { only: Some("another-incident".into()), ..fixture.ada.clone() };
     for (session, expected) in [(anonymous, ApiError::SignIn), (outsider, ApiError::Missing)] {
         let errors = [
@@ -449,7 +450,7 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     let evidence = fixture.paste("first-paste", "served in 87 ms\n").await;
     let note =
         Command::Note(NoteCommand::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") });
-    engine.execute(fixture.actor(), ledger, &ids::command(), &note).await.unwrap();
+    engine.execute(&fixture.ada.caller().unwrap(), ledger, &ids::command(), &note).await.unwrap();
     let state = engine.state(ledger).await.unwrap();
     let late = engine.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
     assert_eq!((late.unmatched.len(), late.unsearched.len()), (0, 1));
@@ -541,7 +542,7 @@ async fn a_sweep_keeps_the_content_of_a_published_version() {
         Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: String::new() });
     fixture
         .engine
-        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &publish)
+        .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &publish)
         .await
         .unwrap();
 
@@ -564,7 +565,7 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
         }));
         fixture
             .engine
-            .execute(fixture.actor(), &fixture.ledger, &ids::command(), &pin)
+            .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &pin)
             .await
             .unwrap();
 

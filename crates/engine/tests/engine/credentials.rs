@@ -2,7 +2,7 @@
 
 use crate::support::START;
 use api::administration::Administration;
-use api::backend::Session;
+use api::caller::Session;
 use api::credentials::{Credentials, IssuedCredential, NewCredential};
 use api::error::ApiError;
 use api::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
@@ -10,7 +10,7 @@ use api::services::{Commands, Listing, Queries, Search};
 use engine::access::auth::{Auth, NewPerson, ProviderUser};
 use engine::requests::ids;
 use engine::{
-    Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, is_budget_exhausted,
+    Bearer, CredentialHolder, Engine, Parts, Seat, command_line_session, is_budget_exhausted,
 };
 use ledger::access::agents::SeatRole;
 use ledger::id::{ActorId, Slug};
@@ -85,8 +85,8 @@ async fn query(seat: &Seat, stream: &str) -> Result<RunStarted, ApiError> {
 }
 
 /// Whether it finds the incident titled "Payroll outage" by its slug, in the list and by search.
-async fn find_payroll(agent: &CredentialCaller, slug: &Slug) -> [bool; 3] {
-    let CredentialCaller { engine, session, .. } = agent;
+async fn find_payroll(agent: &CredentialHolder, slug: &Slug) -> [bool; 3] {
+    let CredentialHolder { engine, session, .. } = agent;
     [
         agent.seat(slug).await.is_ok(),
         !engine.summarize_incidents(session).await.unwrap().is_empty(),
@@ -149,7 +149,7 @@ impl Fixture {
         self.engine.create_credential(owner, new).await.unwrap()
     }
 
-    async fn authenticate(&self, secret: &str) -> Option<CredentialCaller> {
+    async fn authenticate(&self, secret: &str) -> Option<CredentialHolder> {
         match self.engine.authenticate_bearer(secret).await {
             Ok(Bearer::Credential(caller)) => Some(caller),
             Err(ApiError::SignIn) => None,
@@ -157,7 +157,7 @@ impl Fixture {
         }
     }
 
-    async fn connect(&self, owner: &Session) -> CredentialCaller {
+    async fn connect(&self, owner: &Session) -> CredentialHolder {
         self.authenticate(&self.issue(owner).await.secret).await.unwrap()
     }
 

@@ -2,6 +2,7 @@
 
 use super::fixture::{START, parse};
 use super::stub::{Stub, answer, json};
+use api::caller::Caller;
 use api::error::ApiError;
 use api::records::{RunForm, TimelineImportForm};
 use axum::http::StatusCode;
@@ -77,14 +78,21 @@ impl Incident {
             solo: true,
             private: false,
         }));
-        let slug = engine.open_incident(&ada, &ids::command(), &command).await.unwrap();
+        let slug = engine
+            .open_incident(&Caller::without_token(ada.clone()), &ids::command(), &command)
+            .await
+            .unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();
         Self { engine, ledger, ada, _folder: root }
     }
 
+    fn caller(&self) -> Caller {
+        Caller::without_token(self.ada.clone())
+    }
+
     async fn execute(&self, command: Command) -> Vec<AnyId> {
         self.engine
-            .execute(&self.ada, &self.ledger, &ids::command(), &command)
+            .execute(&self.caller(), &self.ledger, &ids::command(), &command)
             .await
             .unwrap()
             .made
@@ -126,7 +134,10 @@ impl Incident {
             expects: None,
         };
         let state = self.engine.state(&self.ledger).await.unwrap();
-        self.engine.run(&self.ada, (&self.ledger, &state), &ids::command(), form).await.unwrap();
+        self.engine
+            .run(&self.caller(), (&self.ledger, &state), &ids::command(), form)
+            .await
+            .unwrap();
         self.engine.wait_for_runs(Duration::from_secs(30)).await;
         *self.engine.state(&self.ledger).await.unwrap().evidence.last_key_value().unwrap().0
     }
@@ -136,7 +147,7 @@ impl Incident {
         let state = self.engine.state(&self.ledger).await.unwrap();
         let outcome = self
             .engine
-            .feed_timeline(&self.ada, (&self.ledger, &state), &ids::command(), first)
+            .feed_timeline(&self.caller(), (&self.ledger, &state), &ids::command(), first)
             .await?;
         Ok(outcome.hint.unwrap())
     }
@@ -171,7 +182,12 @@ impl Incident {
             stream: "logs".into(),
         };
         self.engine
-            .import_entries(actor, &self.ledger, &ids::command(), &form)
+            .import_entries(
+                &Caller::without_token(actor.clone()),
+                &self.ledger,
+                &ids::command(),
+                &form,
+            )
             .await
             .unwrap()
             .hint

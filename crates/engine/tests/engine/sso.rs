@@ -3,7 +3,7 @@
 use crate::support::START;
 use api::administration::Administration;
 use api::audit::{AuditFilter, AuditPage};
-use api::backend::Session;
+use api::caller::Session;
 use api::records::{NewToken, TokenScope};
 use api::services::{Authentication, Commands, JoinLinks};
 use api::sign_in::SsoFailure;

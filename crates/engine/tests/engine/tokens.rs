@@ -2,7 +2,7 @@
 
 use crate::support::START;
 use api::administration::Administration;
-use api::backend::Session;
+use api::caller::{Limits, Session};
 use api::error::ApiError;
 use api::records::{
     AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
@@ -10,7 +10,7 @@ use api::records::{
 use api::services::{Commands, JoinLinks, Listing, Queries, Search, Uploads};
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
-use engine::{Caller, Engine, Parts, is_budget_exhausted};
+use engine::{Engine, Parts, TokenHolder, is_budget_exhausted};
 use futures::future::join_all;
 use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::command::{
@@ -126,7 +126,7 @@ impl Fixture {
         self.engine.create_token(issuer, new).await
     }
 
-    async fn connect(&self, issuer: &Session, role: Option<AgentRole>) -> (Caller, String) {
+    async fn connect(&self, issuer: &Session, role: Option<AgentRole>) -> (TokenHolder, String) {
         let secret = self.issue(issuer, role).await.unwrap().secret;
         (self.engine.authenticate_token(&secret).await.unwrap(), secret)
     }
@@ -139,17 +139,21 @@ impl Fixture {
         self.engine.authorize_incident(&self.ada, &self.slug).await.unwrap().1
     }
 
-    async fn execute(&self, caller: &Caller, command: Command) -> Result<CommandResult, ApiError> {
+    async fn execute(
+        &self,
+        caller: &TokenHolder,
+        command: Command,
+    ) -> Result<CommandResult, ApiError> {
         caller.engine.execute_command(&caller.session, &self.slug, ids::command(), command).await
     }
 
-    async fn query(&self, caller: &Caller, stream: &str) -> Result<RunStarted, ApiError> {
+    async fn query(&self, caller: &TokenHolder, stream: &str) -> Result<RunStarted, ApiError> {
         self.send_query(caller, stream, "up", ids::command()).await
     }
 
     async fn send_query(
         &self,
-        caller: &Caller,
+        caller: &TokenHolder,
         stream: &str,
         text: &str,
         id: CommandId,
@@ -195,7 +199,8 @@ async fn an_agent_cannot_read_list_or_search_another_incident() {
         1
     );
     for role in [investigator(), AgentRole::Coordinator, AgentRole::Reader] {
-        let (Caller { engine, session, .. }, _) = fixture.connect(&fixture.ada, Some(role)).await;
+        let (TokenHolder { engine, session, .. }, _) =
+            fixture.connect(&fixture.ada, Some(role)).await;
         assert_eq!(engine.authorize_read(&session, &other).await.err(), Some(ApiError::Missing));
         assert_eq!(engine.summarize_incidents(&session).await.unwrap().len(), 1);
         assert!(engine.search_incidents(&session, "payroll").await.unwrap().hits.is_empty());
@@ -241,7 +246,7 @@ async fn repeated_and_invalid_queries_are_free() {
 #[tokio::test]
 async fn a_token_cannot_create_access_that_outlasts_it() {
     let fixture = Fixture::new().await;
-    let (Caller { engine, session, .. }, _) = fixture.connect(&fixture.ada, None).await;
+    let (TokenHolder { engine, session, .. }, _) = fixture.connect(&fixture.ada, None).await;
     let (slug, forbidden) = (&fixture.slug, RefusalKind::Forbidden);
     let new = NewToken::new("Another", TokenScope::Personal);
     assert_refused(engine.create_token(&session, new).await, forbidden);
@@ -259,8 +264,9 @@ async fn a_token_cannot_create_access_that_outlasts_it() {
         fixture.execute(&agent, Command::Evidence(EvidenceCommand::Watch(watch))).await,
         forbidden,
     );
-    let unbound = Caller { engine: fixture.engine.clone(), ..agent };
-    assert_eq!(fixture.query(&unbound, "metrics").await.err(), Some(ApiError::SignIn));
+    let session = Session { limits: Limits::None, ..agent.session };
+    let unlimited = TokenHolder { session, ..agent };
+    assert_eq!(fixture.query(&unlimited, "metrics").await.err(), Some(ApiError::SignIn));
 }
 
 #[tokio::test]

@@ -2,7 +2,7 @@
 
 use super::{Create, ListedToken, explain, format_expiry};
 use crate::cli::error::CliError;
-use api::backend::Session;
+use api::caller::Session;
 use api::credentials::{CredentialInfo, Credentials, NewCredential};
 use engine::{Engine, command_line_session};
 use ledger::model::actor::Names;

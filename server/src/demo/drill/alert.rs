@@ -3,7 +3,7 @@
 use super::Incident;
 use crate::demo::cluster::DRILL_METRICS;
 use api::alerts::Alerts;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use engine::{UploadError, failed};
 use evidence::time::Micros;

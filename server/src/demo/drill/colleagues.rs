@@ -2,7 +2,7 @@
 //! user, and each query goes to the cluster.
 
 use super::{COORDINATOR, Incident, sign_in};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{RunForm, RunStarted};
 use api::services::{Commands, Queries};

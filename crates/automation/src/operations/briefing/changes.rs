@@ -269,8 +269,8 @@ async fn queue_commit_list(context: &Context, deploy: &Event, rank: usize) -> Op
     let command_id =
         engine::requests::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
     let form = RunForm::new(stream, language, text);
-    let actor = context.actor().ok()?;
-    match context.engine().run(actor, (ledger, state), &command_id, form).await.ok()? {
+    let caller = context.session().caller().ok()?;
+    match context.engine().run(&caller, (ledger, state), &command_id, form).await.ok()? {
         RunStarted::InLine { evidence, .. } => Some(evidence),
         RunStarted::NotSent { .. } => None,
     }

@@ -8,12 +8,12 @@ mod streams;
 pub use streams::StreamOffer;
 
 use super::{CREATE, check_can_connect, identify_agent};
-use crate::audit::{AuditAction, Entry};
+use crate::audit::{AuditAction, Author, Entry};
 use crate::requests::actors::{display_name, signed_in};
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 use ledger::access::solo::has_contributed;
@@ -59,16 +59,17 @@ impl Engine {
         command: &CommandId,
         agent: NewAgent,
     ) -> Result<IssuedToken, ApiError> {
-        let issuer = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
+        let issuer = &caller.actor;
         self.authorize_incident(session, slug).await?;
-        let parent = self.require_personal_token(CREATE)?;
+        let parent = require_personal_token(session, CREATE)?;
         if !(1..=MAX_HOURS).contains(&agent.hours) {
             let reason = format!("it can be valid for 1 to {MAX_HOURS} hours");
             return Err(refuse(CREATE, reason, "Choose another duration."));
         }
         for child in self.auth.people.list_child_tokens(&parent.id).await.map_err(failed)? {
             if child.command == *command {
-                self.end_child(&child, &issuer.id).await?;
+                self.end_child(&child, caller).await?;
             }
         }
         let (ledger, state, names) = self.authorize_read(session, slug).await?;
@@ -98,11 +99,11 @@ impl Engine {
         let admitted = async {
             let tied = people.set_parent_token(&info.id, &parent.id, command, owner.as_ref());
             tied.await.map_err(failed)?;
-            self.audit_token(AuditAction::TokenCreated, &issuer.id, &info).await?;
+            self.audit_token(AuditAction::TokenCreated, caller, &info).await?;
             self.admit_child(&ledger, &info, &agent.role, owner.as_ref()).await
         };
         if let Err(error) = admitted.await {
-            self.end_child_tokens(&info.id, &issuer.id).await?;
+            self.end_child_tokens(&info.id, caller).await?;
             people.revoke_token(&info.id).await.map_err(failed)?;
             return Err(error);
         }
@@ -112,19 +113,21 @@ impl Engine {
     /// Revokes a child of any of the caller's personal tokens. It succeeds again for a token that
     /// has ended, so that a client can retry.
     pub async fn revoke_child_token(&self, session: &Session, id: &str) -> Result<(), ApiError> {
-        let revoker = &signed_in(session)?.actor.id;
-        self.require_personal_token("could not revoke the token")?;
+        let revoker = &session.caller()?;
+        require_personal_token(session, "could not revoke the token")?;
         let child = self.auth.people.find_child_token(id).await.map_err(failed)?;
-        let child = child.filter(|child| child.created_by == *revoker).ok_or(ApiError::Missing)?;
+        let child =
+            child.filter(|child| child.created_by == revoker.actor.id).ok_or(ApiError::Missing)?;
         self.end_child(&child, revoker).await
     }
 
     /// The agents that the caller's personal token has connected to an incident.
     pub async fn list_connected_agents(
         &self,
+        session: &Session,
         ledger: &LedgerId,
     ) -> Result<Vec<ConnectedAgent>, ApiError> {
-        let parent = self.require_personal_token("could not list the agents")?;
+        let parent = require_personal_token(session, "could not list the agents")?;
         let mut children = self.auth.people.list_child_tokens(&parent.id).await.map_err(failed)?;
         children.retain(|child| child.ledger == *ledger);
         let active = self.list_tokens().await?;
@@ -140,7 +143,7 @@ impl Engine {
     pub(super) async fn end_child_tokens(
         &self,
         id: &str,
-        revoker: &ActorId,
+        revoker: &Caller,
     ) -> Result<(), ApiError> {
         let mut children = self.auth.people.list_child_tokens(id).await.map_err(failed)?;
         children.retain(|child| !child.is_revoked);
@@ -149,12 +152,6 @@ impl Engine {
             self.end_child(child, revoker).await?;
         }
         Ok(())
-    }
-
-    fn require_personal_token(&self, operation: &str) -> Result<&TokenInfo, ApiError> {
-        let personal = self.token().filter(|token| token.scope == TokenScope::Personal);
-        let hint = "Create one on your account page.";
-        personal.ok_or_else(|| forbid(operation, "this needs a personal token", hint))
     }
 
     /// Joins the incident, and takes the agent's stream unless its owner is no longer `owner`.
@@ -167,7 +164,8 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let agent = identify_agent(token, role.into()).actor;
         let join = Command::Team(TeamCommand::Join { role: role.into() });
-        self.bind(token).execute(&agent, ledger, &ids::command(), &join).await?;
+        let caller = Caller { actor: agent.clone(), limits: Limits::of_token(token) };
+        self.execute(&caller, ledger, &ids::command(), &join).await?;
         let Some(key) = token.scope.stream() else { return Ok(()) };
         let take = |state: &State| streams::plan_taking(state, key, owner, &agent.id);
         self.record_events(ledger, &token.created_by, take).await?;
@@ -179,10 +177,12 @@ impl Engine {
     }
 
     /// Every step can be repeated, so a second call completes one that failed halfway.
-    async fn end_child(&self, child: &ChildToken, revoker: &ActorId) -> Result<(), ApiError> {
+    async fn end_child(&self, child: &ChildToken, revoker: &Caller) -> Result<(), ApiError> {
         self.auth.people.revoke_token(&child.id).await.map_err(failed)?;
         if !child.is_revoked {
-            let entry = Entry::new(AuditAction::TokenRevoked, revoker).target(&child.agent);
+            let entry = Entry::new(AuditAction::TokenRevoked, &revoker.actor.id)
+                .through(&revoker.limits)
+                .target(&child.agent);
             self.audit(entry.detail(&child.id).incident(&child.ledger)).await;
         }
         self.auth.people.remove_uploads_of(&child.agent).await.map_err(failed)?;
@@ -199,8 +199,17 @@ impl Engine {
             }
             events
         };
-        self.record_events(&child.ledger, revoker, leave).await
+        self.record_events_as(&child.ledger, Author::of(revoker), leave).await
     }
+}
+
+fn require_personal_token<'a>(
+    session: &'a Session,
+    operation: &str,
+) -> Result<&'a TokenInfo, ApiError> {
+    let personal = session.limits.token().filter(|token| token.scope == TokenScope::Personal);
+    let hint = "Create one on your account page.";
+    personal.ok_or_else(|| forbid(operation, "this needs a personal token", hint))
 }
 
 fn conflict(reason: String, hint: &str) -> ApiError {

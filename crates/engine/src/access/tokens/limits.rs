@@ -3,7 +3,8 @@
 
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
-use crate::{Binding, Engine, failed};
+use crate::{Engine, failed};
+use api::caller::{Caller, Limits};
 use api::error::ApiError;
 use api::records::{TokenInfo, TokenScope};
 use ledger::access::authorization::{Act, may};
@@ -20,15 +21,6 @@ pub fn is_budget_exhausted(error: &ApiError) -> bool {
 }
 
 impl Engine {
-    /// Refuses an operation whose effect would outlast a token's expiry or budget.
-    pub(crate) fn reject_token(&self, operation: &str) -> Result<(), ApiError> {
-        if self.is_bound() {
-            let hint = "A person can do it in the browser.";
-            return Err(forbid(operation, "an API token cannot do this", hint));
-        }
-        Ok(())
-    }
-
     /// The role in which an agent's token acts now. It is the `granted` one while the token's creator
     /// coordinates, and otherwise no higher than the creator's own.
     pub(super) async fn limit_to_creator(
@@ -60,28 +52,30 @@ impl Engine {
 
     pub(crate) fn check_token_scope(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         command: &Command,
     ) -> Result<(), ApiError> {
-        if self.credential().is_some() {
+        if caller.limits.credential().is_some() {
             // The ledger itself limits a credential's streams, by the seat from
-            // `CredentialCaller::join`.
+            // `CredentialHolder::join`.
             return match command {
                 Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { .. })) => {
-                    self.reject_token("start a watch")
+                    caller.limits.reject_token("start a watch")
                 }
-                Command::Team(TeamCommand::Join { .. }) => self.reject_token("choose a role"),
+                Command::Team(TeamCommand::Join { .. }) => {
+                    caller.limits.reject_token("choose a role")
+                }
                 _ => Ok(()),
             };
         }
-        let Some(token) = self.token() else {
-            let needs_token =
-                actor.nature == ActorKind::Agent && matches!(actor.via, AuthMethod::Link { .. });
+        let Some(token) = caller.limits.token() else {
+            let needs_token = caller.actor.nature == ActorKind::Agent
+                && matches!(&caller.actor.via, AuthMethod::Link { .. });
             return if needs_token { Err(ApiError::SignIn) } else { Ok(()) };
         };
         let stream = match command {
             Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { .. })) => {
-                return self.reject_token("start a watch");
+                return caller.limits.reject_token("start a watch");
             }
             Command::Evidence(EvidenceCommand::AskQuery { query, .. })
                 if query.ask.is_calculation() && token.scope.stream().is_none() =>
@@ -139,12 +133,16 @@ impl Engine {
     }
 
     /// Counts `command` against the token's budget if it queries a source.
-    pub(crate) async fn charge_budget(&self, command: &Command) -> Result<(), ApiError> {
+    pub(crate) async fn charge_budget(
+        &self,
+        limits: &Limits,
+        command: &Command,
+    ) -> Result<(), ApiError> {
         if let Command::Evidence(EvidenceCommand::AskQuery { query, .. }) = command
             && !query.ask.is_calculation()
-            && !self.charge_query().await?
+            && !self.charge_query(limits).await?
         {
-            let hint = if self.credential().is_some() {
+            let hint = if limits.credential().is_some() {
                 "Work with the existing evidence. The budget is renewed at midnight UTC."
             } else {
                 "Work with the existing evidence, or ask a person for a new token."
@@ -154,17 +152,17 @@ impl Engine {
         Ok(())
     }
 
-    /// Counts one query against this handle's budget, if it has one. `false` if that is used up.
-    pub(crate) async fn charge_query(&self) -> Result<bool, ApiError> {
+    /// Counts one query against the caller's budget, if there is one. `false` if that is used up.
+    pub(crate) async fn charge_query(&self, limits: &Limits) -> Result<bool, ApiError> {
         let people = &self.auth.people;
-        match &self.1 {
-            Some(Binding::Token(token)) => {
+        match limits {
+            Limits::Token(token) => {
                 people.charge_query_with_parent(&token.id).await.map_err(failed)
             }
-            Some(Binding::Credential(credential)) => {
+            Limits::Credential(credential) => {
                 people.charge_credential(&credential.id, self.clock.now()).await.map_err(failed)
             }
-            None => Ok(true),
+            Limits::None => Ok(true),
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
-use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use analysis_base::framework::registry::Source;
 use api::changes::{NAME, Windows};
@@ -59,9 +59,9 @@ impl FirstLook {
     async fn submit_commit_search(&self, search: &Search) -> Result<RunStarted, ApiError> {
         let Self { engine, ledger, .. } = self;
         let state = engine.state(ledger).await?;
-        let (actor, command_id) = (system_actor(), ids::command());
+        let (caller, command_id) = (system_caller(), ids::command());
         let source =
-            engine.open_source(&actor, (ledger, &state), &command_id, &search.stream).await?;
+            engine.open_source(&caller, (ledger, &state), &command_id, &search.stream).await?;
         source.for_analysis(NAME).submit("", search.query.clone()).await
     }
 }

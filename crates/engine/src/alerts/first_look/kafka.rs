@@ -5,8 +5,8 @@
 
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
-use crate::commands::execute::system_actor;
 use crate::queries::targets::{SourceFacts, Target};
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use api::changes::Windows;
 use api::consumer_groups::ConsumerGroupsQuery;
@@ -128,9 +128,9 @@ impl FirstLook {
         command_id: &CommandId,
     ) -> Result<RunStarted, ApiError> {
         let Self { engine, ledger, .. } = self;
-        let (state, actor) = (engine.state(ledger).await?, system_actor());
+        let (state, caller) = (engine.state(ledger).await?, system_caller());
         let source =
-            engine.open_source(&actor, (ledger, &state), command_id, &target.stream).await?;
+            engine.open_source(&caller, (ledger, &state), command_id, &target.stream).await?;
         let incident = windows.incident;
         let history = Window { start: incident.start.plus_secs(-LEAD_IN_SECS), ..incident };
         let (stream, from, to) =

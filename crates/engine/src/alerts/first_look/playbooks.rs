@@ -2,8 +2,8 @@
 
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
-use crate::commands::execute::system_actor;
 use crate::queries::targets::Target;
+use crate::requests::actors::{system_actor, system_caller};
 use crate::requests::ids;
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
@@ -43,9 +43,9 @@ impl FirstLook {
         // Planning may ask the source how its lines name the scope.
         let permit = self.acquire_lane(&logs.source, Lane::Analyses).await?;
         permit.check_source().await?;
-        let actor = system_actor();
+        let caller = system_caller();
         let searches =
-            engine.plan_log_checks(&actor, ledger, &logs.stream, playbooks, metric_check).await?;
+            engine.plan_log_checks(&caller, ledger, &logs.stream, playbooks, metric_check).await?;
         drop(permit);
         self.run_checks(logs, &searches).await
     }
@@ -59,10 +59,10 @@ impl FirstLook {
         let Self { engine, ledger, .. } = self;
         let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
         permit.check_source().await?;
-        let (state, actor, command_id) =
-            (engine.state(ledger).await?, system_actor(), ids::command());
+        let (state, caller, command_id) =
+            (engine.state(ledger).await?, system_caller(), ids::command());
         let source =
-            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
         let request = RunChecksRequest {
             stream: target.stream.clone(),
             playbook: String::new(),
@@ -91,10 +91,10 @@ impl FirstLook {
         planned: &PlannedCheck,
     ) -> Result<RunStarted, ApiError> {
         let Self { engine, ledger, .. } = self;
-        let (state, actor, command_id) =
-            (engine.state(ledger).await?, system_actor(), ids::command());
+        let (state, caller, command_id) =
+            (engine.state(ledger).await?, system_caller(), ids::command());
         let source =
-            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
         source.submit_check("check", planned.query.clone(), planned.check.clone()).await
     }
 }

@@ -6,7 +6,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::alerts::Alerts;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::services::Commands;
 use evidence::import::paste::{FiringAlert, parse_severity, title_alerts};

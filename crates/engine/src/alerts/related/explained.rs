@@ -13,7 +13,7 @@ use super::is_elsewhere;
 use crate::alerts::leads::Leads;
 use crate::incidents::listing::Summary;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::changes::{Answer, ChangedSetting, Event, EventKind, OrderOfEvents, ResolvedIncident};
 use api::error::ApiError;
 use evidence::time::{Micros, Window};

@@ -8,7 +8,7 @@ use crate::Engine;
 use crate::incidents::listing::Summary;
 use crate::parsing::alert_payload::{Identity, Payload};
 use crate::requests::ids;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use ledger::model::state::State;
 use ledger::rules::alert::{plan_gap_end, plan_gap_start};

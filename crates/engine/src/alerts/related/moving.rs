@@ -11,7 +11,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::alerts::Alerts;
-use api::backend::Session;
+use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use evidence::import::paste::{parse_severity, title_alerts};
 use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
@@ -146,12 +146,12 @@ impl Engine {
         departure: &Departure,
     ) -> Result<(), ApiError> {
         let me = self.identify_account(&departure.by).await?;
-        let actor = me.actor.clone();
-        let session = Session { me: Some(me), only: None, zone: None };
+        let caller = Caller::without_token(me.actor.clone());
+        let session = Session { me: Some(me), only: None, zone: None, limits: Limits::None };
         let notifications = self.copy_notifications(from, source, departure).await?;
         let own_alert = departure.alert.as_ref().map(|_| notifications.concat());
         if let Some(notification) = &own_alert {
-            self.open_for_alert(&actor, source, departure, notification).await?;
+            self.open_for_alert(&caller, source, departure, notification).await?;
         }
         let slug = self.find_slug(&departure.to).await?;
         let (ledger, state) = self.authorize_incident(&session, &slug).await?;
@@ -160,7 +160,7 @@ impl Engine {
         drop(state);
         if !has_stream && !source.list_alert_groups().is_empty() {
             let command = Command::Team(TeamCommand::OpenStream(Self::plan_alert_stream()));
-            self.execute(&actor, &ledger, &ids::command(), &command).await?;
+            self.execute(&caller, &ledger, &ids::command(), &command).await?;
         }
         if departure.alert.is_none() {
             for group in source.list_incomplete_groups() {
@@ -168,12 +168,12 @@ impl Engine {
                 self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
             }
             let derive = |state: &State| plan_return(state, source, departure);
-            self.record_events(&ledger, &actor.id, derive).await?;
+            self.record_events(&ledger, &caller.actor.id, derive).await?;
         }
         for notification in notifications {
             let stored = self
                 .store_notification(
-                    &actor,
+                    &caller,
                     &ledger,
                     MOVED_NOTIFICATION_TITLE,
                     notification,
@@ -186,8 +186,9 @@ impl Engine {
             })?;
         }
         let now = self.clock.now();
-        let derive = |state: &State| plan_arrival(state, from, source, departure, &actor, now);
-        self.record_events(&ledger, &actor.id, derive).await?;
+        let derive =
+            |state: &State| plan_arrival(state, from, source, departure, &caller.actor, now);
+        self.record_events(&ledger, &caller.actor.id, derive).await?;
         match own_alert.filter(|notification| !has_alert && !notification.is_empty()) {
             Some(notification) => self.start_from_alert(&session, &slug, notification, true).await,
             None => Ok(()),
@@ -225,7 +226,7 @@ impl Engine {
     /// The new incident is in the same environment, and is seen by the same accounts.
     async fn open_for_alert(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         source: &State,
         departure: &Departure,
         notification: &str,
@@ -252,18 +253,20 @@ impl Engine {
             private: source.is_private(),
         };
         self.open_incident(
-            actor,
+            caller,
             &departure.command,
             &Command::Incident(IncidentCommand::Open(new)),
         )
         .await?;
         let members = source.members.iter().filter(|_| source.is_private());
-        for (id, member) in members.filter(|(id, member)| **id != actor.id && !member.by_link) {
+        for (id, member) in
+            members.filter(|(id, member)| **id != caller.actor.id && !member.by_link)
+        {
             let role =
                 if member.role == Role::Coordinator { Role::Investigator } else { member.role };
             let command =
                 Command::Team(TeamCommand::SetMember { member: id.clone(), role: Some(role) });
-            self.execute(actor, &departure.to, &ids::command(), &command).await?;
+            self.execute(caller, &departure.to, &ids::command(), &command).await?;
         }
         Ok(())
     }

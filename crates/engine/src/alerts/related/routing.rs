@@ -14,7 +14,7 @@ use crate::parsing::alert_payload::{Identity, Payload, hide_group_key};
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use evidence::time::Micros;
 use futures::{StreamExt, stream};
@@ -101,7 +101,7 @@ impl Engine {
         });
         // Otherwise the copy of an older notification could follow this one, and undo it.
         for summary in &unfinished {
-            Self(self.0.clone(), None).complete_departures(&summary.ledger).await?;
+            self.complete_departures(&summary.ledger).await?;
         }
         if !unfinished.is_empty() {
             visible = self.list_summaries(session).await?;
@@ -143,22 +143,22 @@ impl Engine {
         earlier_alerts: &BTreeSet<u32>,
     ) -> Result<UploadReceipt, UploadError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let mut actor = signed_in(session)?.actor.clone();
+        let mut caller = session.caller()?;
         // A token that follows its alerts to another incident does not make its owner a member there.
         // Nor does it stop delivering when its owner may only read.
         let addition = Command::Timeline(TimelineCommand::Add { moments: Vec::new() });
-        if !state.members.contains_key(&actor.id)
-            || may(&state, &actor, Act::Write(&addition)).is_err()
+        if !state.members.contains_key(&caller.actor.id)
+            || may(&state, &caller.actor, Act::Write(&addition)).is_err()
         {
-            actor.via = AuthMethod::Upload { stream: WEBHOOK_STREAM.into() };
+            caller.actor.via = AuthMethod::Upload { stream: WEBHOOK_STREAM.into() };
         }
         drop(state);
-        self.store_notification(&actor, &ledger, NOTIFICATION_TITLE, payload, earlier_alerts).await
+        self.store_notification(&caller, &ledger, NOTIFICATION_TITLE, payload, earlier_alerts).await
     }
 
     pub(super) async fn store_notification(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         title: &str,
         payload: String,
@@ -176,7 +176,7 @@ impl Engine {
             zone: String::new(),
         };
         let chunks = stream::iter([Ok(hide_group_key(payload).into_bytes())]).boxed();
-        self.store_upload(actor, ledger, upload, None, chunks, earlier_alerts).await
+        self.store_upload(caller, ledger, upload, None, chunks, earlier_alerts).await
     }
 }
 

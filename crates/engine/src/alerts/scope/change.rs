@@ -10,7 +10,7 @@ use crate::queries::redacted::reject_redacted_text;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::Session;
 use api::changes::NAME;
 use api::error::ApiError;
 use api::scope::NextScan;

@@ -4,7 +4,7 @@ use crate::Engine;
 use crate::access::command_line_session;
 use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
 use ledger::id::LedgerId;
@@ -53,7 +53,7 @@ impl Engine {
 
     /// Reads all incidents, whoever asks, because the choice of a private one holds no scope.
     pub(super) async fn recall_scope(&self, key: &RuleKey) -> Result<Option<Scope>, ApiError> {
-        let summaries = Self(self.0.clone(), None).list_summaries(&command_line_session()).await?;
+        let summaries = self.list_summaries(&command_line_session()).await?;
         let choices = summaries.iter().filter_map(|summary| summary.rule_choice.as_deref());
         // A pasted or past alert has no sender.
         let matching = choices.filter(|choice| choice.key.matches(key, SENDER_LABEL));

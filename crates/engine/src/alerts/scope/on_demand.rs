@@ -8,6 +8,7 @@ use crate::queries::redacted::reject_redacted_text;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use api::analyses::QueryRequest;
+use api::caller::Caller;
 use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION};
 use api::error::ApiError;
 use ledger::id::LedgerId;
@@ -24,7 +25,7 @@ impl Engine {
     /// Returns the state from which the request should take its scope.
     pub(crate) async fn settle_requested_scope(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         state: Arc<State>,
         request: &QueryRequest,
@@ -33,7 +34,7 @@ impl Engine {
         {
             return Ok(state);
         }
-        self.authorize_lookup(&state, actor, &request.stream).await?;
+        self.authorize_lookup(&state, caller, &request.stream).await?;
         let is_settled =
             |state: &State| state.scope().is_measured() || !state.is_first_look_running();
         let state = self
@@ -61,12 +62,12 @@ impl Engine {
         if let Some(mut lookup) = self.prepare_scope_lookup(ledger, &state, windows)
             && (scanned == Some(&lookup.search.source)
                 || self.may_store_unasked(&state, &lookup.search.source))
-            && self.authorize_source(&actor.id, &lookup.search.source).await.is_ok()
+            && self.authorize_source(&caller.actor.id, &lookup.search.source).await.is_ok()
         {
             lookup.search.scope = scope.clone();
             lookup.search.labels.retain(|_, value| reject_redacted_text(&state, value).is_none());
             lookup.search.add_configured_places();
-            match lookup.measure(&actor.id).await {
+            match lookup.measure(&caller.actor.id).await {
                 Ok(measured) if may_add_names => scope = measured,
                 Ok(measured) => scope.adopt_without_names(&measured),
                 // The scan of that source reports its failure, which must not stop the scans of the others.

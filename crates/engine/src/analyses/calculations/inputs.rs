@@ -8,6 +8,7 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{apply_roles, is_redacted, parse_blob, parse_measurement, raw_of};
 use crate::queries::runs::RunRequest;
 use crate::requests::refusal::refuse;
+use api::caller::Caller;
 use api::error::ApiError;
 use evidence::query::Query;
 use evidence::query::calculation::MAX_PAGE_SIZE;
@@ -119,11 +120,11 @@ impl Engine {
     pub(super) async fn plan_full_search(
         &self,
         state: &State,
-        actor: &Actor,
+        caller: &Caller,
         id: EvidenceId,
     ) -> Result<Option<RunRequest>, ApiError> {
         const OPERATION: &str = "could not fetch all lines";
-        let run = self.authorize_repeat(state, actor, id, OPERATION).await?;
+        let run = self.authorize_repeat(state, caller, id, OPERATION).await?;
         let page = state.evidence.get(&id).filter(|record| record.is_page());
         let Some((raw, summary)) = page.and_then(|it| raw_of(it).zip(it.summary())) else {
             return Ok(None);

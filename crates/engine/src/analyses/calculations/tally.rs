@@ -10,7 +10,7 @@ use crate::requests::ids::derive_command;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis_base::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::tally::NewTally;
@@ -36,7 +36,7 @@ impl Engine {
         mut request: NewTally,
     ) -> Result<EvidenceId, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let chosen = state.evidence.get(&request.evidence).ok_or(ApiError::Missing)?;
         let stream = request.stream.take().unwrap_or_else(|| chosen.stream.clone());
         if chosen.run().is_some_and(|run| run.query.ask.is_tally()) {
@@ -46,8 +46,8 @@ impl Engine {
         let started = self.clock.now();
         let spec = QuerySpec::tally("Draft", &request.evidence.to_string());
         let draft = build_command(&stream, Query { ask: spec, window: instant(started) }, None);
-        self.check_token_scope(actor, &draft)?;
-        decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, started)?;
+        self.check_token_scope(caller, &draft)?;
+        decide(&state, &may(&state, &caller.actor, Act::Write(&draft))?, &draft, started)?;
         // The recorded episodes may be out of date if nobody has looked at the overview.
         self.follower().check_lanes(&ledger).await?;
         let state = self.state(&ledger).await?;
@@ -65,7 +65,7 @@ impl Engine {
         if request.may_query
             && let Some(query) = self.plan_wider(input, &episodes)
         {
-            match self.run_wider(actor, (&ledger, &state), command_id, input.id, query).await {
+            match self.run_wider(caller, (&ledger, &state), command_id, input.id, query).await {
                 Ok(wider) => request.evidence = wider,
                 Err(ApiError::Refused { refusal }) => shortfall = Some(refusal.why),
                 Err(error) => return Err(error),
@@ -91,7 +91,7 @@ impl Engine {
             reading: stored.reading,
             started,
         };
-        self.record_detached(actor, ledger, command_id, (stream, None), calculated).await
+        self.record_detached(caller, ledger, command_id, (stream, None), calculated).await
     }
 
     /// A recording has no answer to a new query.
@@ -117,16 +117,16 @@ impl Engine {
     /// Runs `query` beside `input` with the caller's own access, and waits for its result.
     async fn run_wider(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         input: EvidenceId,
         query: Query,
     ) -> Result<EvidenceId, ApiError> {
-        self.authorize_repeat(state, actor, input, FAILED).await?;
+        self.authorize_repeat(state, caller, input, FAILED).await?;
         let request = RunRequest::repeat(state, input, query)?;
         let command_id = derive_command(command_id, WIDER_STEP);
-        let id = match self.enqueue(actor, (ledger, state), &command_id, request).await? {
+        let id = match self.enqueue(caller, (ledger, state), &command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
                 return Err(refuse(FAILED, reason.what, &reason.todo));

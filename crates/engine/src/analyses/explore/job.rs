@@ -16,6 +16,7 @@ use crate::queries::runs::RunRequest;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis_base::log_explorer::{self, LogScope, Plan, Planner, Schema};
+use api::caller::Caller;
 use api::error::ApiError;
 use api::explore::{LogSearch, Task};
 use api::records::RunStarted;
@@ -56,7 +57,7 @@ pub(super) struct StartedTask {
 #[derive(Clone)]
 pub(super) struct Job {
     pub engine: Engine,
-    pub actor: Actor,
+    pub caller: Caller,
     pub ledger: LedgerId,
     /// As of the request.
     pub state: Arc<State>,
@@ -323,7 +324,7 @@ impl Job {
             original,
             ..RunRequest::new(self.stream.clone(), self.source.clone(), query)
         };
-        self.engine.enqueue(&self.actor, (&self.ledger, state), command_id, request).await
+        self.engine.enqueue(&self.caller, (&self.ledger, state), command_id, request).await
     }
 }
 

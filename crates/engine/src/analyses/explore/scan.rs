@@ -8,6 +8,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis_base::log_explorer::{Schema, list_supporting};
+use api::caller::Caller;
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
@@ -26,10 +27,10 @@ use tokio::sync::oneshot;
 const SCAN_WAIT: Duration = Duration::from_secs(3);
 
 impl Engine {
-    /// Starts the scan, and returns its request for patterns. The caller has authorized the actor.
+    /// Starts the scan, and returns its request for patterns. `caller` must be authorized already.
     pub(crate) async fn compare_logs(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         stream: &StreamKey,
@@ -53,7 +54,7 @@ impl Engine {
         let mut request = TaskRequest { task, search, window: incident, parent: None, scope: None };
         let job = Job {
             engine: self.clone(),
-            actor: actor.clone(),
+            caller: caller.clone(),
             ledger: ledger.clone(),
             state,
             command_id: command_id.clone(),

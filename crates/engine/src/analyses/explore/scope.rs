@@ -7,6 +7,7 @@ use crate::queries::runs::{find_initiator, source_of};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis_base::log_explorer::{LogScope, Schema, ScopeSurvey};
+use api::caller::Caller;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
 use evidence::query::Query;
@@ -20,10 +21,10 @@ use sources::{QueryRequest, ScanStep};
 const LEAD_IN_SECS: i64 = 86_400;
 
 impl Engine {
-    /// Translates a scope for a search that is no task of the explorer. The caller has authorized the actor.
+    /// Translates a scope for a search that is no task of the explorer. `caller` must be authorized already.
     pub(crate) async fn translate_log_scope(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         stream: &StreamKey,
         scope: &Scope,
@@ -38,7 +39,7 @@ impl Engine {
         let request = TaskRequest { task, search, window, parent: None, scope: None };
         let job = Job {
             engine: self.clone(),
-            actor: actor.clone(),
+            caller: caller.clone(),
             ledger: ledger.clone(),
             state,
             command_id: ids::command(),
@@ -103,7 +104,7 @@ impl Job {
             ledger: self.ledger.clone(),
             evidence: String::new(),
             stream: self.stream.clone(),
-            who: self.actor.id.clone(),
+            who: self.caller.actor.id.clone(),
         };
         let send = self.engine.sources.send_scan_step(&request, ScanStep::Query(&request.query));
         Some(find_initiator(&request).scope(Box::pin(send)).await.ok()?.body)

@@ -7,7 +7,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis_base::framework::selection::query_of;
 use api::analyses::{Analyses, Params, QueryRequest};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, PageReading, ReadingTime, ShownReading, StoredReading};
 use api::leaders::Leaders;

@@ -3,7 +3,7 @@
 use crate::Engine;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
 use ledger::access::authorization::{Act, may};
@@ -27,7 +27,7 @@ impl Engine {
         selection: RunSelection,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let playbook = self.find_playbook(playbook)?;
         let report = self.evaluate_playbooks(session, slug, Some(&state), selection).await?;
         let commands = self.build_filing(&state, playbook, &report).ok_or_else(|| {
@@ -39,11 +39,11 @@ impl Engine {
         })?;
         // A repeated call returns the earlier result without deciding again.
         for command in &commands {
-            may(&state, actor, Act::Write(command))?;
+            may(&state, &caller.actor, Act::Write(command))?;
         }
         let command_id = CommandId(format!("playbook-{}-0", playbook.id));
         let incident = self.load_incident(&ledger).await?;
-        Ok(self.execute_all(actor, &incident, &command_id, &commands, &|_| ()).await?.made)
+        Ok(self.execute_all(caller, &incident, &command_id, &commands, &|_| ()).await?.made)
     }
 
     /// Returns `None` if the incident has no stream.

@@ -6,7 +6,7 @@ use crate::parsing::{parse_evidence, parse_response, require_reads};
 use crate::requests::actors::signed_in;
 use analysis_base::framework::registry::PlaybookMatch;
 use analysis_base::framework::selection::captured_at;
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
 use futures::FutureExt;
@@ -36,7 +36,7 @@ impl Engine {
         let runs = history::list_runs(state);
         let run = history::select(&runs, selection);
         let playbooks = self.evaluate_run(&ledger, state, run).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let proposal = Command::Hypothesis(HypothesisCommand::Propose {
             hunch: None,
             text: String::new(),
@@ -45,8 +45,8 @@ impl Engine {
         Ok(PlaybookReport {
             run: run.map(|run| run.summary.clone()),
             runs: runs.iter().map(|run| run.summary.clone()).collect(),
-            streams: self.list_check_streams(&current, actor),
-            can_file: may(&current, actor, Act::Write(&proposal)).is_ok(),
+            streams: self.list_check_streams(&current, caller),
+            can_file: may(&current, &caller.actor, Act::Write(&proposal)).is_ok(),
             chips: collect_chips(state, &playbooks),
             playbooks,
         })
@@ -100,10 +100,10 @@ impl Engine {
         Ok(playbooks)
     }
 
-    fn list_check_streams(&self, state: &State, actor: &Actor) -> Vec<(StreamKey, String)> {
+    fn list_check_streams(&self, state: &State, caller: &Caller) -> Vec<(StreamKey, String)> {
         let streams = state.streams.iter().filter_map(|stream| {
             let source = self.find_source(stream.source.as_ref()?).ok()?;
-            self.authorize_stream(state, actor, &stream.key).ok()?;
+            self.authorize_stream(state, caller, &stream.key).ok()?;
             (source.descriptor().has_metrics() && !source.recording)
                 .then(|| (stream.key.clone(), stream.name.clone()))
         });

@@ -5,7 +5,7 @@ use crate::queries::runs::source_of;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use api::backend::Session;
+use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
@@ -29,9 +29,9 @@ impl Engine {
         request: &RunChecksRequest,
     ) -> Result<Vec<EvidenceId>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
+        let caller = &session.caller()?;
         let source = self
-            .open_source(actor, (&ledger, &state), command_id, &request.stream)
+            .open_source(caller, (&ledger, &state), command_id, &request.stream)
             .await?
             .in_zone_of(session);
         let playbooks: Vec<&Playbook> = match request.playbook.as_str() {
@@ -54,7 +54,7 @@ impl Engine {
             };
             let rename = Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
             let rename_id = ids::derive_command(command_id, &format!("title-{index}"));
-            self.execute(actor, &ledger, &rename_id, &rename).await?;
+            self.execute(caller, &ledger, &rename_id, &rename).await?;
             queued.push(evidence);
         }
         // Only Kafka's lines are read, so a run of all playbooks on another system skips the logs.
@@ -63,7 +63,7 @@ impl Engine {
         };
         if let Some(metric_check) = plan.iter().find(is_relevant) {
             let searching =
-                self.run_log_checks(actor, &ledger, command_id, &playbooks, metric_check);
+                self.run_log_checks(caller, &ledger, command_id, &playbooks, metric_check);
             queued.extend(Box::pin(searching).await?);
         }
         Ok(queued)
@@ -73,7 +73,7 @@ impl Engine {
     /// left out, and the check then says that it needs a log.
     async fn run_log_checks(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         command_id: &CommandId,
         playbooks: &[&Playbook],
@@ -81,7 +81,8 @@ impl Engine {
     ) -> Result<Vec<EvidenceId>, ApiError> {
         // The metric checks may have started solo mode.
         let state = self.state(ledger).await?;
-        let person = state.find_agent_owner(&actor.id).unwrap_or_else(|| actor.id.clone());
+        let person =
+            state.find_agent_owner(&caller.actor.id).unwrap_or_else(|| caller.actor.id.clone());
         let works_alone = state
             .incident
             .as_ref()
@@ -91,16 +92,16 @@ impl Engine {
         for stream in &state.streams {
             let Some(name) = &stream.source else { continue };
             // A query takes a free stream, which must not happen unasked in a team.
-            if !works_alone && may(&state, actor, Act::GetHelp(&stream.key)).is_err() {
+            if !works_alone && may(&state, &caller.actor, Act::GetHelp(&stream.key)).is_err() {
                 continue;
             }
-            let opened = self.open_source(actor, (ledger, &state), command_id, &stream.key).await;
+            let opened = self.open_source(caller, (ledger, &state), command_id, &stream.key).await;
             let Ok(source) = opened else { continue };
             if !searched.insert(name) || !self.has_live_logs(name) {
                 continue;
             }
             for PlannedCheck { check, title, query, .. } in
-                self.plan_log_checks(actor, ledger, &stream.key, playbooks, metric_check).await?
+                self.plan_log_checks(caller, ledger, &stream.key, playbooks, metric_check).await?
             {
                 let key = format!("search-{}-{}", searched.len(), queued.len());
                 if let RunStarted::InLine { evidence, .. } =
@@ -109,7 +110,7 @@ impl Engine {
                     let rename =
                         Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
                     let rename_id = ids::derive_command(command_id, &format!("title-{key}"));
-                    self.execute(actor, ledger, &rename_id, &rename).await?;
+                    self.execute(caller, ledger, &rename_id, &rename).await?;
                     queued.push(evidence);
                 }
             }
@@ -123,11 +124,11 @@ impl Engine {
         })
     }
 
-    /// Plans the searches of a stream with live logs, for the run of `metric_check`. The caller has
-    /// authorized the actor.
+    /// Plans the searches of a stream with live logs, for the run of `metric_check`. `caller` must be
+    /// authorized already.
     pub(crate) async fn plan_log_checks(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         ledger: &LedgerId,
         stream: &StreamKey,
         playbooks: &[&Playbook],
@@ -138,7 +139,7 @@ impl Engine {
         let logs = self.find_source(&source)?;
         let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
         let scope = match choose_log_scope(&state, playbooks, matchers) {
-            Some(scope) => self.translate_log_scope(actor, ledger, stream, &scope, window).await?,
+            Some(scope) => self.translate_log_scope(caller, ledger, stream, &scope, window).await?,
             None => None,
         };
         let roles = self.sources.roles(&source);

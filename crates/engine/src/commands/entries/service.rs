@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::requests::actors::signed_in;
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries};
 use api::services::TimelineImports;
@@ -31,7 +31,7 @@ impl TimelineImports for Engine {
         form: TimelineImportForm,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        self.import_entries(&signed_in(session)?.actor, &ledger, &command_id, &form).await
+        self.import_entries(&session.caller()?, &ledger, &command_id, &form).await
     }
 
     async fn refresh_timeline_feed(
@@ -42,6 +42,6 @@ impl TimelineImports for Engine {
         first: EvidenceId,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        self.feed_timeline(&signed_in(session)?.actor, (&ledger, &state), &command_id, first).await
+        self.feed_timeline(&session.caller()?, (&ledger, &state), &command_id, first).await
     }
 }

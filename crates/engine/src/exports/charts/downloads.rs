@@ -6,7 +6,7 @@ use crate::Engine;
 use crate::exports::drawing::{Size, add_title_and_caption};
 use crate::files::ByteStream;
 use crate::parsing::StoredEvidence;
-use api::backend::Session;
+use api::caller::Session;
 use api::charts::ChartRequest;
 use api::error::ApiError;
 use charts::Chart;

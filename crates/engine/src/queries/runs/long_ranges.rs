@@ -5,6 +5,7 @@
 //! query with 1,000 series gets a step of 30 minutes, and its result warns of that step.
 
 use crate::Engine;
+use api::caller::Caller;
 use api::error::ApiError;
 use api::plan::{DEFAULT_POINTS, Plan, Step, align_window, is_long_range};
 use api::records::{RunForm, RunStarted};
@@ -30,7 +31,7 @@ impl Engine {
     /// Like [`run`](Self::run), whose default step REST and MCP promise.
     pub(in crate::queries) async fn run_from_page(
         &self,
-        actor: &Actor,
+        caller: &Caller,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         form: RunForm,
@@ -47,7 +48,7 @@ impl Engine {
             }
             request.may_widen = chosen && !source.recording && is_long_range(window);
         }
-        self.enqueue(actor, (ledger, state), command_id, request).await
+        self.enqueue(caller, (ledger, state), command_id, request).await
     }
 
     /// Widens the step as far as the number of series requires. If they cannot be counted, the query

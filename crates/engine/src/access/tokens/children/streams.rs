@@ -3,7 +3,7 @@
 use super::super::check_can_connect;
 use crate::requests::actors::{display_name, signed_in};
 use crate::{Engine, failed};
-use api::backend::Session;
+use api::caller::Session;
 use api::error::ApiError;
 use api::records::AgentRole;
 use ledger::access::agents::needs_stream;
